@@ -12,6 +12,7 @@ prepare_servers() {
     echo '{}' >create
     kms --host "$(kms_host)" --operation CreateKey --bodies create --connections 1 | jq -c '{KeyId: .KeyMetadata.KeyId, Plaintext: ("a" * 32 | @base64)}' >kms.requests
     cloudhsm-cli key generate-symmetric aes --label measured --key-length-bytes 32 --attributes encrypt=true decrypt=true
+    # Earlier builds know only these spellings.
     strongroom xks serve --listen "$(kms_host | cut -d : -f 1):8443" --certificate endpoint/server.crt --certificate-key endpoint/server.key \
         --user crypto_user --password-file customer/crypto_user.password
     strongroom xks add-store --key measured >xks.json

@@ -50,7 +50,7 @@ tests:
           - exp_labels: { server: kms-dead, severity: warning }
             exp_annotations:
               summary: The KMS server kms-dead keeps the HSMs from destroying old keys
-              description: Start it. If it is lost, run `strongroom kms withdraw --name kms-dead`.
+              description: Start it. If it is lost, run `strongroom kms server delete kms-dead`.
       - alertname: HsmStoreAway
         eval_time: 5m
       - alertname: HsmStoreAway

@@ -147,7 +147,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The KMS server {{ $labels.server }} keeps the HSMs from destroying old keys"
-          description: "Start it. If it is lost, run `strongroom kms withdraw --name {{ $labels.server }}`."
+          description: "Start it. If it is lost, run `strongroom kms server delete {{ $labels.server }}`."
 
   - name: strongroom-backups
     rules:

@@ -61,7 +61,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
         return $"""
             # A cluster of several HSMs
 
-            Written by `./bench/run cluster`. Programs and HSMs share {System.Environment.ProcessorCount} cores and one SQLite store, so more HSMs do not sign faster here. HSMs on separate cores were not measured. The load comes from several programs, so do not compare the figures with those of one program in [RESULTS.md](RESULTS.md).
+            Written by `./bench/run cluster`. Programs and HSMs share {System.Environment.ProcessorCount} cores and one SQLite store, so more HSMs do not sign faster here. HSMs on separate cores were not measured. The load comes from several programs, so do not compare the figures with those of one program, which `./bench/run` measures.
 
             | signer | P-256 signatures a second |
             |---|---|

@@ -31,6 +31,17 @@ decrypts() {
 
 hsm_processes() { grep -lsz "$dir/hsm[s]/" /proc/[0-9]*/cmdline | cut -d / -f 3; } # the brackets keep grep from finding itself
 
+# The supervisor of a deleted or moved folder could stop the HSM and the servers, but not start them again.
+works_after() { # deleted|moved COMMAND…
+    local program=$strongroom
+    "$strongroom" stop --dir "$dir" && rm -rf "$work/moved" && cp -r "$(dirname "$strongroom")/" "$work/copy" || return
+    "$work/copy/strongroom" up --dir "$dir" && mv "$work/copy" "$work/moved" || return
+    if [ "$1" = deleted ]; then rm -r "$work/moved"; else program=$work/moved/strongroom; fi
+    "$program" "${@:2}" --dir "$dir" && "$program" ready --dir "$dir" && ! grep -qsaz "^$work/copy/" "/proc/$(supervisor)/cmdline"
+}
+
+supervisor() { "$strongroom" status --dir "$dir" --json | grep -oP '"supervisor_pid": *\K\d+'; }
+
 # A stopped HSM keeps its connections and never answers. A killed one would be back at once.
 signs_while_each_hsm_is_stopped() {
     local hsms hsm code=0
@@ -51,7 +62,7 @@ has_the_version() {
         pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --show-info | grep -F "(ver ${version%.*})"
 }
 
-back_up() { "$strongroom" backup --dir "$dir" --out cluster.backup && cp "$dir"/hsms/*/root.key root.key; }
+back_up() { "$strongroom" backup create --dir "$dir" --out cluster.backup && cp "$dir"/hsms/*/root.key root.key; }
 
 restore() {
     local ceremony=$dir/ceremony
@@ -81,8 +92,14 @@ check "the KMS serves" "$strongroom" ready --dir "$dir"
 check "a key pair is generated" make_key
 check "it signs" signs
 check "it decrypts" decrypts
+for fate in moved deleted; do
+    for command in "console enable" "hsm set-address --address 127.$((RANDOM % 200 + 2)).$((RANDOM % 250)).2" "machine restart" up; do
+        read -ra words <<<"$command"
+        check "${command% --*} works after the running programs' folder was $fate" works_after $fate "${words[@]}"
+    done
+done
 check "a backup is made" back_up
-check "a second HSM joins" "$strongroom" hsm add --dir "$dir" --as admin --as-password-file "$password"
+check "a second HSM joins" "$strongroom" hsm create --dir "$dir" --as admin --as-password-file "$password"
 check "it signs while either HSM is stopped" signs_while_each_hsm_is_stopped
 check "the backup is restored in a new folder" restore
 check "the restored key signs" signs

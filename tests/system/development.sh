@@ -6,12 +6,15 @@ ip link set lo up
 root=$(readlink -f "$(dirname "$0")/../..")
 # shellcheck source=tests/system/debian/check.sh
 . "$root/tests/system/debian/check.sh"
+# shellcheck source=tests/system/expect.sh
+. "$root/tests/system/expect.sh"
 work=$(mktemp -d) && cd "$work" || exit 1
 trap 'strongroom stop --dir "$work/other" >/dev/null; rm -rf "$work"' EXIT
 export PATH=$root/artifacts/strongroom:$PATH AWS_EC2_METADATA_DISABLED=true no_proxy='*' PYTHONDONTWRITEBYTECODE=1
 url=http://localhost:4566
 projects=$root/tests/system/development
 pytest=(/usr/bin/python3 -m pytest -q -p no:cacheprovider)
+exec </dev/null # No command may ask.
 set -m # each job gets a process group, as in a terminal
 
 start() { # OPTION…: sets pid and dir
@@ -25,9 +28,7 @@ stop() { kill -INT -- "-$pid" && wait "$pid" && ! pgrep -f "$dir/"; } # as Ctrl-
 as() { AWS_ACCESS_KEY_ID=$1 AWS_SECRET_ACCESS_KEY=$2 aws --endpoint-url $url --region eu-west-1 --output text "${@:3}"; }
 unsigned() { curl -sS $url -H "X-Amz-Target: TrentService.$1" -H 'Content-Type: application/x-amz-json-1.1' -d '{}'; }
 status_of() { curl -s -o /dev/null -w '%{http_code}' "$url/_strongroom/$1" "${@:2}"; }
-refused() { ! "${@:2}" >refusal 2>&1 </dev/null && grep -- "$1" refusal || ! cat refusal; } # CAUSE COMMAND…
 manual() { commands use/tests "$1" "${2:-1}" >block && bash -eu block; }
-eventually() { timeout 300 bash -c "until $1; do sleep 0.1; done"; }
 
 shows_mode() {
     strongroom status --dir "$dir" | grep 'DEVELOPMENT MODE' && strongroom status --dir "$dir" --json | grep '"is_development": *true' &&
@@ -63,7 +64,7 @@ serves_https() {
 roles() {
     local id secret token
     echo '{"Statement":{"Effect":"Allow","Principal":{"AWS":"000000000000"},"Action":"sts:AssumeRole"}}' >trust.json
-    strongroom iam role create --dir "$dir" --role reader --trust trust.json || return
+    strongroom iam role create --dir "$dir" reader --trust trust.json || return
     read -r id secret token < <(AWS_SESSION_TOKEN=testing as testing testing sts assume-role --role-arn arn:aws:iam::000000000000:role/reader \
         --role-session-name test --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]')
     AWS_SESSION_TOKEN=$token refused AccessDenied as "$id" "$secret" kms list-keys
@@ -73,7 +74,7 @@ new_cluster() {
     local cluster
     cluster=$(as test test cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-0000000a --query Cluster.ClusterId) &&
         [[ $cluster == cluster-devonly* ]] && as test test cloudhsmv2 create-hsm --cluster-id "$cluster" --availability-zone eu-west-1a &&
-        eventually "strongroom status --dir $dir | grep -w uninitialized"
+        eventually bash -c "strongroom status --dir $dir | grep -w uninitialized"
 }
 
 wrong_requests() {
@@ -85,13 +86,13 @@ wrong_requests() {
 keeps_data() {
     KMS_ACCOUNT_ID=111122223333 STRONGROOM_DEV_REGION=eu-west-2 start --dir kept --pin app:another-password &&
         unsigned CreateKey && status_of 'clock?days=30000' -X POST && refused 'Another `strongroom dev`' strongroom dev --dir kept --port 0 &&
-        kill -KILL "$pid" && eventually "! pgrep -f '$dir/[h]sms'" && refused 'keeps its account' strongroom dev --dir kept --account 000000000000 &&
+        kill -KILL "$pid" && eventually bash -c "! pgrep -f '$dir/[h]sms'" && refused 'keeps its account' strongroom dev --dir kept --account 000000000000 &&
         start --dir kept && unsigned ListKeys | grep eu-west-2:111122223333 && curl -s $url/_strongroom/health | grep '"time":"21' &&
         sh -c '. kept/env && [ "$CLOUDHSM_PIN" = app:another-password ] && cloudhsm-cli key list'
 }
 
 stays_development() {
-    strongroom backup --dir kept --out dev.backup && refused 'development mode' strongroom hsm set-root-of-trust --dir kept --root-of-trust passphrase &&
+    strongroom backup create --dir kept --out dev.backup && refused 'development mode' strongroom hsm set-root-of-trust --dir kept --root-of-trust passphrase &&
         strongroom stop --dir kept && wait "$pid" && rm kept/development.json &&
         refused 'development mode' strongroom up --dir kept && refused 'development mode' strongroom quickstart --dir kept &&
         refused 'development mode' strongroom init --dir kept &&
@@ -145,7 +146,7 @@ check "a project for LocalStack works" sh "$projects/localstack/init.sh"
 check "other services keep their endpoint, and commands get SIGPIPE" own_endpoints
 check "IAM and STS can keep their endpoint too" kms_endpoint
 check "a command keeps the machine's CAs" env -u SSL_CERT_DIR SSL_CERT_FILE=mine strongroom dev -- sh -c '[ "$SSL_CERT_FILE ${SSL_CERT_DIR-unset}" = "mine unset" ]'
-check "it can't be a key partner" eval 'echo password >password && refused "development mode" strongroom kms partner address --dir "$dir" --file address --as-password-file password'
+check "it can't be a key partner" eval 'echo password >password && refused "development mode" strongroom kms address export --dir "$dir" --out address --as-password-file password'
 check "the lines for SoftHSM's users work" manual "From SoftHSM"
 check "the lines for LocalStack's users work" manual "From LocalStack"
 check "the HSM works through a published port" published_port
@@ -153,7 +154,7 @@ check "the same port serves HTTPS" serves_https
 check "the session of a role is checked" roles
 check "the CloudHSM API creates clusters" new_cluster
 check "wrong requests are refused" wrong_requests
-check "a killed HSM is started again" eval 'pkill -KILL -P "$pid" && eventually "strongroom status --dir $dir | grep -w active && curl -fs $url/_strongroom/health"'
+check "a killed HSM is started again" eval 'pkill -KILL -P "$pid" && eventually bash -c "strongroom status --dir $dir | grep -w active && curl -fs $url/_strongroom/health"'
 check "the paths for tests work, and a reset keeps other files" eval 'touch "$dir/mine" && manual "Control it" && unsigned ListKeys | grep -F "[]" && ls "$dir/mine"'
 check "HTTPS has the certificate of the new cluster" manual "Connect with HTTPS"
 check "Ctrl-C removes everything" eval 'cp "$dir/development.json" marker && stop && [ ! -e "$dir" ]'

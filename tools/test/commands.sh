@@ -84,7 +84,11 @@ lint_scripts() {
 
 # Debian has no type information for boto3 and PyKCS11.
 check_lab_types() {
-    pyflakes3 tests/system/lab && /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy tests/system/lab
+    local folder
+    for folder in tests/system/{lab,options}; do
+        pyflakes3 "$folder" || return
+        /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "$folder" || return
+    done
 }
 
 # The other suites build their own jar at the same time, so the lab has another folder.

@@ -3,8 +3,8 @@
 # A run of named suites and a soak have time for all cases. Only the lab takes so long that it needs the soak.
 runs_samples() { [[ ${#words[@]} -eq 0 && -z ${STRONGROOM_SOAK:-} ]]; }
 
-# Each commit gets other cases.
-seed() { echo "${STRONGROOM_SEED:-$(source_commit | cut -c -8)}"; }
+# Each commit that changes src gets other cases. A merge, or a correction of a test, keeps the cases, so that a failure can be repeated.
+seed() { echo "${STRONGROOM_SEED:-$({ git -C "$root" rev-parse --verify --quiet HEAD:src 2>/dev/null || echo unknown; } | cut -c -8)}"; }
 
 # Prints the lines of its input in an order that depends only on the seed.
 shuffled() {

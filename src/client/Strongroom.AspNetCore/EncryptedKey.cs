@@ -23,7 +23,8 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
     {
         var label = (string?)element.Attribute("label") ?? throw new CryptographicException("The encrypted key does not name its key in the HSMs.");
         var digits = (string?)element.Attribute("handle") is ['0', 'x', .. var rest] ? rest : null;
-        return new(label, ulong.TryParse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var handle) ? handle : null, element.Value);
+        var hasHandle = ulong.TryParse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var handle);
+        return new(label, hasHandle ? handle : null, element.Value);
     }
 
     public static EncryptedKey Seal(ProtectionCalls calls, HsmAesGcm key, string label, byte[] plaintext) =>

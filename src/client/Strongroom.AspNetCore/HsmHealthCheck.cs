@@ -15,9 +15,12 @@ internal sealed class HsmHealthCheck(IServiceProvider services) : IHealthCheck
         try
         {
             await services.GetRequiredService<HsmKeyStore>().CheckAsync(deadline.Token).ConfigureAwait(false);
-            return services.GetService<StoredKeys>() is { } stored
-                ? await Task.Run(() => Check(stored), deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false)
-                : HealthCheckResult.Healthy();
+            if (services.GetService<StoredKeys>() is not { } stored)
+            {
+                return HealthCheckResult.Healthy();
+            }
+
+            return await Task.Run(() => Check(stored), deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false);
         }
         catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
         {

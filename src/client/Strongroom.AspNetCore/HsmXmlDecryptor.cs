@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.Extensions.DependencyInjection;
+using Strongroom.Files;
 
 namespace Strongroom.AspNetCore;
 
@@ -16,13 +16,7 @@ public sealed class HsmXmlDecryptor(IServiceProvider services) : IXmlDecryptor
     {
         ArgumentNullException.ThrowIfNull(encryptedElement);
         var (_, plaintext) = EncryptedKey.Read(encryptedElement).Open(services.GetService<ProtectionCalls>() ?? new(services));
-        try
-        {
-            return XElement.Load(new MemoryStream(plaintext));
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(plaintext);
-        }
+        using var clearedOnExit = new ClearedBytes(plaintext);
+        return XElement.Load(new MemoryStream(plaintext));
     }
 }

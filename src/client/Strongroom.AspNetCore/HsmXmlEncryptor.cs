@@ -1,9 +1,9 @@
 using System.Reflection;
-using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Strongroom.Client.Keys;
+using Strongroom.Files;
 
 namespace Strongroom.AspNetCore;
 
@@ -13,21 +13,15 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
     public EncryptedXmlInfo Encrypt(XElement plaintextElement)
     {
         var plaintext = Encoding.UTF8.GetBytes(plaintextElement.ToString(SaveOptions.DisableFormatting));
-        try
-        {
-            var key = FindKeyInUse() ?? calls.Run((keys, cancel) => keys.GetOrCreateAesGcmAsync(label, cancel));
-            return new(EncryptedKey.Seal(calls, key, label, plaintext).Write(), new DecryptorWithoutVersion());
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(plaintext);
-        }
+        using var clearedOnExit = new ClearedBytes(plaintext);
+        var key = FindKeyInUse() ?? calls.Run((keys, cancel) => keys.GetOrCreateAesGcmAsync(label, cancel));
+        return new(EncryptedKey.Seal(calls, key, label, plaintext).Write(), new DecryptorWithoutVersion());
     }
 
     // All applications that share the stored keys can use this AES key, even if they have different users.
     private HsmAesGcm? FindKeyInUse()
     {
-        var newest = stored.Read().Where(one => one.Secret?.Label == label).MaxBy(one => (!one.Key.IsRevoked, one.Key.CreationDate));
+        var newest = stored.Read().Where(entry => entry.Secret?.Label == label).MaxBy(entry => (!entry.Key.IsRevoked, entry.Key.CreationDate));
         try
         {
             return newest?.Secret!.FindKey(calls);

@@ -17,11 +17,11 @@ internal sealed class KeyRingWatch : IDisposable
     private readonly CancellationTokenSource _disposed = new();
     private volatile CancellationTokenSource _changed = new();
 
-    public KeyRingWatch(IKeyManager stored, IServiceProvider services)
+    public KeyRingWatch(IKeyManager keyManager, IServiceProvider services)
     {
         // A request can be the first user of the keys. The loop must not keep its AsyncLocal values alive.
         using var detached = ExecutionContext.SuppressFlow();
-        _ = WatchAsync(stored, services);
+        _ = WatchAsync(keyManager, services);
     }
 
     /// <summary>Cancelled at the next change.</summary>
@@ -29,18 +29,19 @@ internal sealed class KeyRingWatch : IDisposable
 
     public void Dispose() => _disposed.Cancel();
 
-    private async Task WatchAsync(IKeyManager stored, IServiceProvider services)
+    private async Task WatchAsync(IKeyManager keyManager, IServiceProvider services)
     {
-        HashSet<(Guid, bool)> known = [];
-        for (var pause = FirstPause; ; pause = pause * 2 < MaxPause ? pause * 2 : MaxPause)
+        HashSet<(Guid, bool)> lastKeys = [];
+        var pause = FirstPause;
+        while (true)
         {
             await Task.Delay(pause, _disposed.Token).ConfigureAwait(false);
             try
             {
-                HashSet<(Guid, bool)> now = [.. stored.GetAllKeys().Select(key => (key.KeyId, key.IsRevoked))];
-                if (!now.SetEquals(known))
+                HashSet<(Guid, bool)> currentKeys = [.. keyManager.GetAllKeys().Select(key => (key.KeyId, key.IsRevoked))];
+                if (!currentKeys.SetEquals(lastKeys))
                 {
-                    known = now;
+                    lastKeys = currentKeys;
                     pause = FirstPause / 2;
                     await Interlocked.Exchange(ref _changed, new()).CancelAsync().ConfigureAwait(false);
                 }
@@ -53,6 +54,8 @@ internal sealed class KeyRingWatch : IDisposable
             {
                 // The keys can be in any kind of store. The next round tries again.
             }
+
+            pause = pause * 2 < MaxPause ? pause * 2 : MaxPause;
         }
     }
 }

@@ -65,8 +65,10 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
         catch (Exception)
         {
             // Every cause can end: an HSM returns, the AES key is shared or restored, or the stored key is repaired.
-            var again = ActivatorUtilities.CreateInstance<XmlKeyManager>(_services).GetAllKeys().FirstOrDefault(one => one.KeyId == key.KeyId);
-            return use(_reread[key.KeyId] = again ?? key);
+            var newManager = ActivatorUtilities.CreateInstance<XmlKeyManager>(_services);
+            var reread = newManager.GetAllKeys().FirstOrDefault(stored => stored.KeyId == key.KeyId) ?? key;
+            _reread[key.KeyId] = reread;
+            return use(reread);
         }
     }
 
@@ -82,8 +84,8 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 
         public bool IsRevoked => key.IsRevoked;
 
-        public IAuthenticatedEncryptorDescriptor Descriptor => manager.Use(key, one => one.Descriptor);
+        public IAuthenticatedEncryptorDescriptor Descriptor => manager.Use(key, inner => inner.Descriptor);
 
-        public IAuthenticatedEncryptor? CreateEncryptor() => manager.Use(key, one => one.CreateEncryptor());
+        public IAuthenticatedEncryptor? CreateEncryptor() => manager.Use(key, inner => inner.CreateEncryptor());
     }
 }

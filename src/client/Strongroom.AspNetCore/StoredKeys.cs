@@ -16,7 +16,7 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
 
     // The AES key that has decrypted each secret. Without this, each health check would add events to the audit log.
     private readonly ConcurrentDictionary<EncryptedKey, ulong> _handles = new();
-    private readonly ConcurrentDictionary<Guid, bool> _seen = new();
+    private readonly ConcurrentDictionary<Guid, bool> _checkedKeys = new();
 
     /// <param name="Secret">Null unless this package has encrypted the key.</param>
     public sealed record Entry(IKey Key, EncryptedKey? Secret, bool IsUnencrypted);
@@ -29,17 +29,18 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
         return
         [
             .. from key in keys
-            join element in elements.Where(one => one.Name == "key") on key.KeyId equals IdOf(element)
-            select new Entry(key, EncryptedKey.In(element), element.Descendants().Any(one => (bool?)one.Attribute(RequiresEncryption) == true)),
+            join element in elements.Where(node => node.Name == "key") on key.KeyId equals IdOf(element)
+            select new Entry(key, EncryptedKey.In(element), element.Descendants().Any(node => (bool?)node.Attribute(RequiresEncryption) == true)),
         ];
     }
 
     /// <summary>Logs one warning for each unencrypted key that is in use.</summary>
     public void WarnAboutNew(IKey[] keys)
     {
-        foreach (var entry in keys.All(key => _seen.ContainsKey(key.KeyId)) ? [] : Read(keys))
+        var areAllChecked = keys.All(key => _checkedKeys.ContainsKey(key.KeyId));
+        foreach (var entry in areAllChecked ? [] : Read(keys))
         {
-            if (_seen.TryAdd(entry.Key.KeyId, true) && WarningAbout(entry) is { } warning)
+            if (_checkedKeys.TryAdd(entry.Key.KeyId, true) && WarningAbout(entry) is { } warning)
             {
                 services.GetService<ILoggerFactory>()?.CreateLogger("Strongroom.AspNetCore").UnencryptedKey(warning);
             }
@@ -57,17 +58,17 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
     /// <exception cref="CryptographicException">A key can't be read. During an outage, this is a <see cref="HsmKeyUnavailableException"/>.</exception>
     public void RequireReadable(IEnumerable<Entry> entries)
     {
-        HashSet<ulong> present = [];
+        HashSet<ulong> usableHandles = [];
         foreach (var (key, secret, _) in entries.Where(entry => !entry.Key.IsRevoked))
         {
             try
             {
                 if (secret is not null)
                 {
-                    RequireAesKey(secret, present);
+                    RequireAesKey(secret, usableHandles);
                 }
 
-                _ = key.Descriptor;
+                _ = key.Descriptor; // Decrypts the key, or throws.
             }
             catch (Exception failed) when (failed is not HsmKeyUnavailableException)
             {
@@ -79,15 +80,15 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
     private static Guid IdOf(XElement key) => Guid.TryParse((string?)key.Attribute("id"), out var id) ? id : Guid.Empty;
 
     // ASP.NET keeps a decrypted key in memory, so it does not notice that the AES key was deleted or is no longer shared.
-    private void RequireAesKey(EncryptedKey secret, HashSet<ulong> present)
+    private void RequireAesKey(EncryptedKey secret, HashSet<ulong> usableHandles)
     {
         var isKnown = _handles.TryGetValue(secret, out var handle);
-        if (isKnown && !present.Contains(handle))
+        if (isKnown && !usableHandles.Contains(handle))
         {
-            present.UnionWith(calls.Run((keys, cancel) => keys.FindAesGcmAsync(handle, secret.Label, cancel)).Select(key => key.Handle));
+            usableHandles.UnionWith(calls.Run((keys, cancel) => keys.FindAesGcmAsync(handle, secret.Label, cancel)).Select(key => key.Handle));
         }
 
-        if (!isKnown || !present.Contains(handle))
+        if (!isKnown || !usableHandles.Contains(handle))
         {
             _handles[secret] = secret.FindKey(calls).Handle;
         }

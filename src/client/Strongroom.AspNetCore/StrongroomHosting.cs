@@ -25,14 +25,14 @@ public static class StrongroomHosting
     public static IServiceCollection AddStrongroom(this IServiceCollection services, Action<StrongroomOptions>? configure = null)
     {
         var options = services.AddOptions<StrongroomOptions>();
-        if (!services.Any(service => service.ServiceType == typeof(Added)))
+        if (!services.Any(service => service.ServiceType == typeof(AlreadyAdded)))
         {
             options
-                .Configure<IServiceProvider>((one, provider) => one.Bind(provider.GetService<IConfiguration>()))
-                .PostConfigure(one => one.Complete())
+                .Configure<IServiceProvider>((settings, provider) => settings.Bind(provider.GetService<IConfiguration>()))
+                .PostConfigure(settings => settings.Complete())
                 .ValidateOnStart();
-            services.AddSingleton(new Added()).TryAddSingleton(CreateKeyStore);
-            services.AddOptions<Added>().Configure<IServiceProvider>((_, provider) => ReadFiles(provider)).ValidateOnStart();
+            services.AddSingleton(new AlreadyAdded()).TryAddSingleton(CreateKeyStore);
+            services.AddOptions<AlreadyAdded>().Configure<IServiceProvider>((_, provider) => ReadFiles(provider)).ValidateOnStart();
         }
 
         return configure is null ? services : options.Configure(configure).Services;
@@ -89,5 +89,5 @@ public static class StrongroomHosting
         });
     }
 
-    private sealed class Added;
+    private sealed class AlreadyAdded;
 }

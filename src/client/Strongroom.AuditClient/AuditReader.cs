@@ -37,13 +37,13 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     public static async Task<AuditReader> OpenAsync(HsmClient admin, AuditArchive archive, TimeSpan answerWithin, CancellationToken cancel)
     {
         var hsms = await HsmHistory.ListFormerAsync(admin, cancel);
-        var places = (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        var members = (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
         var reader = new AuditReader(hsms, archive);
         try
         {
-            foreach (var place in places)
+            foreach (var member in members)
             {
-                hsms.Add(await reader.AskAsync(admin, place, answerWithin, cancel));
+                hsms.Add(await reader.AskAsync(admin, member, answerWithin, cancel));
             }
         }
         catch
@@ -53,16 +53,16 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         }
 
         // A restored cluster does not know the HSMs that joined after its backup. They left with the restore, like the HSMs that it knows.
-        var latest = hsms.Max(hsm => hsm.Left);
+        var lastDeparture = hsms.Max(hsm => hsm.Left);
         var forgotten = archive.Segments.Select(copy => copy.Hsm).Except(hsms.Select(hsm => hsm.Hsm)).ToArray();
-        hsms.AddRange(forgotten.Select(hsm => new HsmHistory(hsm) { Left = latest }));
+        hsms.AddRange(forgotten.Select(hsm => new HsmHistory(hsm) { Left = lastDeparture }));
         return reader;
     }
 
     /// <summary>Returns the matching events in the order of their time.</summary>
     /// <param name="firstOf">Returns the number of the first wanted event of an HSM. Null: all events.</param>
     public IAsyncEnumerable<AuditEntry> ReadAsync(EntryFilter filter, Func<string, ulong>? firstOf, CancellationToken cancel) =>
-        EventOrder.MergeAsync(Begin(filter, firstOf).Select(search => search.OldestAsync(cancel)), cancel);
+        EventOrder.MergeAsync(BeginSearches(filter, firstOf).Select(search => search.OldestAsync(cancel)), cancel);
 
     /// <summary>Returns the newest matching events, oldest first.</summary>
     /// <param name="takes">A further condition.</param>
@@ -75,13 +75,13 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         CancellationToken cancel
     )
     {
-        List<IAsyncEnumerable<AuditEntry>> found = [];
-        foreach (var search in Begin(filter, firstOf))
+        List<IAsyncEnumerable<AuditEntry>> newestOfEachHsm = [];
+        foreach (var search in BeginSearches(filter, firstOf))
         {
-            found.Add((await search.NewestAsync(count, takes, cancel)).ToAsyncEnumerable());
+            newestOfEachHsm.Add((await search.NewestAsync(count, takes, cancel)).ToAsyncEnumerable());
         }
 
-        return await EventOrder.MergeAsync(found, cancel).TakeLast(count).ToListAsync(cancel);
+        return await EventOrder.MergeAsync(newestOfEachHsm, cancel).TakeLast(count).ToListAsync(cancel);
     }
 
     /// <summary>Returns the keys that were destroyed or renamed while they had a label. It reads all events from <paramref name="since"/> until now.</summary>
@@ -93,7 +93,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     /// <summary>Finds only the logs that are missing or have lost their beginning, without reading events.</summary>
     public async Task<IReadOnlyList<LogGap>> FindAbsentAsync(EntryFilter filter, CancellationToken cancel)
     {
-        foreach (var search in Begin(filter, firstOf: null))
+        foreach (var search in BeginSearches(filter, firstOf: null))
         {
             await search.PlanAsync(cancel);
         }
@@ -111,14 +111,18 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         _clients = [];
     }
 
-    private LogSearch[] Begin(EntryFilter filter, Func<string, ulong>? firstOf)
+    private LogSearch[] BeginSearches(EntryFilter filter, Func<string, ulong>? firstOf)
     {
         _filter = filter;
         return _searches = [.. hsms.Select(hsm => new LogSearch(hsm, ArchiveOf(hsm), filter, firstOf?.Invoke(hsm.Hsm) ?? 0))];
     }
 
     // A new HSM can be given the id of a removed one. The copies under that id then belong to the new HSM.
-    private AuditArchive ArchiveOf(HsmHistory hsm) => hsm.Left is not null && hsms.Any(other => other.Hsm == hsm.Hsm && other.Left is null) ? new() : archive;
+    private AuditArchive ArchiveOf(HsmHistory hsm)
+    {
+        var isIdReused = hsm.Left is not null && hsms.Any(other => other.Hsm == hsm.Hsm && other.Left is null);
+        return isIdReused ? new() : archive;
+    }
 
     private async Task<HsmHistory> AskAsync(HsmClient admin, WireHsmPlace place, TimeSpan answerWithin, CancellationToken cancel)
     {

@@ -13,7 +13,7 @@ namespace Strongroom.AuditClient;
 /// </summary>
 public sealed class AuditSource(HsmClient client) : IAuditFeed
 {
-    private const int Attempts = 5;
+    private const int MaxAttempts = 5;
 
     /// <summary>Returns the segments of the log, its newest signed head, and the HSM's certificates.</summary>
     public Task<ListAuditReply> ListAsync(CancellationToken cancel) => client.ListAuditAsync(cancel);
@@ -53,7 +53,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
                 to.Position = 0;
                 return compressed;
             }
-            catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid && attempt < Attempts)
+            catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid && attempt < MaxAttempts)
             {
                 compressed = !compressed;
             }
@@ -110,7 +110,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     public async ValueTask<uint?> NextAsync(uint segment, CancellationToken cancel)
     {
         var next = (await ListAsync(cancel)).Segments.FirstOrDefault(s => s.Number > segment);
-        return next.Number == 0 ? null : (uint)next.Number;
+        return next.Number == 0 ? null : (uint)next.Number; // Segments are numbered from 1.
     }
 
     private async Task CopyAsync(WireAuditSegment segment, bool compressed, Stream to, CancellationToken cancel)
@@ -130,7 +130,14 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     }
 
     // Whether the next segment begins before the requested entries. Then this segment can be skipped.
-    private static bool EndsBefore(WireAuditSegment[] segments, int index, ulong first, DateTimeOffset? since) =>
-        index + 1 < segments.Length
-        && (segments[index + 1].FirstSequence <= first || (since is { } time && AuditTime.FromMicroseconds((long)segments[index + 1].Opened) <= time));
+    private static bool EndsBefore(WireAuditSegment[] segments, int index, ulong first, DateTimeOffset? since)
+    {
+        if (index + 1 >= segments.Length)
+        {
+            return false;
+        }
+
+        var next = segments[index + 1];
+        return next.FirstSequence <= first || (since is { } time && AuditTime.FromMicroseconds((long)next.Opened) <= time);
+    }
 }

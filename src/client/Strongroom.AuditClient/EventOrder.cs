@@ -14,36 +14,36 @@ public static class EventOrder
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var open = logs.Select(log => log.GetAsyncEnumerator(cancel)).ToList();
+        var readers = logs.Select(log => log.GetAsyncEnumerator(cancel)).ToList();
         try
         {
             // Contains the next event of each log, sorted by time.
-            var next = new PriorityQueue<IAsyncEnumerator<AuditEntry>, (DateTimeOffset, string)>();
-            foreach (var log in open)
+            var byTime = new PriorityQueue<IAsyncEnumerator<AuditEntry>, (DateTimeOffset, string)>();
+            foreach (var log in readers)
             {
-                await AdvanceAsync(next, log);
+                await AdvanceAsync(byTime, log);
             }
 
-            while (next.TryDequeue(out var first, out _))
+            while (byTime.TryDequeue(out var earliest, out _))
             {
-                yield return first.Current;
-                await AdvanceAsync(next, first);
+                yield return earliest.Current;
+                await AdvanceAsync(byTime, earliest);
             }
         }
         finally
         {
-            foreach (var log in open)
+            foreach (var log in readers)
             {
                 await log.DisposeAsync();
             }
         }
     }
 
-    private static async Task AdvanceAsync(PriorityQueue<IAsyncEnumerator<AuditEntry>, (DateTimeOffset, string)> next, IAsyncEnumerator<AuditEntry> log)
+    private static async Task AdvanceAsync(PriorityQueue<IAsyncEnumerator<AuditEntry>, (DateTimeOffset, string)> byTime, IAsyncEnumerator<AuditEntry> log)
     {
         if (await log.MoveNextAsync())
         {
-            next.Enqueue(log, (log.Current.Event.Time, log.Current.Log.Hsm));
+            byTime.Enqueue(log, (log.Current.Event.Time, log.Current.Log.Hsm));
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Strongroom.AuditClient;
 public static class FilterText
 {
     /// <summary>The next step if no key has a label.</summary>
-    public const string UnknownLabelStep = EarlierKeys + " For a KMS key, run `strongroom trail list --key KEY`.";
+    public const string UnknownLabelStep = EarlierKeys + " For a KMS key, run `strongroom trail list --kms-key KEY`.";
 
     private const string EarlierKeys = "Keys that were deleted or renamed before release 0.11.0 are found only by their references.";
 
@@ -18,10 +18,10 @@ public static class FilterText
     {
         var filter = new EntryFilter(
             user?.ToLowerInvariant(),
-            Operation: operation is null ? null : OperationOf(operation),
+            Operation: operation is null ? null : ParseOperation(operation),
             Result: result is null ? null : ResultOf(result),
-            From: since is null ? null : TypedTime.Parse(since, DateTimeOffset.UtcNow) ?? throw NotATime("--since", since),
-            Until: until is null ? null : TypedTime.ParseEnd(until, DateTimeOffset.UtcNow) ?? throw NotATime("--until", until)
+            From: since is null ? null : RequireTime(TypedTime.Parse(since, DateTimeOffset.UtcNow), "--since", since),
+            Until: until is null ? null : RequireTime(TypedTime.ParseEnd(until, DateTimeOffset.UtcNow), "--until", until)
         );
         return filter.From > filter.Until ? throw new FormatException($"The period is empty: --since {since} is after --until {until}") : filter;
     }
@@ -29,36 +29,36 @@ public static class FilterText
     /// <summary>Says which keys a search by label has selected, and which it can't find. Every reader that accepts a label must show this.</summary>
     public static string DescribeLabel(IEnumerable<ulong> keys)
     {
-        var named = string.Join(", ", keys.Order().Select(key => $"0x{key:x16}"));
-        return $"This search covers these keys, which have or had the label: {named}. {EarlierKeys}";
+        var references = string.Join(", ", keys.Order().Select(key => $"0x{key:x16}"));
+        return $"This search covers these keys, which have or had the label: {references}. {EarlierKeys}";
     }
 
     // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.
-    private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? (uint)Number("--result", name);
+    private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? ParseResultNumber(name);
 
-    private static AuditOperation OperationOf(string name) =>
-        Enum.TryParse<AuditOperation>(name.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out var operation)
-        && Enum.IsDefined(operation)
-        && operation != AuditOperation.None
-            ? operation
-            : throw new FormatException(
-                $"--operation: there is no operation {name}. Known operations: {string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1))}"
-            );
+    private static AuditOperation ParseOperation(string name)
+    {
+        var isParsed = Enum.TryParse<AuditOperation>(name.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out var operation);
+        if (isParsed && Enum.IsDefined(operation) && operation != AuditOperation.None)
+        {
+            return operation;
+        }
 
-    private static ulong Number(string option, string text) =>
-        TryNumber(text, out var number) ? number : throw new FormatException($"{option}: {text} is neither a number nor a known name");
+        var names = string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1));
+        throw new FormatException($"--operation: there is no operation {name}. Known operations: {names}");
+    }
+
+    private static uint ParseResultNumber(string text) =>
+        TryNumber(text, out var number) ? (uint)number : throw new FormatException($"--result: {text} is neither a number nor a known name");
 
     /// <summary>Parses a decimal number, or a hexadecimal one after 0x.</summary>
     public static bool TryNumber(string text, out ulong number)
     {
         var isHex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
-        return ulong.TryParse(
-            isHex ? text.AsSpan(2) : text,
-            isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out number
-        );
+        var style = isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None;
+        return ulong.TryParse(isHex ? text.AsSpan(2) : text, style, CultureInfo.InvariantCulture, out number);
     }
 
-    private static FormatException NotATime(string option, string text) => new($"{option}: {text} is not a time; write {TypedTime.Forms}");
+    private static DateTimeOffset RequireTime(DateTimeOffset? parsed, string option, string text) =>
+        parsed ?? throw new FormatException($"{option}: {text} is not a time; write {TypedTime.Forms}");
 }

@@ -25,15 +25,12 @@ public sealed record HsmHistory(string Hsm)
         var history = new HsmHistory(hsm) { Segments = segments };
         try
         {
-            segments.AddRange(
-                (await source.ListAsync(cancel)).Segments.Select(listed => new SegmentCopy(hsm, (uint)listed.Number, (to, _, stop) =>
-                    history.CopyAsync(source, listed, to, stop)
-                )
-                {
-                    // An HSM lists a damaged segment with the number 0.
-                    Start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened)),
-                })
-            );
+            foreach (var listed in (await source.ListAsync(cancel)).Segments)
+            {
+                // An HSM lists a damaged segment with the number 0.
+                (ulong, DateTimeOffset)? start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened));
+                segments.Add(new(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop)) { Start = start });
+            }
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {
@@ -54,7 +51,7 @@ public sealed record HsmHistory(string Hsm)
             do
             {
                 page = await admin.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(former.LastOrDefault()?.Hsm ?? ""), cancel);
-                former.AddRange(page.Hsms.Select(one => new HsmHistory(one.Hsm) { Left = AuditTime.FromMicroseconds((long)one.Left) }));
+                former.AddRange(page.Hsms.Select(listed => new HsmHistory(listed.Hsm) { Left = AuditTime.FromMicroseconds((long)listed.Left) }));
             } while (page.Hsms.Length > 0);
         }
         catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)

@@ -39,7 +39,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     {
         if (_segments.Count == 0)
         {
-            NoteEnd();
+            AddGapAtEnd();
             return [];
         }
 
@@ -47,9 +47,9 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         if (wanted is [0, ..] && _segments[0][0].Number > 1)
         {
             var start = await _segments.StartAsync(0, cancel);
-            if (!(start?.Sequence <= first))
+            if (start is null || start.Value.Sequence > first)
             {
-                NoteAbsent(null, start?.Time, "the HSM no longer has them");
+                AddAbsentGap(null, start?.Time, "the HSM no longer has them");
             }
         }
 
@@ -59,7 +59,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     private async IAsyncEnumerable<AuditEntry> ReadAsync(int index, [EnumeratorCancellation] CancellationToken cancel)
     {
         EventRecord? last = null;
-        var isOnlyShort = false;
+        var isEarlyExport = false;
         var isWhole = false;
         var isNewest = index == _segments.Count - 1;
         _segments.Failure = null;
@@ -67,7 +67,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         {
             using var reader = await _segments.OpenAsync(copy, long.MaxValue, cancel);
             var scan = new SegmentScan();
-            foreach (var entry in scan.Read(reader).Where(entry => !(entry.Event.Sequence <= last?.Sequence)))
+            foreach (var entry in scan.Read(reader).Where(entry => last is null || entry.Event.Sequence > last.Sequence))
             {
                 last = entry.Event;
                 _outline.Take(entry);
@@ -78,26 +78,26 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             }
 
             // An earlier export has only the beginning of the segment that was open then.
-            isOnlyShort = archive.Unreachable is not null && copy.Start is null && !scan.IsBroken && _segments.Failure is null;
+            isEarlyExport = archive.Unreachable is not null && copy.Start is null && !scan.IsBroken && _segments.Failure is null;
             var isOpenInHsm = history.Segments is [.., var open] && copy == open;
             isWhole = scan.IsClosed || (isOpenInHsm && !scan.IsBroken && _segments.Failure is null);
         }
 
         if (!isNewest)
         {
-            await NoteHoleAsync(index, last, isWhole, isOnlyShort, cancel);
+            await AddGapAfterAsync(index, last, isWhole, isEarlyExport, cancel);
         }
         else if (!isWhole && (history.Segments.Count > 0 || _segments.Failure is not null))
         {
-            NoteUnread(index, last?.Time, history.Left, _segments.Failure);
+            AddUnreadGap(index, last?.Time, history.Left, _segments.Failure);
         }
         else if (history.Segments.Count == 0)
         {
-            NoteEnd();
+            AddGapAtEnd();
         }
     }
 
-    private async Task NoteHoleAsync(int index, EventRecord? last, bool isWhole, bool isOnlyShort, CancellationToken cancel)
+    private async Task AddGapAfterAsync(int index, EventRecord? last, bool isWhole, bool isEarlyExport, CancellationToken cancel)
     {
         if (isWhole && _segments[index + 1][0].Number == _segments[index][0].Number + 1)
         {
@@ -106,59 +106,57 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
 
         // A crash leaves a segment without its end, but the next one continues the numbers of the events.
         var failure = _segments.Failure;
-        var end = last is null ? await _segments.StartAsync(index, cancel) : (last.Sequence + 1, last.Time);
-        var next = await _segments.StartAsync(index + 1, cancel);
-        if (end?.Sequence >= next?.Sequence)
+        var gapStart = last is null ? await _segments.StartAsync(index, cancel) : (last.Sequence + 1, last.Time);
+        var nextStart = await _segments.StartAsync(index + 1, cancel);
+        if (gapStart?.Sequence >= nextStart?.Sequence)
         {
             return;
         }
 
-        if (isWhole || isOnlyShort)
+        if (isWhole || isEarlyExport)
         {
-            NoteAbsent(end?.Time, next?.Time, "the HSM no longer has them");
+            AddAbsentGap(gapStart?.Time, nextStart?.Time, "the HSM no longer has them");
             return;
         }
 
-        NoteUnread(index, end?.Time, next?.Time, failure);
+        AddUnreadGap(index, gapStart?.Time, nextStart?.Time, failure);
     }
 
-    private void NoteUnread(int index, DateTimeOffset? since, DateTimeOffset? until, string? failure) =>
-        Note(
-            failure is null ? GapCause.Damaged : GapCause.Unreachable,
-            since,
-            until,
-            failure ?? $"segment {_segments[index][0].Number} is damaged or incomplete"
-        );
+    private void AddUnreadGap(int index, DateTimeOffset? since, DateTimeOffset? until, string? failure)
+    {
+        var cause = failure is null ? GapCause.Damaged : GapCause.Unreachable;
+        AddGap(cause, since, until, failure ?? $"segment {_segments[index][0].Number} is damaged or incomplete");
+    }
 
     // For an HSM that has not listed its log.
-    private void NoteEnd()
+    private void AddGapAtEnd()
     {
-        var last = _outline.Last?.Event.Time;
+        var lastEventTime = _outline.Last?.Event.Time;
         if (history.Silence is { } silence)
         {
-            Note(GapCause.Unreachable, last, null, $"the HSM does not answer: {silence}");
+            AddGap(GapCause.Unreachable, lastEventTime, null, $"the HSM does not answer: {silence}");
         }
         else if (_segments.Count == 0)
         {
-            NoteAbsent(null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
+            AddAbsentGap(null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
         }
-        else if (!_outline.EndsWithErasure && !(last >= history.Left))
+        else if (!_outline.EndsWithErasure && !(lastEventTime >= history.Left))
         {
-            Note(GapCause.UnknownEnd, last, history.Left, "the HSM has left the cluster, and the copy of its log does not end with its erasure");
+            AddGap(GapCause.UnknownEnd, lastEventTime, history.Left, "the HSM has left the cluster, and the copy of its log does not end with its erasure");
         }
     }
 
-    private void Note(GapCause cause, DateTimeOffset? since, DateTimeOffset? until, string reason) =>
+    private void AddGap(GapCause cause, DateTimeOffset? since, DateTimeOffset? until, string reason) =>
         _gaps.Add(LogGap.Of(history.Hsm, cause, $"The events of {history.Hsm}", since, until, $"{reason.TrimEnd('.')}. {archive.Unreachable}".TrimEnd()));
 
-    private void NoteAbsent(DateTimeOffset? since, DateTimeOffset? until, string reason)
+    private void AddAbsentGap(DateTimeOffset? since, DateTimeOffset? until, string reason)
     {
         if (until <= archive.ExpiredBefore)
         {
-            Note(GapCause.Expired, since, until, "their retention has ended");
+            AddGap(GapCause.Expired, since, until, "their retention has ended");
             return;
         }
 
-        Note(archive.Unreachable is null ? GapCause.Deleted : GapCause.Unreachable, since, until, reason);
+        AddGap(archive.Unreachable is null ? GapCause.Deleted : GapCause.Unreachable, since, until, reason);
     }
 }

@@ -26,33 +26,33 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? left, CancellationToken cancel)
     {
         // An HSM lists the starts of its segments. Each other start costs a download, which a search for recent events avoids.
-        var unlisted = _segments.TakeWhile(segment => segment[0].Start is null).Count();
-        var endOfUnlisted = ListedStart(unlisted)?.Time ?? left;
-        var from = first == 0 ? 0 : Math.Max(0, await BisectAsync(Count, start => !(start?.Sequence <= first), cancel) - 1);
+        var unlistedCount = _segments.TakeWhile(segment => segment[0].Start is null).Count();
+        var endOfUnlisted = ListedStart(unlistedCount)?.Time ?? left;
+        var firstIndex = first == 0 ? 0 : await FindSegmentWithAsync(first, cancel);
         if (since - endOfUnlisted > ClockMargin)
         {
-            from = Math.Max(from, Math.Min(unlisted, Count - 1));
+            firstIndex = Math.Max(firstIndex, Math.Min(unlistedCount, Count - 1));
         }
 
         // A clock can be set back, so times can't be bisected.
         var needsStarts = since is not null || endOfUnlisted - until > ClockMargin;
-        var times = new DateTimeOffset?[Count];
-        for (var index = from; index < Count; index++)
+        var startTimes = new DateTimeOffset?[Count];
+        for (var index = firstIndex; index < Count; index++)
         {
-            times[index] = (needsStarts ? await StartAsync(index, cancel) : ListedStart(index))?.Time;
+            startTimes[index] = (needsStarts ? await StartAsync(index, cancel) : ListedStart(index))?.Time;
         }
 
-        return [.. Enumerable.Range(from, Count - from).Where(IsWanted)];
+        return [.. Enumerable.Range(firstIndex, Count - firstIndex).Where(IsWanted)];
 
         bool IsWanted(int index)
         {
-            var before = times.ElementAtOrDefault(index - 1);
-            var own = times[index];
-            var next = times.ElementAtOrDefault(index + 1);
-            var later = times.ElementAtOrDefault(index + 2);
-            var isEarly = next < since && later < since;
-            var isLate = before - until > ClockMargin && own - until > ClockMargin && next is not null;
-            return next < own || !(isEarly || isLate);
+            var previousStart = startTimes.ElementAtOrDefault(index - 1);
+            var start = startTimes[index];
+            var nextStart = startTimes.ElementAtOrDefault(index + 1);
+            var startAfterNext = startTimes.ElementAtOrDefault(index + 2);
+            var isEarly = nextStart < since && startAfterNext < since;
+            var isLate = previousStart - until > ClockMargin && start - until > ClockMargin && nextStart is not null;
+            return nextStart < start || !(isEarly || isLate);
         }
     }
 
@@ -98,16 +98,25 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
 
     private (ulong Sequence, DateTimeOffset Time)? ListedStart(int index) => _segments.ElementAtOrDefault(index)?[0].Start;
 
-    // Returns the first index below `end` whose start passes the test, or `end`.
-    private async Task<int> BisectAsync(int end, Func<(ulong Sequence, DateTimeOffset Time)?, bool> passes, CancellationToken cancel)
+    // Bisects for the last segment that is known to start at or before an event. Returns 0 if there is none.
+    private async Task<int> FindSegmentWithAsync(ulong sequence, CancellationToken cancel)
     {
         var low = 0;
-        while (low < end)
+        var high = Count;
+        while (low < high)
         {
-            var middle = (low + end) / 2;
-            (low, end) = passes(await StartAsync(middle, cancel)) ? (low, middle) : (middle + 1, end);
+            var middle = (low + high) / 2;
+            var start = await StartAsync(middle, cancel);
+            if (start?.Sequence <= sequence)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
         }
 
-        return low;
+        return Math.Max(0, low - 1);
     }
 }

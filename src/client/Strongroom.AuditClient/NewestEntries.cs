@@ -21,20 +21,17 @@ public static class NewestEntries
         var found = new List<AuditEntry>();
         for (var i = segments.Count - 1; i >= 0 && found.Count < count; i--)
         {
-            var newest = new Queue<AuditEntry>();
-            await foreach (var entry in read(segments[i]))
+            var newestOfSegment = new Queue<AuditEntry>();
+            await foreach (var entry in read(segments[i]).Where(takes))
             {
-                if (takes(entry))
+                newestOfSegment.Enqueue(entry);
+                if (newestOfSegment.Count > count - found.Count)
                 {
-                    newest.Enqueue(entry);
-                    if (newest.Count > count - found.Count)
-                    {
-                        newest.Dequeue();
-                    }
+                    newestOfSegment.Dequeue();
                 }
             }
 
-            found.InsertRange(0, newest);
+            found.InsertRange(0, newestOfSegment);
         }
 
         return found;

@@ -11,9 +11,9 @@ public sealed class ApprovalKey : IDisposable
     /// <summary>Bytes of what is signed.</summary>
     public const int ValueSize = 32;
 
-    private const string Rsa = "1.2.840.113549.1.1.1";
-    private const string Ec = "1.2.840.10045.2.1";
-    private const string Edwards = "1.3.101.112";
+    private const string RsaOid = "1.2.840.113549.1.1.1";
+    private const string EcOid = "1.2.840.10045.2.1";
+    private const string Ed25519Oid = "1.3.101.112";
 
     private readonly IDisposable _key;
     private readonly Func<byte[], byte[]> _sign;
@@ -36,19 +36,19 @@ public sealed class ApprovalKey : IDisposable
         var (algorithm, key) = Read(pkcs8.ToArray());
         switch (algorithm)
         {
-            case Rsa:
+            case RsaOid:
                 var rsa = RSA.Create();
                 rsa.ImportPkcs8PrivateKey(pkcs8, out _);
                 return new ApprovalKey(rsa, rsa.ExportSubjectPublicKeyInfo(), value =>
                     rsa.SignHash(value, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
                 );
-            case Ec:
+            case EcOid:
                 var ec = ECDsa.Create();
                 ec.ImportPkcs8PrivateKey(pkcs8, out _);
                 return ec.ExportParameters(false).Curve.Oid.Value == ECCurve.NamedCurves.nistP256.Oid.Value
                     ? new ApprovalKey(ec, ec.ExportSubjectPublicKeyInfo(), value => ec.SignHash(value, DSASignatureFormat.Rfc3279DerSequence))
                     : throw new CryptographicException("The key's curve is not P-256.");
-            case Edwards:
+            case Ed25519Oid:
                 var pair = new InstanceKeyPair(new AsnReader(key, AsnEncodingRules.DER).ReadOctetString());
                 byte[] prefix = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00]; // RFC 8410, section 4
                 return new ApprovalKey(pair, [.. prefix, .. pair.PublicKey], value => pair.Sign(value));
@@ -74,7 +74,7 @@ public sealed class ApprovalKey : IDisposable
         try
         {
             var info = new AsnReader(pkcs8, AsnEncodingRules.DER).ReadSequence();
-            _ = info.ReadInteger();
+            _ = info.ReadInteger(); // the version
             return (info.ReadSequence().ReadObjectIdentifier(), info.ReadOctetString());
         }
         catch (AsnContentException error)

@@ -32,9 +32,10 @@ public sealed record ApprovalRequest(string Cluster, string Hsm, QuorumService S
         try
         {
             var reader = new CborReader(approvalData, CborConformanceMode.Canonical);
-            var fields = reader.ReadStartArray();
+            var fieldCount = reader.ReadStartArray();
             var format = reader.ReadInt32();
-            if ((format, fields) is not ((Format, 8) or (FormatWithOperation, 11)))
+            var isKnownFormat = (format == Format && fieldCount == 8) || (format == FormatWithOperation && fieldCount == 11);
+            if (!isKnownFormat)
             {
                 throw new InvalidDataException($"The approval data has format {format}, which this release does not know.");
             }

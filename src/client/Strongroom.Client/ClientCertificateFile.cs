@@ -31,7 +31,7 @@ public static class ClientCertificateFile
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(certificates);
-        var own = OperatingSystem.IsWindows() ? SchannelCertificate.Import(certificates, key) : X509Certificate2.CreateFromPem(certificates, key);
-        return Files.CertificateContext.Create(own, chain);
+        var leaf = OperatingSystem.IsWindows() ? SchannelCertificate.Import(certificates, key) : X509Certificate2.CreateFromPem(certificates, key);
+        return Files.CertificateContext.Create(leaf, chain);
     }
 }

@@ -18,9 +18,9 @@ internal static class ClusterConfigurationFile
 
     public static HsmClientOptions Read(string path, string? cluster)
     {
-        var (options, follows) = Read(path, cluster, entry => (ReadOptions(entry), entry["learned_file"] is not null));
+        var (options, hasLearnedFile) = Read(path, cluster, entry => (ReadOptions(entry), entry["learned_file"] is not null));
         var fullPath = Path.GetFullPath(path);
-        if (follows && options.ClusterId is { } id && FollowedCluster.Find(path, id) is { } followed)
+        if (hasLearnedFile && options.ClusterId is { } id && FollowedCluster.Find(path, id) is { } followed)
         {
             return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
         }
@@ -31,16 +31,7 @@ internal static class ClusterConfigurationFile
         };
     }
 
-    public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root =>
-        {
-            JsonNode[] known = [.. root["clusters"]!.AsArray().OfType<JsonNode>()];
-            JsonNode[] wanted = [.. known.Where(entry => cluster is null || Text(entry["cluster"] ?? entry, "cluster_id") == cluster)];
-            return wanted is [var only]
-                ? read(only)
-                : throw new InvalidDataException(
-                    $"{path} has {wanted.Length} clusters{(cluster is null ? "; specify the id of one of them" : $" with the id {cluster}")}."
-                );
-        });
+    public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => read(SelectCluster(root, path, cluster)));
 
     public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string host) =>
         [.. hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true).Select(hsm => new DnsEndPoint(Text(hsm!, host)!, Port(hsm!["port"])))];
@@ -73,21 +64,30 @@ internal static class ClusterConfigurationFile
         }
     }
 
+    private static JsonNode SelectCluster(JsonNode root, string path, string? id)
+    {
+        var entries = root["clusters"]!.AsArray().OfType<JsonNode>();
+        JsonNode[] matches = [.. entries.Where(entry => id is null || Text(entry["cluster"] ?? entry, "cluster_id") == id)];
+        var detail = id is null ? "; specify the id of one of them" : $" with the id {id}";
+        return matches is [var only] ? only : throw new InvalidDataException($"{path} has {matches.Length} clusters{detail}.");
+    }
+
     private static ClusterTrust ReadTrust(JsonNode entry)
     {
-        var (cluster, ca) = entry["cluster"] is { } inner ? (inner, "hsm_ca_file") : (entry, "ca_file");
+        var cluster = entry["cluster"] ?? entry;
+        var caMember = entry["cluster"] is null ? "ca_file" : "hsm_ca_file";
         return Text(cluster, "cluster_key_sha256") is { } key
-            ? ClusterTrust.FromFile(Text(cluster, ca)!, key, Text(cluster, "next_cluster_key_sha256"))
-            : ClusterTrust.FromFile(Text(cluster, ca)!, null);
+            ? ClusterTrust.FromFile(Text(cluster, caMember)!, key, Text(cluster, "next_cluster_key_sha256"))
+            : ClusterTrust.FromFile(Text(cluster, caMember)!, null);
     }
 
     private static HsmClientOptions ReadOptions(JsonNode entry)
     {
-        var (cluster, hsms, host) = entry["cluster"] is { } inner ? (inner, "servers", "hostname") : (entry, "hsms", "address");
+        var (cluster, hsmsMember, hostMember) = entry["cluster"] is { } inner ? (inner, "servers", "hostname") : (entry, "hsms", "address");
         return new()
         {
             ClusterId = Text(cluster, "cluster_id"),
-            Hsms = Resolve(ReadAddresses(cluster[hsms]!, host)),
+            Hsms = Resolve(ReadAddresses(cluster[hsmsMember]!, hostMember)),
             Zone = Text(cluster, "zone"),
             TriesAgain = cluster["options"] is not JsonObject options || Text(options, "retry_mode") != "off",
             Trust = ReadTrust(entry),
@@ -100,21 +100,21 @@ internal static class ClusterConfigurationFile
     // An HSM that was taken out of DNS is left out, unless it is the only one.
     private static IPEndPoint[] Resolve(IReadOnlyList<DnsEndPoint> hsms)
     {
-        var found = new List<IPEndPoint>();
-        SocketException? unknown = null;
+        var addresses = new List<IPEndPoint>();
+        SocketException? lastFailure = null;
         foreach (var hsm in hsms)
         {
             try
             {
-                found.Add(NamedEndPoint.Resolve(hsm.Host, hsm.Port));
+                addresses.Add(NamedEndPoint.Resolve(hsm.Host, hsm.Port));
             }
             catch (SocketException error)
             {
-                unknown = error;
+                lastFailure = error;
             }
         }
 
-        return found.Count == 0 && unknown is not null ? throw unknown : [.. found];
+        return addresses.Count == 0 && lastFailure is not null ? throw lastFailure : [.. addresses];
     }
 
     // Some tools write the port as a string.

@@ -54,7 +54,9 @@ public sealed class ClusterFacts
             return this;
         }
 
-        return new(learned.Key, NextKey == basis.NextKey ? learned.NextKey : NextKey, Hsms.SequenceEqual(basis.Hsms) ? learned.Hsms : Hsms);
+        var nextKey = NextKey == basis.NextKey ? learned.NextKey : NextKey;
+        var hsms = Hsms.SequenceEqual(basis.Hsms) ? learned.Hsms : Hsms;
+        return new(learned.Key, nextKey, hsms);
     }
 
     /// <summary>If the reply lacks the address that was asked, the client comes through NAT. It then keeps its addresses. Host names are always kept.</summary>

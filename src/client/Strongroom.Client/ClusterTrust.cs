@@ -131,7 +131,9 @@ public sealed class ClusterTrust
         };
         foreach (var anchor in _anchors)
         {
-            var store = anchor.SubjectName.RawData.AsSpan().SequenceEqual(anchor.IssuerName.RawData) ? policy.CustomTrustStore : policy.ExtraStore;
+            // A chain must end at a self-issued root. An intermediate CA only helps to build the chain.
+            var isSelfIssued = anchor.SubjectName.RawData.AsSpan().SequenceEqual(anchor.IssuerName.RawData);
+            var store = isSelfIssued ? policy.CustomTrustStore : policy.ExtraStore;
             store.Add(anchor);
         }
 
@@ -164,18 +166,19 @@ public sealed class ClusterTrust
 
         var key = KeySha256(certificate);
         var configuredKeys = _nextKeySha256 is null ? _keySha256 : $"{_keySha256} and {_nextKeySha256}";
-        return _keySha256 is null || HasKey(key)
+        var isAccepted = _keySha256 is null || IsConfiguredKey(key);
+        return isAccepted
             ? null
             : $"its certificate is valid under the customer CA, but belongs to another server or cluster: key SHA-256 {key}, configured {configuredKeys}";
     }
 
-    private bool HasKey(string key) =>
+    private bool IsConfiguredKey(string key) =>
         string.Equals(key, _keySha256, StringComparison.OrdinalIgnoreCase) || string.Equals(key, _nextKeySha256, StringComparison.OrdinalIgnoreCase);
 
     private string? RefuseByKey(X509Certificate2 certificate)
     {
         var key = KeySha256(certificate);
-        if (!HasKey(key))
+        if (!IsConfiguredKey(key))
         {
             return $"its key has the SHA-256 {key}. {Stale}";
         }

@@ -143,14 +143,11 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
         string manufacturerRoot,
         WireAdminWord[] words,
         CancellationToken cancel = default
-    ) =>
-        (
-            await CallAsync<AdmitRemoteHsmRequest, AdmitRemoteHsmReply>(
-                    new(application, ownerCertificate, manufacturerCertificate, ownerRoot, manufacturerRoot, words),
-                    cancel
-                )
-                .ConfigureAwait(false)
-        ).Admission;
+    )
+    {
+        var request = new AdmitRemoteHsmRequest(application, ownerCertificate, manufacturerCertificate, ownerRoot, manufacturerRoot, words);
+        return (await CallAsync<AdmitRemoteHsmRequest, AdmitRemoteHsmReply>(request, cancel).ConfigureAwait(false)).Admission;
+    }
 
     /// <summary>Makes the admitted HSM open the cluster's store and start to serve.</summary>
     public Task JoinAsync(ReadOnlyMemory<byte> admission, CancellationToken cancel = default) =>
@@ -235,17 +232,21 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
 
     /// <summary>Makes the HSM restart into the installed program without being sealed.</summary>
     /// <returns>Why it can't, or null.</returns>
-    public async Task<string?> RestartAsync(string program, bool checkOnly, CancellationToken cancel = default) =>
-        await CallAsync<RestartRequest, RestartReply>(new(program, checkOnly), cancel).ConfigureAwait(false) is { Obstacle: not "" } reply
-            ? reply.Obstacle
-            : null;
+    public async Task<string?> RestartAsync(string program, bool checkOnly, CancellationToken cancel = default)
+    {
+        var reply = await CallAsync<RestartRequest, RestartReply>(new(program, checkOnly), cancel).ConfigureAwait(false);
+        return reply.Obstacle == "" ? null : reply.Obstacle;
+    }
 
     /// <summary>Makes the HSM check the approvals of a job, and do its part.</summary>
     public Task RunJobAsync(RunJobRequest request, CancellationToken cancel = default) => CallAsync<RunJobRequest, RunJobReply>(request, cancel);
 
     /// <summary>Returns the request for these operations. Returns null if there is none and <paramref name="request"/> does not ask to create it.</summary>
-    public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default) =>
-        (await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false)).Requests is [var found] ? found : null;
+    public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default)
+    {
+        var reply = await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false);
+        return reply.Requests is [var found] ? found : null;
+    }
 
     /// <summary>Checks passwords, and permits nothing. See CheckAdmins in docs/reference/protocol.md.</summary>
     public Task CheckAdminsAsync(WireAdminWord[] words, string copy, CancellationToken cancel = default) =>
@@ -296,39 +297,30 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     private async Task<Connection> ConnectAsync(CancellationToken cancel)
     {
         await _connecting.WaitAsync(cancel).ConfigureAwait(false);
+        using var releasedOnExit = new EnteredSemaphore(_connecting);
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (_connection is { IsOpen: true } open)
+        {
+            return open;
+        }
+
+        if (_connection is { } broken)
+        {
+            _connection = null;
+            await broken.DisposeAsync().ConfigureAwait(false);
+        }
+
+        Socket socket;
         try
         {
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (_connection is { IsOpen: true } open)
-            {
-                return open;
-            }
-
-            if (_connection is { } broken)
-            {
-                _connection = null;
-                await broken.DisposeAsync().ConfigureAwait(false);
-            }
-
-            Socket socket;
-            try
-            {
-                socket = await UnixSocketClient.ConnectAsync(socketPath, cancel).ConfigureAwait(false);
-            }
-            catch (SocketException e)
-            {
-                throw new HsmUnreachableException(
-                    $"no HSM answers at {socketPath}: {(File.Exists(socketPath) ? e.Message : "it is not running or is still starting")}",
-                    mayHaveTakenEffect: false,
-                    e
-                );
-            }
-
-            return _connection = new Connection(new NetworkStream(socket, ownsSocket: true), socketPath, new SeenPosition());
+            socket = await UnixSocketClient.ConnectAsync(socketPath, cancel).ConfigureAwait(false);
         }
-        finally
+        catch (SocketException e)
         {
-            _connecting.Release();
+            var cause = File.Exists(socketPath) ? e.Message : "it is not running or is still starting";
+            throw new HsmUnreachableException($"no HSM answers at {socketPath}: {cause}", mayHaveTakenEffect: false, e);
         }
+
+        return _connection = new Connection(new NetworkStream(socket, ownsSocket: true), socketPath, new SeenPosition());
     }
 }

@@ -15,10 +15,10 @@ namespace Strongroom.Client;
 public sealed class FollowedCluster
 {
     private const int Format = 1;
-    private const UnixFileMode Everyone = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode ReadableByAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     // All clients of a process share one object, so that a new client also has the facts that could not be written.
-    private static readonly ConcurrentDictionary<(string Configuration, string Cluster), FollowedCluster> Known = new();
+    private static readonly ConcurrentDictionary<(string Configuration, string Cluster), FollowedCluster> Instances = new();
 
     private readonly string _configuration;
     private readonly string _cluster;
@@ -45,7 +45,7 @@ public sealed class FollowedCluster
     /// <exception cref="InvalidDataException">The file is not valid, or lacks the cluster.</exception>
     public static FollowedCluster? Find(string configuration, string cluster) =>
         ClusterConfigurationFile.Read(configuration, cluster, ReadStored) is { LearnedFile: not null } stored
-            ? Known.GetOrAdd((Path.GetFullPath(configuration), cluster), key => new(key.Configuration, key.Cluster, stored))
+            ? Instances.GetOrAdd((Path.GetFullPath(configuration), cluster), key => new(key.Configuration, key.Cluster, stored))
             : null;
 
     /// <summary>Returns the configured facts with the learned changes. It reads the files again, because other programs change them.</summary>
@@ -107,7 +107,7 @@ public sealed class FollowedCluster
             {
                 if (!OperatingSystem.IsWindows())
                 {
-                    File.SetUnixFileMode(stream.SafeFileHandle, Everyone | WritersOf(Path.GetDirectoryName(Path.GetFullPath(file))!));
+                    File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll | WritersOf(Path.GetDirectoryName(Path.GetFullPath(file))!));
                 }
 
                 stream.Write(Encoding.UTF8.GetBytes(text));
@@ -127,8 +127,8 @@ public sealed class FollowedCluster
     private static UnixFileMode WritersOf(string folder)
     {
         var mode = File.GetUnixFileMode(folder);
-        var passed = mode.HasFlag(UnixFileMode.SetGroup) ? UnixFileMode.GroupWrite | UnixFileMode.OtherWrite : UnixFileMode.OtherWrite;
-        return mode.HasFlag(UnixFileMode.StickyBit) ? UnixFileMode.None : mode & passed;
+        var inherited = mode.HasFlag(UnixFileMode.SetGroup) ? UnixFileMode.GroupWrite | UnixFileMode.OtherWrite : UnixFileMode.OtherWrite;
+        return mode.HasFlag(UnixFileMode.StickyBit) ? UnixFileMode.None : mode & inherited;
     }
 
     // A client that follows the cluster recognises it only by its key, so it needs one.
@@ -150,14 +150,14 @@ public sealed class FollowedCluster
     {
         try
         {
-            return File.Exists(file) ? ClusterConfigurationFile.Parse(file, Apply) : configured;
+            return File.Exists(file) ? ClusterConfigurationFile.Parse(file, ApplyLearned) : configured;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             return configured;
         }
 
-        ClusterFacts Apply(JsonNode root) =>
+        ClusterFacts ApplyLearned(JsonNode root) =>
             (int?)root["format"] == Format ? configured.With(ClusterFacts.Read(root["configured"]!), ClusterFacts.Read(root["learned"]!)) : configured;
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client.Connections;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
@@ -18,14 +19,8 @@ public sealed partial class HsmClient
     public async Task LoginAsync(UserType role, string user, ReadOnlyMemory<byte> password, CancellationToken cancel = default)
     {
         var pin = PinOf(user, password);
-        try
-        {
-            await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).InContext();
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(pin);
-        }
+        using var clearedOnExit = new ClearedBytes(pin);
+        await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).InContext();
     }
 
     /// <summary>Logs a crypto user in. The HSMs count a wrong password only once for each number, however often it is sent.</summary>
@@ -69,14 +64,8 @@ public sealed partial class HsmClient
     )
     {
         var pin = PinOf(user, password);
-        try
-        {
-            await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).InContext();
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(pin);
-        }
+        using var clearedOnExit = new ClearedBytes(pin);
+        await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).InContext();
     }
 
     // The first of two attempts has logged in, but its reply with the ticket was lost.
@@ -101,12 +90,12 @@ public sealed partial class HsmClient
     /// <summary>Ends the instance's login.</summary>
     public async Task LogoutAsync(CancellationToken cancel = default)
     {
-        var login = Login.Number;
+        var loginNumber = Login.Number;
         try
         {
             await CallAsync<LogoutRequest, LogoutReply>(new(), cancel).InContext();
         }
-        catch when (Login.Number == login)
+        catch when (Login.Number == loginNumber)
         {
             // No HSM has confirmed the logout. So each one must end the login before it gets another call.
             Login.Change(null, at: null);

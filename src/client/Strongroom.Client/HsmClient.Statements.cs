@@ -19,12 +19,7 @@ public sealed partial class HsmClient
     public PermitReadingRequest SignReading(string question)
     {
         var ticket = _pool.Connector.Login.Ticket ?? throw new InvalidOperationException("The instance is not logged in.");
-        return new(
-            InstancePublicKey,
-            ticket.Bytes,
-            question,
-            _pool.Connector.InstanceKey.Sign(Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}")),
-            default
-        );
+        var signature = _pool.Connector.InstanceKey.Sign(Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}"));
+        return new(InstancePublicKey, ticket.Bytes, question, signature, default);
     }
 }

@@ -75,11 +75,11 @@ public sealed partial class HsmClient : IAsyncDisposable
         var giveUp = new Deadline(_options.ReachWithin);
         var id = number ?? _pool.Connector.NextId();
         var isRepeated = false;
-        var behind = 0;
+        var behindReplies = 0;
         Deadline? catchUp = null;
         while (true)
         {
-            var moves = _pool.Moves;
+            var movesBefore = _pool.Moves;
             try
             {
                 return await _pool.CallAsync<TRequest, TReply>(id, request, giveUp, cancel).InContext();
@@ -117,9 +117,10 @@ public sealed partial class HsmClient : IAsyncDisposable
                 }
 
                 // The home gets a second chance, because it usually catches up within milliseconds.
-                if (++behind % 2 == 0)
+                behindReplies++;
+                if (behindReplies % 2 == 0)
                 {
-                    _pool.NoteBehind(moves);
+                    _pool.NoteBehind(movesBefore);
                 }
 
                 await OwnThreads.DelayAsync(HomeSearch.FirstPause.Length, cancel).InContext();

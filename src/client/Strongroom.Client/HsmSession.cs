@@ -28,15 +28,11 @@ public sealed class HsmSession : IAsyncDisposable
         GenerateKeyAsync(mechanism, template, KeyTerms.None, cancel);
 
     /// <summary>Like the other overload. The key can be shared or need approvals from the moment it exists.</summary>
-    public async Task<ulong> GenerateKeyAsync(WireMechanism mechanism, WireAttribute[] template, KeyTerms terms, CancellationToken cancel = default) =>
-        (
-            await _client
-                .CallAsync<GenerateKeyRequest, GenerateKeyReply>(
-                    new(Id, _client.NextCreation(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum),
-                    cancel
-                )
-                .InContext()
-        ).Handle;
+    public async Task<ulong> GenerateKeyAsync(WireMechanism mechanism, WireAttribute[] template, KeyTerms terms, CancellationToken cancel = default)
+    {
+        var request = new GenerateKeyRequest(Id, _client.NextCreation(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
+        return (await _client.CallAsync<GenerateKeyRequest, GenerateKeyReply>(request, cancel).InContext()).Handle;
+    }
 
     /// <summary>C_GenerateKeyPair. Returns both handles.</summary>
     public Task<GenerateKeyPairReply> GenerateKeyPairAsync(
@@ -80,9 +76,8 @@ public sealed class HsmSession : IAsyncDisposable
         var found = new List<ulong>();
         while (true)
         {
-            var page = await _client
-                .CallAsync<FindObjectsRequest, FindObjectsReply>(new(Id, template, found.Count == 0 ? 0 : found[^1], PageSize, []), cancel)
-                .InContext();
+            var request = new FindObjectsRequest(Id, template, found.Count == 0 ? 0 : found[^1], PageSize, []);
+            var page = await _client.CallAsync<FindObjectsRequest, FindObjectsReply>(request, cancel).InContext();
             found.AddRange(page.Handles);
             if (!page.More || page.Handles.Length == 0)
             {
@@ -134,10 +129,9 @@ public sealed class HsmSession : IAsyncDisposable
         CancellationToken cancel = default
     )
     {
-        var done = await _client
-            .CallAsync<PerformForRequest, PerformForReply>(new(request.ToString("D"), Id, (ulong)use, mechanism, key, data), cancel)
-            .InContext();
-        return new PerformReply(done.Data, done.Iv);
+        var call = new PerformForRequest(request.ToString("D"), Id, (ulong)use, mechanism, key, data);
+        var reply = await _client.CallAsync<PerformForRequest, PerformForReply>(call, cancel).InContext();
+        return new PerformReply(reply.Data, reply.Iv);
     }
 
     /// <summary>Signs data. The mechanism decides whether and how the data is hashed.</summary>
@@ -174,15 +168,12 @@ public sealed class HsmSession : IAsyncDisposable
         WireAttribute[] template,
         KeyTerms terms,
         CancellationToken cancel = default
-    ) =>
-        (
-            await _client
-                .CallAsync<UnwrapKeyRequest, UnwrapKeyReply>(
-                    new(Id, _client.NextCreation(), mechanism, unwrappingKey, wrapped, template, terms.Users, terms.ManageQuorum, terms.UseQuorum),
-                    cancel
-                )
-                .InContext()
-        ).Handle;
+    )
+    {
+        var creation = _client.NextCreation();
+        var request = new UnwrapKeyRequest(Id, creation, mechanism, unwrappingKey, wrapped, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
+        return (await _client.CallAsync<UnwrapKeyRequest, UnwrapKeyReply>(request, cancel).InContext()).Handle;
+    }
 
     /// <summary>C_DeriveKey. Returns the handle.</summary>
     public async Task<ulong> DeriveKeyAsync(WireMechanism mechanism, ulong baseKey, WireAttribute[] template, CancellationToken cancel = default) =>

@@ -18,10 +18,10 @@ internal sealed class InstanceKeyPair : IDisposable
     /// <param name="given">The private key, 32 bytes. Null: a new key is generated.</param>
     public InstanceKeyPair(ReadOnlyMemory<byte>? given = null)
     {
-        if (given is { } kept)
+        if (given is { } seed)
         {
-            ArgumentOutOfRangeException.ThrowIfNotEqual(kept.Length, _seed.Length);
-            kept.Span.CopyTo(_seed);
+            ArgumentOutOfRangeException.ThrowIfNotEqual(seed.Length, _seed.Length);
+            seed.Span.CopyTo(_seed);
         }
         else
         {

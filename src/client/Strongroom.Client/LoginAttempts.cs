@@ -15,7 +15,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
     private readonly CancellationTokenSource _disposed = new();
 
     // By the hashes of the passwords. Only the running attempt uses it.
-    private readonly Dictionary<string, WrongPassword> _wrong = [];
+    private readonly Dictionary<string, WrongPassword> _wrongPasswords = [];
 
     // Guards _attempt. The running attempt writes the two fields after it.
     private readonly Lock _lock = new();
@@ -26,25 +26,24 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
     /// <summary>Whether a wrong password is checked again. If false, it is never sent again.</summary>
     public bool ChecksAgain { get; init; }
 
-    /// <summary>The number of successful logins.</summary>
     public int Count => _count;
 
-    /// <summary>Logs in, unless that has happened since <see cref="Count"/> was <paramref name="before"/>.</summary>
+    /// <summary>Logs in, unless that has happened since <see cref="Count"/> was <paramref name="countBefore"/>.</summary>
     /// <param name="noteWrong">Called with the cause if an HSM finds the password wrong.</param>
     /// <param name="cancel">Only ends the wait. The attempt continues, because its result decides whether the password is sent again.</param>
-    public Task LogInAsync(int before, TimeProvider time, Action<string>? noteWrong, CancellationToken cancel)
+    public Task LogInAsync(int countBefore, TimeProvider time, Action<string>? noteWrong, CancellationToken cancel)
     {
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
-            if (_count != before)
+            if (_count != countBefore)
             {
                 return Task.CompletedTask;
             }
 
             if (_attempt.IsCompleted && !HasJustFailed(time))
             {
-                _attempt = OwnThreads.Start(() => TryAsync(time, noteWrong));
+                _attempt = OwnThreads.Start(() => AttemptAsync(time, noteWrong));
             }
 
             return _attempt.WaitAsync(cancel);
@@ -55,7 +54,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
 
     private bool HasJustFailed(TimeProvider time) => _failure is { } failure && time.GetElapsedTime(failure.At) < PauseAfterRefusal;
 
-    private async Task TryAsync(TimeProvider time, Action<string>? noteWrong)
+    private async Task AttemptAsync(TimeProvider time, Action<string>? noteWrong)
     {
         byte[] password = [];
         try
@@ -63,7 +62,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
             password = await ReadPasswordAsync().InContext();
             await SendAsync(password, time, noteWrong).InContext();
             _failure = null;
-            _count = _count + 1;
+            _count++;
         }
         catch (Exception failed)
             when (failed is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked } || (failed is HsmUnreachableException && password is []))
@@ -104,23 +103,23 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         // The owner clears its password after it has disposed this object.
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
         var hash = Convert.ToHexString(SHA256.HashData(password));
-        if (_wrong.TryGetValue(hash, out var wrong) && ChecksAgain)
+        if (_wrongPasswords.TryGetValue(hash, out var refusedEarlier) && ChecksAgain)
         {
-            await wrong.CheckIfDueAsync(client, user, password).InContext();
+            await refusedEarlier.CheckIfDueAsync(client, user, password).InContext();
         }
 
-        if (wrong is { HasBecomeRight: false })
+        if (refusedEarlier is { HasBecomeRight: false })
         {
-            throw new HsmRefusedException("Login", Ckr.PinIncorrect, wrong.Cause);
+            throw new HsmRefusedException("Login", Ckr.PinIncorrect, refusedEarlier.Cause);
         }
 
-        _wrong.Remove(hash);
-        var request = client.NextCreation();
+        _wrongPasswords.Remove(hash);
+        var requestNumber = client.NextCreation();
 
         try
         {
-            await client.LoginAsync(user, password, request).InContext();
-            _wrong.Clear();
+            await client.LoginAsync(user, password, requestNumber).InContext();
+            _wrongPasswords.Clear();
             client.Logger.LoggedIn(user);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserAlreadyLoggedIn)
@@ -129,7 +128,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
         {
-            _wrong.Add(hash, new(request, refusal.Cause, time));
+            _wrongPasswords.Add(hash, new(requestNumber, refusal.Cause, time));
             noteWrong?.Invoke(refusal.Cause);
             throw;
         }

@@ -24,8 +24,9 @@ public static class PasswordForms
         if (forms.Length > 1 && await TriesAllFormsAsync(client, cancel).InContext())
         {
             // Send the form from which the HSM can compute most of the others.
-            var typed = forms.MaxBy(form => forms.Count(other => Contains(formsOf(form), other)))!;
-            forms = [typed, .. forms.Where(other => !Contains(formsOf(typed), other))];
+            bool Covers(byte[] sent, byte[] other) => ContainsAndClear(formsOf(sent), other);
+            var best = forms.MaxBy(form => forms.Count(other => Covers(form, other)))!;
+            forms = [best, .. forms.Where(other => !Covers(best, other))];
         }
 
         for (var index = 0; ; index++)
@@ -39,12 +40,13 @@ public static class PasswordForms
         }
     }
 
-    private static async Task<bool> TriesAllFormsAsync(HsmClient client, CancellationToken cancel) =>
-        Version.TryParse((await client.CallAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel).InContext()).Version, out var version)
-        && version >= new Version(0, 8);
+    private static async Task<bool> TriesAllFormsAsync(HsmClient client, CancellationToken cancel)
+    {
+        var info = await client.GetClusterInfoAsync(cancel).InContext();
+        return Version.TryParse(info.Version, out var version) && version >= new Version(0, 8);
+    }
 
-    // Clears the forms.
-    private static bool Contains(byte[][] forms, byte[] wanted)
+    private static bool ContainsAndClear(byte[][] forms, byte[] wanted)
     {
         var contains = Array.Exists(forms, form => CryptographicOperations.FixedTimeEquals(form, wanted));
         Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));

@@ -127,24 +127,21 @@ public static class QuorumTokenFile
         try
         {
             var signatures = file["signatures"]?.AsArray() ?? [];
-            return signatures.Count <= ClusterLimits.MaxQuorumSignatures
-                ? (
-                    Bytes(file, "approval_data", path),
-                    [
-                        .. signatures.Select(one => new WireApproval(
-                            Text(one, "username", path).ToLowerInvariant(),
-                            (ulong)RoleOf(one, path),
-                            Bytes(one, "signature", path)
-                        )),
-                    ]
-                )
-                : throw new InvalidDataException($"{path} has more than {ClusterLimits.MaxQuorumSignatures} signatures");
+            if (signatures.Count > ClusterLimits.MaxQuorumSignatures)
+            {
+                throw new InvalidDataException($"{path} has more than {ClusterLimits.MaxQuorumSignatures} signatures");
+            }
+
+            return (Bytes(file, "approval_data", path), [.. signatures.Select(signature => ReadApproval(signature, path))]);
         }
         catch (InvalidOperationException e)
         {
             throw new InvalidDataException($"{path}: \"signatures\" is not valid: {e.Message}", e);
         }
     }
+
+    private static WireApproval ReadApproval(JsonNode? node, string path) =>
+        new(Text(node, "username", path).ToLowerInvariant(), (ulong)RoleOf(node, path), Bytes(node, "signature", path));
 
     private static Role RoleOf(JsonNode? signature, string path) =>
         Text(signature, "role", path) switch

@@ -17,7 +17,7 @@ public sealed class StandingLogin : IAsyncDisposable
 
     // How long handles are cached. After that, the label may belong to a second key, or to an own key in addition to a shared one. A search
     // takes the HSM some microseconds.
-    private static readonly TimeSpan HandlesHold = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandleLifetime = TimeSpan.FromSeconds(1);
 
     private readonly HsmClient _client;
     private readonly string _user;
@@ -26,7 +26,7 @@ public sealed class StandingLogin : IAsyncDisposable
     private readonly ConcurrentDictionary<string, (ulong Handle, long Since)> _handles = new(StringComparer.Ordinal);
 
     // For each label, the handle of the key that has the required size. The size of a key never changes.
-    private readonly ConcurrentDictionary<string, ulong> _sized = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, ulong> _checkedHandles = new(StringComparer.Ordinal);
 
     // Guards writes to the two tasks.
     private readonly Lock _lock = new();
@@ -77,7 +77,7 @@ public sealed class StandingLogin : IAsyncDisposable
     public async Task<T> AskAsync<T>(Func<HsmSession, Task<T>> ask, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(ask);
-        var logins = _logins.Count;
+        var loginCount = _logins.Count;
         var session = SessionAsync();
         try
         {
@@ -85,17 +85,18 @@ public sealed class StandingLogin : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
         {
-            await LogInAsync(logins, cancel).InContext();
+            await LogInAsync(loginCount, cancel).InContext();
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ObjectHandleInvalid or Ckr.KeyHandleInvalid)
         {
             // Without a login, the HSM does not know private objects.
-            if (await (await session.InContext()).IsLoggedInAsync(cancel).InContext() && _logins.Count == logins)
+            var opened = await session.InContext();
+            if (await opened.IsLoggedInAsync(cancel).InContext() && _logins.Count == loginCount)
             {
                 throw;
             }
 
-            await LogInAsync(logins, cancel).InContext();
+            await LogInAsync(loginCount, cancel).InContext();
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SessionClosed or Ckr.SessionHandleInvalid)
         {
@@ -122,7 +123,7 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Returns the handles of all objects that match.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
-        var logins = _logins.Count;
+        var loginCount = _logins.Count;
         var found = await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
 
         // Without a login the HSM returns no private objects, and does not report that they are missing. So check the login if nothing was
@@ -134,7 +135,7 @@ public sealed class StandingLogin : IAsyncDisposable
 
         if (!await AskAsync(session => session.IsLoggedInAsync(cancel), cancel).InContext())
         {
-            await LogInAsync(logins, cancel).InContext();
+            await LogInAsync(loginCount, cancel).InContext();
         }
 
         return await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
@@ -147,8 +148,8 @@ public sealed class StandingLogin : IAsyncDisposable
     public async Task<IReadOnlyList<ulong>> FindOwnAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
         var found = await FindAsync(template, cancel).InContext();
-        var owned = await Task.WhenAll(found.Select(key => IsOwnAsync(key, cancel))).InContext();
-        return [.. found.Where((_, at) => owned[at])];
+        var isOwn = await Task.WhenAll(found.Select(key => IsOwnAsync(key, cancel))).InContext();
+        return [.. found.Where((_, index) => isOwn[index])];
     }
 
     /// <summary>
@@ -166,10 +167,11 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <exception cref="HsmRefusedException">Several keys match.</exception>
     public async Task<ulong?> FindOneAsync(WireAttribute[] template, string keys, CancellationToken cancel = default)
     {
-        var found = UsesOwnKeysOnly ? await FindOwnAsync(template, cancel).InContext() : await FindAsync(template, cancel).InContext();
-        if (found.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } own)
+        var search = UsesOwnKeysOnly ? FindOwnAsync(template, cancel) : FindAsync(template, cancel);
+        var found = await search.InContext();
+        if (found.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } ownKeys)
         {
-            found = own;
+            found = ownKeys;
         }
 
         return found switch
@@ -201,47 +203,45 @@ public sealed class StandingLogin : IAsyncDisposable
     )
     {
         // If the cached handle is no longer valid, look up the label again, but only once.
-        var isSecond = false;
+        var hasLookedUpAgain = false;
         while (true)
         {
-            if (!_handles.TryGetValue(label, out var known) || Time.GetElapsedTime(known.Since) >= HandlesHold)
+            if (!_handles.TryGetValue(label, out var cached) || Time.GetElapsedTime(cached.Since) >= HandleLifetime)
             {
-                var asked = Time.GetTimestamp();
+                var askedAt = Time.GetTimestamp();
                 if (await FindOneAsync(label, cancel).InContext() is not { } only)
                 {
                     return null;
                 }
 
-                known = (only, asked);
-                _handles[label] = known;
+                cached = (only, askedAt);
+                _handles[label] = cached;
             }
 
-            var handle = known.Handle;
+            var handle = cached.Handle;
 
             try
             {
-                if (use == Use.Encrypt && EncryptionKeySize is { } size && _sized.GetValueOrDefault(label) != handle)
+                if (use == Use.Encrypt && EncryptionKeySize is { } size && _checkedHandles.GetValueOrDefault(label) != handle)
                 {
                     await RequireSizeAsync(label, handle, size, cancel).InContext();
                 }
 
-                return await AskAsync(
-                        session =>
-                            request is { } id
-                                ? session.PerformForAsync(id, use, mechanism, handle, data, cancel)
-                                : session.PerformAsync(use, mechanism, handle, data, cancel),
-                        cancel
-                    )
-                    .InContext();
+                Task<PerformReply> PerformIn(HsmSession session) =>
+                    request is { } id
+                        ? session.PerformForAsync(id, use, mechanism, handle, data, cancel)
+                        : session.PerformAsync(use, mechanism, handle, data, cancel);
+
+                return await AskAsync<PerformReply>(PerformIn, cancel).InContext();
             }
             catch (HsmRefusedException refusal) when (request is not null && refusal.Rv == Ckr.FunctionNotSupported)
             {
                 request = null;
             }
-            catch (HsmRefusedException refusal) when (!isSecond && refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
+            catch (HsmRefusedException refusal) when (!hasLookedUpAgain && refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
             {
                 _handles.TryRemove(label, out _);
-                isSecond = true;
+                hasLookedUpAgain = true;
             }
         }
     }
@@ -281,10 +281,12 @@ public sealed class StandingLogin : IAsyncDisposable
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
     {
         var found = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).InContext();
-        _sized[label] =
-            found[0].Value is { Length: sizeof(ulong) } length && BitConverter.ToUInt64(length.Span) == (ulong)size
-                ? key
-                : throw new HsmRefusedException("Perform", Ckr.KeySizeRange, $"{label} is not a key of {8 * size} bits");
+        if (found[0].Value is not { Length: sizeof(ulong) } length || BitConverter.ToUInt64(length.Span) != (ulong)size)
+        {
+            throw new HsmRefusedException("Perform", Ckr.KeySizeRange, $"{label} is not a key of {8 * size} bits");
+        }
+
+        _checkedHandles[label] = key;
     }
 
     // The HSMs store user names in lower case.
@@ -292,7 +294,8 @@ public sealed class StandingLogin : IAsyncDisposable
     {
         try
         {
-            return (await AskAsync(_ => _client.GetKeyInfoAsync(key, cancel), cancel).InContext()).Owner.Equals(_user, StringComparison.OrdinalIgnoreCase);
+            var info = await AskAsync(_ => _client.GetKeyInfoAsync(key, cancel), cancel).InContext();
+            return info.Owner.Equals(_user, StringComparison.OrdinalIgnoreCase);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
         {
@@ -301,9 +304,9 @@ public sealed class StandingLogin : IAsyncDisposable
         }
     }
 
-    private Task LogInAsync(int before, CancellationToken cancel) =>
+    private Task LogInAsync(int countBefore, CancellationToken cancel) =>
         RefusedBefore is null
-            ? _logins.LogInAsync(before, Time, NoteWrongPassword, cancel)
+            ? _logins.LogInAsync(countBefore, Time, NoteWrongPassword, cancel)
             : throw new HsmRefusedException("Login", Ckr.PinIncorrect, RefusedBefore);
 
     // Calls share one attempt to open the session, so that they don't wait in turn during an outage.
@@ -317,9 +320,12 @@ public sealed class StandingLogin : IAsyncDisposable
 
         lock (_lock)
         {
-            return _session = _session is { IsFaulted: false, IsCanceled: false } opening
-                ? opening
-                : OwnThreads.Start(() => _client.OpenSessionAsync(readWrite: true));
+            if (_session is { IsFaulted: false, IsCanceled: false } opening)
+            {
+                return opening;
+            }
+
+            return _session = OwnThreads.Start(() => _client.OpenSessionAsync(readWrite: true));
         }
     }
 }

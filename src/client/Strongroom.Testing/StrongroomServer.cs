@@ -34,12 +34,15 @@ public sealed class StrongroomServer(Uri endpoint)
         folder = Directory.CreateDirectory(folder).FullName;
         var authority = Path.Combine(folder, "ca.crt");
         var configuration = Path.Combine(folder, "config.json");
-        foreach (var (file, path) in new[] { (authority, "hsm/ca.crt"), (configuration, $"hsm/config.json?ca={Uri.EscapeDataString(authority)}") })
-        {
-            await File.WriteAllTextAsync(file, await SendAsync(path, null, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
-        }
-
+        await DownloadAsync("hsm/ca.crt", authority, cancel).ConfigureAwait(false);
+        await DownloadAsync($"hsm/config.json?ca={Uri.EscapeDataString(authority)}", configuration, cancel).ConfigureAwait(false);
         return configuration;
+    }
+
+    private async Task DownloadAsync(string path, string file, CancellationToken cancel)
+    {
+        var text = await SendAsync(path, null, cancel).ConfigureAwait(false);
+        await File.WriteAllTextAsync(file, text, cancel).ConfigureAwait(false);
     }
 
     private async Task<string> SendAsync(string path, string? body, CancellationToken cancel)

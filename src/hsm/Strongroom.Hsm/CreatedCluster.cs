@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
@@ -24,19 +25,9 @@ public sealed record CreatedCluster(Module Module, string Code)
     {
         string code = DrawCode();
         byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), cost, mode == ClusterMode.Fips, cancel);
-        Span<byte> numbers = stackalloc byte[2 * sizeof(ulong)];
-        RandomSource.Fill(numbers);
-        var admin = new UserRecord(
-            new UserId(BitConverter.ToUInt64(numbers) | 1),
-            UserNames.FirstAdmin,
-            Role.UnactivatedAdmin,
-            hash,
-            BitConverter.ToUInt64(numbers[sizeof(ulong)..])
-        );
-        Change[] settings =
-            mode == ClusterMode.Fips
-                ? [Change.Put(ClusterSettings.Path, (ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider }).Write())]
-                : [];
+        var admin = new UserRecord(Accounts.DrawId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Draw());
+        ClusterSettings ofFipsMode = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
+        Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, ofFipsMode.Write())] : [];
         return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write()), .. settings], code);
     }
 

@@ -44,13 +44,8 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
-        (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(
-            mode,
-            options.FipsProvider,
-            options.Passwords,
-            options.Clock.GetUtcNow(),
-            cancel
-        );
+        DateTimeOffset now = options.Clock.GetUtcNow();
+        var (changes, code) = await CreatedCluster.DrawAsync(mode, options.FipsProvider, options.Passwords, now, cancel);
         CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
             cancel
@@ -94,9 +89,7 @@ public sealed partial class Module
     /// </summary>
     /// <remarks>Nothing is written, so wrong passwords are not counted. The caller must limit the number of attempts.</remarks>
     /// <param name="openStore">See <see cref="OpenAsync"/>. The store is closed before this method returns.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
-    /// <param name="clock">The wall clock.</param>
     /// <param name="lacksFipsProvider">Whether to refuse a cluster that requires a FIPS provider.</param>
     public static async Task<Outcome> ProveAdminsAsync(
         OpenStore openStore,
@@ -118,18 +111,16 @@ public sealed partial class Module
                 return Refusals.FipsProviderRequired;
             }
 
-            byte[] said = new byte[SignerKey.ValueSize];
-            Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
+            byte[] statementHash = SignerKey.ValueOf(Encoding.UTF8.GetBytes(statement));
             var admins = new HashSet<string>(StringComparer.Ordinal);
             foreach ((int index, AdminCredential credential) in credentials.Index())
             {
-                Outcome<string> normal = UserNames.Normalize(credential.Name);
-                if (!normal.IsOk || state.Users.Find(Role.Admin, normal.Value) is not { Locked: false } admin)
+                if (state.Users.FindTyped(Role.Admin, credential.Name) is not { Locked: false } admin)
                 {
                     return AdminRefusals.WrongAdmin(index);
                 }
 
-                SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, credential.Signature);
+                SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(statementHash, credential.Signature);
                 if (factor.Refusal(admin) is { } refusal)
                 {
                     return refusal == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(admin.Name, statement) : refusal;
@@ -157,16 +148,14 @@ public sealed partial class Module
     private static async Task<Module> ServeAsync(ModuleOptions options, SealedStore store, ClusterKeys keys, ClusterView state, LiveKeys live)
     {
         state.IsOpen = true;
-        AuditLog? log = options.Audit is { } audit
-            ? await AuditLog.OpenAsync(
-                audit.Options.AtLeast(new ApprovedRetention(state)) with
-                {
-                    ServesKms = () => !state.Kms.Servers.IsEmpty,
-                },
-                audit.Signer,
-                new ClusterHeadKeeper(state, store.Committer, options.Hsm)
-            )
-            : null;
+        AuditLog? log = null;
+        if (options.Audit is { } audit)
+        {
+            AuditOptions approved = audit.Options.AtLeast(new ApprovedRetention(state));
+            var keeper = new ClusterHeadKeeper(state, store.Committer, options.Hsm);
+            log = await AuditLog.OpenAsync(approved with { ServesKms = () => !state.Kms.Servers.IsEmpty }, audit.Signer, keeper);
+        }
+
         return new Module(new ModuleParts(options, store.Committer, keys, state, live, log), store);
     }
 }

@@ -60,18 +60,12 @@ public sealed partial class Module : IAsyncDisposable
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
         var jobs = new SharedRecords.JobRules(parts.State, parts.Options.Hsm);
         Jobs = new JobRequests(parts.State, parts.Committer, jobs);
-        SharedRecords = new SharedRecordRequests(
-            parts.State,
-            parts.Committer,
-            parts.Journal,
-            parts.Requests,
-            jobs,
-            new Time.Clock(parts.Options.Clock, parts.Options.BootClock)
-        );
+        var clock = new Time.Clock(parts.Options.Clock, parts.Options.BootClock);
+        SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, parts.Requests, jobs, clock);
         Approvals = parts.Requests;
         AdminPasswords = new AdminPasswordRequests(parts.AdminCredentials, parts.Requests, parts.State.Users, parts.Committer, parts.Journal);
         Rights = new RightsRequests(parts.State, parts.KeyTokenRing, parts.Requests);
-        TrailAnchors = new TrailAnchors(parts.Options.Hsm, parts.State, parts.Committer, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
+        TrailAnchors = new TrailAnchors(parts.Options.Hsm, parts.State, parts.Committer, clock);
         Quorum = new QuorumRequests(
             parts.Options,
             parts.State,
@@ -170,7 +164,6 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>Attaches instances, logs them in and out, and changes the user's own PIN.</summary>
     public LoginRequests Logins { get; }
 
-    /// <summary>Creates, changes and lists users.</summary>
     public UserRequests Users { get; }
 
     public UserReports UserReports { get; }
@@ -179,7 +172,6 @@ public sealed partial class Module : IAsyncDisposable
 
     public DevelopmentRequests Development { get; }
 
-    /// <summary>Opens and closes sessions.</summary>
     public SessionRequests Sessions { get; }
 
     /// <summary>Creates, copies, finds, reads, changes and destroys objects.</summary>
@@ -232,7 +224,6 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>Decides whether an admin may zeroize this HSM.</summary>
     public ZeroizationRequests Zeroization { get; }
 
-    /// <summary>Enrols and withdraws KMS servers.</summary>
     public KmsServerRequests KmsServers { get; }
 
     /// <summary>Replaces the KMS's metadata key and the identities of its servers.</summary>
@@ -270,7 +261,6 @@ public sealed partial class Module : IAsyncDisposable
     /// <inheritdoc cref="SealedStore.Lacks"/>
     public bool Lacks(Store.Anchors.WitnessedHead seen) => _store.Lacks(seen);
 
-    /// <summary>Number of commits that this HSM has made.</summary>
     public ulong OwnCommits => _store.OwnCommits;
 
     /// <summary>
@@ -331,13 +321,11 @@ public sealed partial class Module : IAsyncDisposable
         [
             .. _parts.Counters.ReadByRole(),
             .. ReadState(),
-            new Counter("strongroom_epoch", Position.Epoch, IsGauge: true),
-            new Counter("strongroom_sequence", Position.Sequence, IsGauge: true),
-            .. Membership.Members.Select(member => new Counter(
-                $"strongroom_member{{member=\"{member.Hsm}\",address=\"{member.Address}\",zone=\"{member.Zone}\"}}",
-                1,
-                IsGauge: true
-            )),
+            Gauge("strongroom_epoch", Position.Epoch),
+            Gauge("strongroom_sequence", Position.Sequence),
+            .. Membership.Members.Select(member =>
+                Gauge($"strongroom_member{{member=\"{member.Hsm}\",address=\"{member.Address}\",zone=\"{member.Zone}\"}}", 1)
+            ),
         ];
 
     /// <summary>Returns how long operations took inside this HSM, by use and mechanism, and how long searches took.</summary>
@@ -364,37 +352,31 @@ public sealed partial class Module : IAsyncDisposable
 
     private IEnumerable<Counter> ReadState() =>
         [
-            .. _parts.Log is null ? [] : AuditCounters.Of(_parts.Log.ReadStatus()),
+            .. _parts.Log?.ReadStatus().ToCounters() ?? [],
             .. Logins.ReadCounters(),
             .. Rotation.Status.ToCounters(),
-            .. _parts.History.FindOlderTrustedKeys().Select(key => new Counter($"strongroom_older_trusted_key{{key=\"{key}\"}}", 1, IsGauge: true)),
+            .. _parts.History.FindOlderTrustedKeys().Select(key => Gauge($"strongroom_older_trusted_key{{key=\"{key}\"}}", 1)),
             .. Mode == ClusterMode.Fips ? _parts.Fips.ReadCounters() : [],
-            new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
-            new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
-            new Counter("strongroom_approvers", CountApprovers(), IsGauge: true),
-            .. FindSharingUsers().Select(user => new Counter($"strongroom_shared_approval_key{{user=\"{user}\"}}", 1, IsGauge: true)),
-            new Counter("strongroom_named_approvals", Convert.ToUInt64(_parts.State.Settings.NamedApprovals), IsGauge: true),
-            new Counter("strongroom_approvals_needed", (ulong)_parts.State.Quorum.Highest, IsGauge: true),
-            new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),
-            .. _parts.State.Kms.Servers.Keys.Select(server => new Counter(
-                $"strongroom_kms_server_lag_seconds{{server=\"{server}\"}}",
-                LagSecondsOf(server),
-                IsGauge: true
-            )),
-            new Counter("strongroom_keys", (ulong)_parts.State.Objects.Count, IsGauge: true),
-            new Counter("strongroom_sessions", (ulong)_parts.Budget.Sessions.Count, IsGauge: true),
-            new Counter("strongroom_session_objects", (ulong)_parts.Budget.Objects.Count, IsGauge: true),
-            new Counter("strongroom_open_operations", (ulong)_parts.Budget.Operations.Count, IsGauge: true),
-            new Counter("strongroom_instances", _parts.Instances.ReadLimit().Used, IsGauge: true),
+            Gauge("strongroom_users", (ulong)_parts.State.Users.Count),
+            Gauge("strongroom_users_max", Accounts.MaxUsers),
+            Gauge("strongroom_approvers", CountApprovers()),
+            .. FindSharingUsers().Select(user => Gauge($"strongroom_shared_approval_key{{user=\"{user}\"}}", 1)),
+            Gauge("strongroom_named_approvals", Convert.ToUInt64(_parts.State.Settings.NamedApprovals)),
+            Gauge("strongroom_approvals_needed", (ulong)_parts.State.Quorum.Highest),
+            Gauge("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count),
+            .. _parts.State.Kms.Servers.Keys.Select(server => Gauge($"strongroom_kms_server_lag_seconds{{server=\"{server}\"}}", LagSecondsOf(server))),
+            Gauge("strongroom_keys", (ulong)_parts.State.Objects.Count),
+            Gauge("strongroom_sessions", (ulong)_parts.Budget.Sessions.Count),
+            Gauge("strongroom_session_objects", (ulong)_parts.Budget.Objects.Count),
+            Gauge("strongroom_open_operations", (ulong)_parts.Budget.Operations.Count),
+            Gauge("strongroom_instances", _parts.Instances.ReadLimit().Used),
             .. ReadLimits().SelectMany(limit => limit.ToCounters()),
-            new Counter("strongroom_live_keys", (ulong)_parts.Live.Count, IsGauge: true),
+            Gauge("strongroom_live_keys", (ulong)_parts.Live.Count),
             .. ReadStoreMembers()
-                .Select(member => new Counter(
-                    $"strongroom_store_member_up{{member=\"{member.Name}\",address=\"{member.Address}\"}}",
-                    member.IsUp ? 1UL : 0UL,
-                    IsGauge: true
-                )),
+                .Select(member => Gauge($"strongroom_store_member_up{{member=\"{member.Name}\",address=\"{member.Address}\"}}", member.IsUp ? 1UL : 0UL)),
         ];
+
+    private static Counter Gauge(string name, ulong value) => new(name, value, IsGauge: true);
 
     // The text comes from the store. A counter's whole name has at most 128 characters. The end tells members apart.
     private static string Label(string text, int longest)
@@ -405,9 +387,11 @@ public sealed partial class Module : IAsyncDisposable
 
     private async Task<Exception> WatchAsync()
     {
-        Task[] ends = [_store.Stopped, .. _background, .. _parts.Log is null ? [] : (Task[])[_parts.Log.Broken]];
-        Task first = await Task.WhenAny(ends);
-        if (!_store.Stopped.IsCompleted && _background.Contains(first) && first.Exception is { } broken)
+        Task[] logBroken = _parts.Log is null ? [] : [_parts.Log.Broken];
+        Task[] watched = [_store.Stopped, .. _background, .. logBroken];
+        Task first = await Task.WhenAny(watched);
+        bool hasBackgroundEndedFirst = !_store.Stopped.IsCompleted && _background.Contains(first);
+        if (hasBackgroundEndedFirst && first.Exception is { } broken)
         {
             return broken.GetBaseException();
         }

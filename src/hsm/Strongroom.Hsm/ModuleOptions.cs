@@ -6,8 +6,6 @@ using Strongroom.Store;
 namespace Strongroom.Hsm;
 
 /// <summary>Settings of a module.</summary>
-/// <param name="Cluster">Cluster id.</param>
-/// <param name="Hsm">HSM id.</param>
 public sealed record ModuleOptions(string Cluster, string Hsm)
 {
     /// <summary>The wall clock.</summary>
@@ -54,6 +52,5 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     /// <summary>Stores the domain keys of the KMS's tokens. By default they are lost when the process ends.</summary>
     public ITokenKeyFile TokenKeys { get; init; } = new KmsKeys.MemoryKeyFile();
 
-    /// <summary>Version of the software.</summary>
     public Version Version { get; init; } = typeof(ModuleOptions).Assembly.GetName().Version ?? new Version(0, 0);
 }

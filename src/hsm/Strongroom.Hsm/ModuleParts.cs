@@ -90,6 +90,7 @@ internal sealed class ModuleParts : IDisposable
             Passed,
             options.Notice
         );
+        state.Kms.Changed = TokenEpochs.Wake;
         Operations = new KeyOperations(Ring, Logins, oracles, Fips, Counters, Journal, Mode);
     }
 

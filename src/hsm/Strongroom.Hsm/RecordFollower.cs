@@ -22,6 +22,25 @@ namespace Strongroom.Hsm;
 /// </summary>
 internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock clock, Func<IStore, CancellationToken, Task>? fetchKeys = null) : IRecordConsumer
 {
+    // Records that control permissions or record deletions are not included. For example, a cluster without its quorum settings would require no approvals.
+    private static readonly string[] LosablePrefixes =
+    [
+        ObjectRecord.Prefix,
+        UserRecord.Prefix,
+        DoneRequest.Prefix,
+        AuditHeadRecord.Prefix,
+        TrustAnchorRecord.Prefix,
+        SharedRecord.Prefix,
+        RequestRecord.Prefix,
+        ApprovalRequests.Newest,
+        SharedRecords.JobRules.MarkPrefix,
+        FormerPassword.Prefix,
+        GcmUnwrapRecord.Path,
+        TrailAnchors.Prefix,
+        KmsRecords.PathOfServer(""),
+        KmsRecords.PathOfPartner(""),
+    ];
+
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
         KindOf(path) switch
         {
@@ -47,28 +66,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
             _ => throw new FormatException($"{path} is a record that this version does not know."),
         };
 
-    // Records that control permissions or record deletions are not included. For example, a cluster without its quorum settings would require no approvals.
-    public bool CanLose(string path) =>
-        Array.Exists(
-            (string[])
-                [
-                    ObjectRecord.Prefix,
-                    UserRecord.Prefix,
-                    DoneRequest.Prefix,
-                    AuditHeadRecord.Prefix,
-                    TrustAnchorRecord.Prefix,
-                    SharedRecord.Prefix,
-                    RequestRecord.Prefix,
-                    ApprovalRequests.Newest,
-                    SharedRecords.JobRules.MarkPrefix,
-                    FormerPassword.Prefix,
-                    GcmUnwrapRecord.Path,
-                    TrailAnchors.Prefix,
-                    KmsRecords.PathOfServer(""),
-                    KmsRecords.PathOfPartner(""),
-                ],
-            prefix => path.StartsWith(prefix, StringComparison.Ordinal)
-        );
+    public bool CanLose(string path) => LosablePrefixes.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
 
     public ulong EpochNeededBy(object? prepared, ulong sealedUnder) => InnerSecrets.EpochNeededBy(prepared, sealedUnder);
 
@@ -162,13 +160,16 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
             case SharedRecord shared:
                 view.Shared = view.Shared.With(shared, now.SinceBoot);
                 break;
-            case ModuleRecord own:
-                view.ModuleRecords = view.ModuleRecords.SetItem(own.Path, own);
-                break;
-            case var record when view.Membership.TryPut(record) || view.Kms.TryPut(record):
+            case ModuleRecord other:
+                view.ModuleRecords = view.ModuleRecords.SetItem(other.Path, other);
                 break;
             default:
-                throw new FormatException($"{change.Path} was not prepared.");
+                if (!view.Membership.TryPut(change.Prepared) && !view.Kms.TryPut(change.Prepared))
+                {
+                    throw new FormatException($"{change.Path} was not prepared.");
+                }
+
+                break;
         }
     }
 

@@ -1,6 +1,5 @@
 namespace Strongroom.HsmHost;
 
-/// <summary>Information about this product.</summary>
 internal static class Product
 {
     /// <summary>The version of the build: major.minor.patch.</summary>

@@ -46,9 +46,9 @@ static async Task<int> RunAsync(string[] words, bool isStep)
             "create-shares" => SplitKeyCommand.Run(arguments),
             "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
             "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
-            "try-external-key" => TryExternalKeyCommand.Run(arguments),
-            "try-fips" => TryFipsCommand.Run(arguments),
-            "try-start" => TryStartCommand.Run(arguments),
+            "try-external-key" => TryCommands.TryExternalKey(arguments),
+            "try-fips" => TryCommands.TryFips(arguments),
+            "try-start" => TryCommands.TryStart(arguments),
             _ => Usage.Print(Console.Out),
         };
     }

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Deployment;
 
 /// <summary>A cluster as an entry of strongroom.json. Its state is not stored here, because the HSMs know it.</summary>
-/// <param name="Cluster">The cluster's id.</param>
 /// <param name="Mode">FIPS or NON_FIPS. It can't be changed after the creation.</param>
 /// <param name="Created">When it was created, UTC.</param>
 public sealed record DeployedCluster(string Cluster, string Mode, DateTimeOffset Created)

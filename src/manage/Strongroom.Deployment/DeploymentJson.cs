@@ -1,9 +1,13 @@
 using System.Text.Json.Serialization;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Deployment;
 
-/// <summary>Reads and writes strongroom.json and the configuration of clients.</summary>
+/// <summary>Reads and writes strongroom.json, development.json, the configuration of clients, and the dates of KMIP certificates.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(DeploymentRecord))]
 [JsonSerializable(typeof(ClientConfiguration))]
+[JsonSerializable(typeof(DevelopmentRecord))]
+[JsonSerializable(typeof(KmipCertificateDates.Row[]))]
 internal sealed partial class DeploymentJson : JsonSerializerContext;

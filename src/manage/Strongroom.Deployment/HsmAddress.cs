@@ -15,16 +15,12 @@ public static class HsmAddress
     private const int FirstMulticast = 224;
 
     /// <summary>Throws if a new HSM can't serve at an address.</summary>
-    /// <param name="address">An address of this machine.</param>
     /// <param name="taken">The addresses of the deployment's other HSMs, including HSMs that don't run now.</param>
     public static void Check(IPAddress address, IReadOnlySet<string> taken)
     {
-        if (
-            address.Equals(IPAddress.Any)
-            || address.Equals(IPAddress.IPv6Any)
-            || address.IsIPv6Multicast
-            || (address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes()[0] >= FirstMulticast)
-        )
+        var isAny = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+        var isIPv4 = address.AddressFamily == AddressFamily.InterNetwork;
+        if (isAny || address.IsIPv6Multicast || (isIPv4 && address.GetAddressBytes()[0] >= FirstMulticast))
         {
             throw new RefusalException($"{address} is not a unicast address.", Problem.AddressUnusable);
         }
@@ -47,7 +43,8 @@ public static class HsmAddress
     /// <param name="address">Null stands for a loopback address.</param>
     public static void RequireReachable(DeployedCluster cluster, IPAddress? address)
     {
-        if (cluster.Member is { } machine && !IPAddress.IsLoopback(IPAddress.Parse(machine.Address)) && (address is null || IPAddress.IsLoopback(address)))
+        var isOnNetwork = cluster.Member is { } machine && !IPAddress.IsLoopback(IPAddress.Parse(machine.Address));
+        if (isOnNetwork && (address is null || IPAddress.IsLoopback(address)))
         {
             throw new RefusalException(
                 $"The other machines of {cluster.Cluster} can't reach an HSM on a loopback address. Give it an address of this machine that no other HSM has.",
@@ -83,8 +80,7 @@ public static class HsmAddress
         );
     }
 
-    /// <summary>Checks whether a server could listen there now.</summary>
-    /// <returns>Why it can't; null if it can.</returns>
+    /// <summary>Returns why a server can't listen there now; null if it can.</summary>
     public static SocketException? TryBind(IPAddress address, int port)
     {
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

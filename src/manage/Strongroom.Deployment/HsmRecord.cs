@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Deployment;
 
 /// <summary>An HSM of this machine, as an entry of strongroom.json.</summary>
-/// <param name="Hsm">The HSM's id.</param>
 /// <param name="Cluster">The cluster for which it was created.</param>
 /// <param name="RootOfTrust">file or passphrase.</param>
 public sealed record HsmRecord(string Hsm, string Cluster, string Address, string RootOfTrust, string Zone)

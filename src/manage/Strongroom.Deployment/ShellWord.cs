@@ -4,8 +4,9 @@ namespace Strongroom.Deployment;
 public static class ShellWord
 {
     /// <summary>Quotes <paramref name="text"/> as one word.</summary>
-    public static string Quote(string text) =>
-        text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "/._-:=@%+,".Contains(c, StringComparison.Ordinal))
-            ? text
-            : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+    public static string Quote(string text)
+    {
+        var isPlain = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "/._-:=@%+,".Contains(c, StringComparison.Ordinal));
+        return isPlain ? text : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+    }
 }

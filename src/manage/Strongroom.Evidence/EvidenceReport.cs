@@ -1,11 +1,8 @@
 namespace Strongroom.Evidence;
 
 /// <summary>The content of evidence.json and evidence.html.</summary>
-/// <param name="Cluster">The cluster's id.</param>
-/// <param name="Period">The time that the statements cover.</param>
 /// <param name="Collected">When the command asked for the present state.</param>
 /// <param name="Gaps">Reasons why the statements may be incomplete, as sentences.</param>
-/// <param name="Sections">The statements by topic.</param>
 public sealed record EvidenceReport(
     string Cluster,
     Period Period,

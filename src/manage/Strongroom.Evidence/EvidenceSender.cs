@@ -77,8 +77,8 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
     private KeyRuleFile ReadRules(string cluster, bool isMain)
     {
         var all = KeyRuleFile.Read(layout);
-        var own = all.Clusters.Where(rule => rule.Key == cluster || rule.Key == KeyRuleFile.Others).ToDictionary();
-        return new(own, isMain ? all.Accounts : KeyRuleFile.None.Accounts);
+        var applying = all.Clusters.Where(rule => rule.Key == cluster || rule.Key == KeyRuleFile.Others).ToDictionary();
+        return new(applying, isMain ? all.Accounts : KeyRuleFile.None.Accounts);
     }
 
     private async Task<Dictionary<string, byte[]>> ReadCertificatesAsync(string cluster, List<string> gaps, CancellationToken cancel)
@@ -98,9 +98,9 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
             }
         }
 
-        foreach (var kept in StoredLog.OfRemovedHsms(layout, cluster))
+        foreach (var log in StoredLog.OfRemovedHsms(layout, cluster))
         {
-            certificates[kept.Hsm.Value] = await File.ReadAllBytesAsync(Path.Combine(kept.Folder, LogFiles.Certificates), cancel);
+            certificates[log.Hsm.Value] = await File.ReadAllBytesAsync(Path.Combine(log.Folder, LogFiles.Certificates), cancel);
         }
 
         return certificates;

@@ -18,12 +18,13 @@ public sealed record EvidenceStatement(string Text, string Basis, JsonObject Fac
     /// <summary>The statement is from the KMS's trail. The folder has the lines of its accepted changes, with the HSMs' signatures.</summary>
     public const string KmsLogged = "kms-log";
 
-    /// <summary>Whether an auditor should look at this statement.</summary>
     public bool NeedsAttention { get; init; }
 
     /// <summary>Says that a source was not read.</summary>
-    public static EvidenceStatement Unchecked(string text) => new(text, Observed, new JsonObject { ["finding"] = "unchecked" }) { NeedsAttention = true };
+    public static EvidenceStatement Unchecked(string text) => Warning(text, Observed, new JsonObject { ["finding"] = "unchecked" });
 
-    /// <summary>Returns the name by which statements refer to an entry.</summary>
+    public static EvidenceStatement Warning(string text, string basis, JsonObject facts, params IReadOnlyList<AuditEntry> entries) =>
+        new(text, basis, facts, entries) { NeedsAttention = true };
+
     public static string NameOf(AuditEntry entry) => $"{entry.Log.Hsm}:{entry.Event.Sequence}";
 }

@@ -14,7 +14,8 @@ public sealed record Period(DateTimeOffset? Since, DateTimeOffset Until)
     public static Period Parse(string? since, string? until, DateTimeOffset now)
     {
         var end = until is null ? now : TypedTime.ParseEnd(until, now) ?? throw NotATime("--until", until);
-        var period = new Period(since is null ? null : TypedTime.Parse(since, now) ?? throw NotATime("--since", since), end < now ? end : now);
+        DateTimeOffset? start = since is null ? null : TypedTime.Parse(since, now) ?? throw NotATime("--since", since);
+        var period = new Period(start, end < now ? end : now);
         return period.Since >= period.Until
             ? throw new RefusalException($"The period is empty: --since {since} is not before {Text(period.Until)}.", "Give an earlier --since.")
             : period;

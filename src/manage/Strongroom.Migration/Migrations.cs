@@ -49,7 +49,7 @@ public static class Migrations
         CancellationToken cancel
     )
     {
-        using var alone = MigrationLock.Take($"{to.Endpoint} {to.Region}");
+        using var heldLock = MigrationLock.Take($"{to.Endpoint} {to.Region}");
         using var source = new MigrationKms(from, time, cancel);
         using var target = new MigrationKms(to, time, cancel);
         await new KmsMigration(source, target, report, options).RunAsync();
@@ -59,7 +59,7 @@ public static class Migrations
     public static async Task FromSeedAsync(string path, KmsAccess access, bool loosens, MigrationReport report, TimeProvider time, CancellationToken cancel)
     {
         RequireFile(path, MaxSeedSize, "a seed file");
-        using var alone = MigrationLock.Take($"{access.Endpoint} {access.Region}");
+        using var heldLock = MigrationLock.Take($"{access.Endpoint} {access.Region}");
 
         // These test keys are stored in the clear, so the fastest wrapping is enough.
         using var kms = new MigrationKms(access, time, cancel) { WrappingSpec = "RSA_2048" };

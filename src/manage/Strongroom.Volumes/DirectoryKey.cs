@@ -42,10 +42,10 @@ internal static unsafe partial class DirectoryKey
         var policy = new Policy
         {
             Version = 2,
-            Contents = 1,
-            Names = 4,
-            Flags = 3,
-        }; // Flags = 3: names are padded to 32 bytes
+            Contents = 1, // AES-256-XTS
+            Names = 4, // AES-256-CTS
+            Flags = 3, // names are padded to 32 bytes
+        };
         identifier.CopyTo(new Span<byte>(policy.Identifier, 16));
         Control(directory, SetPolicy, &policy);
     }

@@ -13,8 +13,6 @@ internal sealed class DraftFile : IDisposable
     private readonly FileStream _file;
     private bool _isFinished;
 
-    /// <param name="target">the final name</param>
-    /// <param name="size">the final size</param>
     /// <exception cref="VolumeException">The name already exists, or another command is creating this volume now.</exception>
     public DraftFile(string target, long size)
     {
@@ -23,7 +21,7 @@ internal sealed class DraftFile : IDisposable
         Path = target + ".unfinished";
         if (File.Exists(Path))
         {
-            using var left = VolumeHeader.Lock(Path);
+            using var leftoverLock = VolumeHeader.Lock(Path);
             File.Delete(Path);
         }
 
@@ -41,7 +39,7 @@ internal sealed class DraftFile : IDisposable
         if (File.Exists(target) || Directory.Exists(target))
         {
             Dispose();
-            throw Taken(target);
+            throw AlreadyExists(target);
         }
 
         try
@@ -63,7 +61,6 @@ internal sealed class DraftFile : IDisposable
         HasRoom = new DriveInfo(System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!).AvailableFreeSpace >= size;
     }
 
-    /// <summary>Path of the temporary file.</summary>
     public string Path { get; }
 
     /// <summary>
@@ -89,14 +86,14 @@ internal sealed class DraftFile : IDisposable
         }
         catch (IOException) when (File.Exists(_target) || Directory.Exists(_target))
         {
-            throw Taken(_target);
+            throw AlreadyExists(_target);
         }
 
         _isFinished = true;
         DiskSync.DirectoryOf(_target);
     }
 
-    private static VolumeException Taken(string target) => new($"{target} already exists.");
+    private static VolumeException AlreadyExists(string target) => new($"{target} already exists.");
 
     /// <summary>Deletes the temporary file if the volume is not finished.</summary>
     public void Dispose()

@@ -21,7 +21,6 @@ internal static class HostProgram
 
     /// <summary>Runs a program and waits until it ends.</summary>
     /// <param name="input">its standard input; secrets must be passed only in this way</param>
-    /// <returns>its output</returns>
     /// <exception cref="VolumeException">The program is not installed, or it failed.</exception>
     public static async Task<string> RunAsync(string program, string[] arguments, ReadOnlyMemory<byte> input = default)
     {

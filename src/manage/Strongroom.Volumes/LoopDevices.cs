@@ -7,11 +7,11 @@ namespace Strongroom.Volumes;
 internal static class LoopDevices
 {
     /// <summary>Returns the devices of a volume. There is more than one only after an interrupted attempt.</summary>
-    public static async Task<string[]> OfAsync(string volume) =>
-        (await HostProgram.RunAsync("losetup", ["--associated", volume, "--noheadings", "--output", "NAME"])).Split(
-            (char[]?)null,
-            StringSplitOptions.RemoveEmptyEntries
-        );
+    public static async Task<string[]> OfAsync(string volume)
+    {
+        var names = await HostProgram.RunAsync("losetup", ["--associated", volume, "--noheadings", "--output", "NAME"]);
+        return names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+    }
 
     public static async Task<string> AddAsync(string volume) =>
         (await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentAt.ToString(CultureInfo.InvariantCulture), volume])).Trim();
@@ -22,14 +22,15 @@ internal static class LoopDevices
     /// <summary>Waits a few seconds, because programs such as udev open a device briefly. Returns the devices that remain.</summary>
     public static async Task<string[]> WaitForRemovalAsync(string volume)
     {
-        for (var poll = new PollTimer(TimeSpan.FromSeconds(5)); ; await poll.PauseAsync(CancellationToken.None))
+        var poll = new PollTimer(TimeSpan.FromSeconds(5));
+        var devices = await OfAsync(volume);
+        while (devices.Length > 0 && !poll.IsOver)
         {
-            var devices = await OfAsync(volume);
-            if (devices.Length == 0 || poll.IsOver)
-            {
-                return devices;
-            }
+            await poll.PauseAsync(CancellationToken.None);
+            devices = await OfAsync(volume);
         }
+
+        return devices;
     }
 
     /// <summary>Returns the size of a block device in bytes. The size of its file is always 0.</summary>

@@ -16,7 +16,6 @@ internal static class VolumeContent
     public static Task FormatAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
         volume.Kind == VolumeKind.Luks2 ? FormatLuksAsync(volume, device, key) : FormatExt4Async(device, key);
 
-    /// <summary>Mounts the file system.</summary>
     /// <param name="volume">the volume, which has a file system</param>
     /// <param name="device">the device that shows the encrypted part</param>
     /// <param name="key">64 bytes</param>
@@ -31,27 +30,9 @@ internal static class VolumeContent
     // The data key is random. So it does not need the many iterations that protect a password and take time.
     private static async Task FormatLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key)
     {
-        await HostProgram.RunAsync(
-            "cryptsetup",
-            [
-                "luksFormat",
-                "--batch-mode",
-                "--type",
-                "luks2",
-                "--cipher",
-                "aes-xts-plain64",
-                "--key-size",
-                "512",
-                "--pbkdf",
-                "pbkdf2",
-                "--pbkdf-force-iterations",
-                "1000",
-                "--key-file",
-                "-",
-                device,
-            ],
-            key
-        );
+        string[] cipher = ["--type", "luks2", "--cipher", "aes-xts-plain64", "--key-size", "512"];
+        string[] keyDerivation = ["--pbkdf", "pbkdf2", "--pbkdf-force-iterations", "1000"];
+        await HostProgram.RunAsync("cryptsetup", ["luksFormat", "--batch-mode", .. cipher, .. keyDerivation, "--key-file", "-", device], key);
         await OpenAsync(volume, device, key);
         try
         {
@@ -86,39 +67,39 @@ internal static class VolumeContent
     private static async Task FormatExt4Async(string device, ReadOnlyMemory<byte> key)
     {
         await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard,lazy_itable_init=0", "-O", "encrypt", device]);
-        await MountWholeAsync(device, whole =>
+        await WithRootMountedAsync(device, root =>
         {
-            var data = Directory.CreateDirectory(Path.Combine(whole, EncryptedDirectory)).FullName;
-            DirectoryKey.Encrypt(data, DirectoryKey.Add(whole, key.Span));
+            var data = Directory.CreateDirectory(Path.Combine(root, EncryptedDirectory)).FullName;
+            DirectoryKey.Encrypt(data, DirectoryKey.Add(root, key.Span));
             return Task.CompletedTask;
         });
     }
 
-    private static Task MountExt4Async(string device, ReadOnlyMemory<byte> key, string at) => MountWholeAsync(device, async whole =>
+    private static Task MountExt4Async(string device, ReadOnlyMemory<byte> key, string at) => WithRootMountedAsync(device, async root =>
         {
-            DirectoryKey.Add(whole, key.Span);
-            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(whole, EncryptedDirectory), at]);
+            DirectoryKey.Add(root, key.Span);
+            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(root, EncryptedDirectory), at]);
         });
 
     // The root of an ext4 file system can't be encrypted, so users get a directory in it. The root is only mounted during this work.
-    private static async Task MountWholeAsync(string device, Func<string, Task> work)
+    private static async Task WithRootMountedAsync(string device, Func<string, Task> work)
     {
-        var whole = Directory.CreateTempSubdirectory("strongroom-volume-").FullName;
+        var root = Directory.CreateTempSubdirectory("strongroom-volume-").FullName;
         try
         {
-            await HostProgram.RunAsync("mount", ["-t", "ext4", device, whole]);
+            await HostProgram.RunAsync("mount", ["-t", "ext4", device, root]);
             try
             {
-                await work(whole);
+                await work(root);
             }
             finally
             {
-                await HostProgram.RunAsync("umount", [whole]);
+                await HostProgram.RunAsync("umount", [root]);
             }
         }
         finally
         {
-            Directory.Delete(whole);
+            Directory.Delete(root);
         }
     }
 }

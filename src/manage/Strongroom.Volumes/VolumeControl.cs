@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
@@ -19,15 +20,15 @@ public sealed class VolumeControl(VolumeKeys kms)
     /// The kind of volume that this machine can mount. The device mapper is either in the kernel, or in a module that is loaded when it is
     /// needed.
     /// </summary>
-    public static VolumeKind DefaultKind =>
-        Has("/proc/misc", "device-mapper") || Has($"/lib/modules/{File.ReadAllText("/proc/sys/kernel/osrelease").Trim()}/modules.dep", "/dm-mod.ko")
-            ? VolumeKind.Luks2
-            : VolumeKind.Ext4;
+    public static VolumeKind DefaultKind => HasDeviceMapper ? VolumeKind.Luks2 : VolumeKind.Ext4;
+
+    private static bool HasDeviceMapper =>
+        FileContains("/proc/misc", "device-mapper")
+        || FileContains($"/lib/modules/{File.ReadAllText("/proc/sys/kernel/osrelease").Trim()}/modules.dep", "/dm-mod.ko");
 
     /// <summary>Creates a volume. Its file system is created when it is attached for the first time.</summary>
     /// <param name="path">a new file, or an empty block device</param>
     /// <param name="size">size of a new file, in bytes</param>
-    /// <param name="kind">how it is encrypted</param>
     /// <param name="key">KMS key: id, ARN or alias</param>
     /// <param name="grantee">ARN of a user or role that may also attach it, in addition to those that policies allow; null for none</param>
     /// <returns>its id, the id of the grant, and whether the disk has space for the whole volume</returns>
@@ -82,43 +83,36 @@ public sealed class VolumeControl(VolumeKeys kms)
 
         using var file = VolumeHeader.Lock(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
-        if (await LoopDevices.OfAsync(path) is { Length: > 0 } devices)
+        var devices = await LoopDevices.OfAsync(path);
+        if (devices.Length > 0)
         {
-            throw new VolumeException(
-                $"{path} is already attached{(Where(devices, volume) is [var place, ..] ? $", at {place}" : "")}.",
-                "strongroom volume detach, which also cleans up after an interrupted attempt"
-            );
+            var location = FindMounts(devices, volume) is [var mount, ..] ? $", at {mount}" : "";
+            throw new VolumeException($"{path} is already attached{location}.", "strongroom volume detach, which also cleans up after an interrupted attempt");
         }
 
         var key = await kms.DecryptAsync(volume, cancel);
+        using var clearedOnExit = new ClearedBytes(key);
+        if (key.Length != KeySize)
+        {
+            throw new VolumeException($"The data key of {path} has {key.Length} bytes instead of {KeySize}.");
+        }
+
+        var device = await LoopDevices.AddAsync(path);
         try
         {
-            if (key.Length != KeySize)
+            if (!volume.IsFormatted)
             {
-                throw new VolumeException($"The data key of {path} has {key.Length} bytes instead of {KeySize}.");
+                // Write this before anybody can create files, because a volume without this mark is formatted again.
+                await VolumeContent.FormatAsync(volume, device, key);
+                (volume with { IsFormatted = true }).Write(file.SafeFileHandle, path);
             }
 
-            var device = await LoopDevices.AddAsync(path);
-            try
-            {
-                if (!volume.IsFormatted)
-                {
-                    // Write this before anybody can create files, because a volume without this mark is formatted again.
-                    await VolumeContent.FormatAsync(volume, device, key);
-                    (volume with { IsFormatted = true }).Write(file.SafeFileHandle, path);
-                }
-
-                await VolumeContent.MountAsync(volume, device, key, Path.GetFullPath(at));
-            }
-            finally
-            {
-                // The device stays as long as it is mounted.
-                await LoopDevices.RemoveAsync(device);
-            }
+            await VolumeContent.MountAsync(volume, device, key, Path.GetFullPath(at));
         }
         finally
         {
-            CryptographicOperations.ZeroMemory(key);
+            // The device stays as long as it is mounted.
+            await LoopDevices.RemoveAsync(device);
         }
     }
 
@@ -135,9 +129,9 @@ public sealed class VolumeControl(VolumeKeys kms)
             throw new VolumeException($"{path} is not attached.");
         }
 
-        foreach (var place in Where(devices, volume))
+        foreach (var mountPoint in FindMounts(devices, volume))
         {
-            await HostProgram.RunAsync("umount", [place]);
+            await HostProgram.RunAsync("umount", [mountPoint]);
         }
 
         if (File.Exists(VolumeContent.Mapped(volume)))
@@ -157,9 +151,9 @@ public sealed class VolumeControl(VolumeKeys kms)
             await LoopDevices.RemoveAsync(device);
         }
 
-        if (await LoopDevices.WaitForRemovalAsync(path) is [var used, ..])
+        if (await LoopDevices.WaitForRemovalAsync(path) is [var busy, ..])
         {
-            throw new VolumeException($"{path} is unmounted here, but {used} is still in use.", $"{HowToFree(used)} The kernel then detaches the volume.");
+            throw new VolumeException($"{path} is unmounted here, but {busy} is still in use.", $"{HowToFree(busy)} The kernel then detaches the volume.");
         }
     }
 
@@ -175,7 +169,8 @@ public sealed class VolumeControl(VolumeKeys kms)
             throw new VolumeException($"{path} is attached, so a copy of it would not be consistent.", "Detach it first.");
         }
 
-        using var draft = new DraftFile(copy, IsDevice(path) ? await LoopDevices.SizeAsync(path) : file.Length);
+        var size = IsDevice(path) ? await LoopDevices.SizeAsync(path) : file.Length;
+        using var draft = new DraftFile(copy, size);
         var id = NewId();
         var (arn, encrypted) = await kms.ReEncryptAsync(volume, id, key ?? volume.Key, cancel);
         await HostProgram.RunAsync("cp", ["--sparse=always", "--reflink=auto", "--", path, draft.Path]);
@@ -188,19 +183,20 @@ public sealed class VolumeControl(VolumeKeys kms)
     public static async Task<(string Id, VolumeKind Kind, string Key, string[] Mounts)> DescribeAsync(string path)
     {
         var volume = VolumeHeader.Read(path);
-        return (volume.Id, volume.Kind, volume.Key, Where(await LoopDevices.OfAsync(path), volume));
+        return (volume.Id, volume.Kind, volume.Key, FindMounts(await LoopDevices.OfAsync(path), volume));
     }
 
     private static string HowToFree(string device) =>
         $"Stop the programs and containers that use it. To find their process ids, run `fuser {device}` and `grep -lw {device} /proc/*/mountinfo`.";
 
-    private static string[] Where(string[] devices, VolumeHeader volume) => [.. devices.Append(VolumeContent.Mapped(volume)).SelectMany(LoopDevices.MountsOf)];
+    private static string[] FindMounts(string[] devices, VolumeHeader volume) =>
+        [.. devices.Append(VolumeContent.Mapped(volume)).SelectMany(LoopDevices.MountsOf)];
 
-    private static bool Has(string file, string text) => File.Exists(file) && File.ReadLines(file).Any(line => line.Contains(text, StringComparison.Ordinal));
+    private static bool FileContains(string file, string text) =>
+        File.Exists(file) && File.ReadLines(file).Any(line => line.Contains(text, StringComparison.Ordinal));
 
     private static string NewId() => "vol-0" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 
-    /// <summary>Whether the path is a disk or a partition.</summary>
     public static bool IsDevice(string path) =>
         path.StartsWith("/dev/", StringComparison.Ordinal)
         && File.Exists(path)

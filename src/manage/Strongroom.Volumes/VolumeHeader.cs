@@ -11,7 +11,6 @@ namespace Strongroom.Volumes;
 /// The description of a volume: JSON in its first 4096 bytes, followed by zeros. The encrypted part starts at <see cref="ContentAt"/>.
 /// </summary>
 /// <param name="Id">vol- and 17 hexadecimal digits. It is the encryption context of the data key.</param>
-/// <param name="Kind">how it is encrypted</param>
 /// <param name="Key">ARN of the KMS key</param>
 /// <param name="DataKey">64 bytes, encrypted with the KMS key</param>
 /// <param name="IsFormatted">whether the volume already has a file system</param>
@@ -64,17 +63,14 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
                 throw NoVolume(path);
             }
 
-            return version.GetValue<int>() == Version
-                ? new VolumeHeader(
-                    Text("id"),
-                    Enum.Parse<VolumeKind>(Text("kind"), ignoreCase: true),
-                    Text("key"),
-                    Convert.FromBase64String(Text("data_key")),
-                    members["is_formatted"]!.GetValue<int>() == 1
-                )
-                : throw new VolumeException(
-                    $"{path} was made by a newer release of Strongroom (volume format {version}; this release reads format {Version})."
-                );
+            if (version.GetValue<int>() != Version)
+            {
+                throw new VolumeException($"{path} was made by a newer release of Strongroom (volume format {version}; this release reads format {Version}).");
+            }
+
+            var kind = Enum.Parse<VolumeKind>(Text("kind"), ignoreCase: true);
+            var isFormatted = members["is_formatted"]!.GetValue<int>() == 1;
+            return new(Text("id"), kind, Text("key"), Convert.FromBase64String(Text("data_key")), isFormatted);
 
             string Text(string name) => members[name]!.GetValue<string>();
         }
@@ -91,16 +87,16 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
     /// <exception cref="IOException">The header was not written.</exception>
     public void Write(SafeFileHandle file, string path)
     {
-        var text =
-            new JsonObject
-            {
-                [VersionMember] = Version,
-                ["is_formatted"] = IsFormatted ? 1 : 0,
-                ["id"] = Id,
-                ["kind"] = Kind.ToString().ToLowerInvariant(),
-                ["key"] = Key,
-                ["data_key"] = Convert.ToBase64String(DataKey),
-            }.ToJsonString(Readable) + "\n";
+        var members = new JsonObject
+        {
+            [VersionMember] = Version,
+            ["is_formatted"] = IsFormatted ? 1 : 0,
+            ["id"] = Id,
+            ["kind"] = Kind.ToString().ToLowerInvariant(),
+            ["key"] = Key,
+            ["data_key"] = Convert.ToBase64String(DataKey),
+        };
+        var text = members.ToJsonString(Readable) + "\n";
         var bytes = new byte[Size];
         if (!Encoding.UTF8.TryGetBytes(text, bytes.AsSpan(0, Size - 1), out _))
         {
@@ -118,7 +114,7 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
         {
             throw new VolumeException(
                 $"{path} is a directory.",
-                "Use --file with the volume itself, which is a file or a block device, not with the directory where it is mounted."
+                "Name the volume itself, which is a file or a block device, not the directory where it is mounted."
             );
         }
     }

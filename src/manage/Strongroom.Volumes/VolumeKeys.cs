@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
+using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
@@ -22,32 +22,21 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
             ["NumberOfBytes"] = length,
             ["EncryptionContext"] = Context(volume),
         };
-        var answer = await _kms.CallJsonAsync("GenerateDataKeyWithoutPlaintext", input, cancel);
-        return (answer["KeyId"]!.GetValue<string>(), Convert.FromBase64String(answer["CiphertextBlob"]!.GetValue<string>()));
+        return await AskForDataKeyAsync("GenerateDataKeyWithoutPlaintext", input, cancel);
     }
 
-    /// <summary>Decrypts a volume's data key.</summary>
     /// <returns>the plaintext; clear it after use</returns>
     internal async Task<byte[]> DecryptAsync(VolumeHeader volume, CancellationToken cancel)
     {
-        var answer = await _kms.CallAsync(
-            "Decrypt",
-            new JsonObject
-            {
-                ["KeyId"] = volume.Key,
-                ["CiphertextBlob"] = Convert.ToBase64String(volume.DataKey),
-                ["EncryptionContext"] = Context(volume.Id),
-            },
-            cancel
-        );
-        try
+        var input = new JsonObject
         {
-            return Plaintext(answer);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(answer);
-        }
+            ["KeyId"] = volume.Key,
+            ["CiphertextBlob"] = Convert.ToBase64String(volume.DataKey),
+            ["EncryptionContext"] = Context(volume.Id),
+        };
+        var answer = await _kms.CallAsync("Decrypt", input, cancel);
+        using var clearedOnExit = new ClearedBytes(answer);
+        return Plaintext(answer);
     }
 
     /// <summary>Encrypts a volume's data key for a copy of the volume. The plaintext does not leave the KMS.</summary>
@@ -61,7 +50,12 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
             ["DestinationKeyId"] = key,
             ["DestinationEncryptionContext"] = Context(copy),
         };
-        var answer = await _kms.CallJsonAsync("ReEncrypt", input, cancel);
+        return await AskForDataKeyAsync("ReEncrypt", input, cancel);
+    }
+
+    private async Task<(string Key, byte[] Encrypted)> AskForDataKeyAsync(string operation, JsonObject input, CancellationToken cancel)
+    {
+        var answer = await _kms.CallJsonAsync(operation, input, cancel);
         return (answer["KeyId"]!.GetValue<string>(), Convert.FromBase64String(answer["CiphertextBlob"]!.GetValue<string>()));
     }
 
@@ -94,25 +88,20 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
             if (reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("Plaintext"u8) && reader.Read())
             {
                 var text = GC.AllocateArray<byte>(reader.ValueSpan.Length, pinned: true);
-                try
-                {
-                    // Some servers write + as \u002B.
-                    var written = reader.CopyString(text);
-                    return Base64.DecodeFromUtf8InPlace(text.AsSpan(0, written), out var length) == OperationStatus.Done
-                        ? Copy(text.AsSpan(0, length))
-                        : throw new VolumeException("The KMS's answer has no valid plaintext.");
-                }
-                finally
-                {
-                    CryptographicOperations.ZeroMemory(text);
-                }
+                using var clearedOnExit = new ClearedBytes(text);
+
+                // Some servers write + as \u002B.
+                var written = reader.CopyString(text);
+                return Base64.DecodeFromUtf8InPlace(text.AsSpan(0, written), out var length) == OperationStatus.Done
+                    ? PinnedCopy(text.AsSpan(0, length))
+                    : throw new VolumeException("The KMS's answer has no valid plaintext.");
             }
         }
 
         throw new VolumeException("The KMS's answer has no plaintext.");
     }
 
-    private static byte[] Copy(ReadOnlySpan<byte> bytes)
+    private static byte[] PinnedCopy(ReadOnlySpan<byte> bytes)
     {
         var copy = GC.AllocateArray<byte>(bytes.Length, pinned: true);
         bytes.CopyTo(copy);

@@ -75,16 +75,8 @@ internal static class CommandTree
             VolumeCommand.Create(),
             MigrateCommand.Create(),
         };
-        foreach (var command in SupervisorCommands.Create())
-        {
-            root.Add(command);
-        }
 
-        foreach (var command in HelpCommands.Create(root))
-        {
-            root.Add(command);
-        }
-
+        Array.ForEach([.. SupervisorCommands.Create(), .. HelpCommands.Create(root)], root.Add);
         RightsCommands.AddApprovals(root);
         ExampleHelp.Add(root, "strongroom quickstart");
         ExampleHelp.Install(root);

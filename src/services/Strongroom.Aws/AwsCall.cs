@@ -5,7 +5,6 @@ namespace Strongroom.Aws;
 /// <summary>A request that is signed, authorised, and valid according to the API's model.</summary>
 /// <param name="Operation">Name of the operation, such as DescribeClusters.</param>
 /// <param name="Input">The request's members. Contains only members of the model, and none is null.</param>
-/// <param name="Caller">The principal that signed the request.</param>
 /// <param name="Region">The region that the request was signed for. It has the form of an AWS region name, so it can also be used as a
 /// folder name.</param>
 /// <param name="RequestId">The client gets this id with the response.</param>
@@ -27,7 +26,6 @@ public sealed record AwsCall(string Operation, JsonObject Input, Caller Caller, 
     /// <summary>ARNs of the resources that the request concerns, for an API's trail.</summary>
     public IList<string> Resources { get; } = [];
 
-    /// <summary>Adds an ARN to <see cref="Resources"/>.</summary>
     public void IsAbout(string arn)
     {
         if (!Resources.Contains(arn))

@@ -33,7 +33,6 @@ public sealed class CallerRights
         _service = service;
     }
 
-    /// <summary>Allows nothing.</summary>
     public static CallerRights None => new(null, null, []);
 
     /// <summary>The request's values of condition keys. An API adds its own values before it decides.</summary>
@@ -61,10 +60,16 @@ public sealed class CallerRights
     /// <summary>Decides only by the caller's own policies. Session policies deny all that they don't allow, so no key policy or grant can exceed them.</summary>
     /// <param name="action">For example kms:Encrypt.</param>
     /// <param name="resource">An ARN or *.</param>
-    public Decision Decide(string action, string resource) =>
-        DecideBySession(action, resource) != Decision.Allowed
-            ? Decision.Denied
-            : Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
+    public Decision Decide(string action, string resource)
+    {
+        if (DecideBySession(action, resource) != Decision.Allowed)
+        {
+            return Decision.Denied;
+        }
+
+        var request = NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource);
+        return Policy.Decide(_policies, request);
+    }
 
     /// <summary>Returns the best decision that a call could get, whatever its unknown values are. This does not authorise a call.</summary>
     public Decision Forecast(string action, string resource, Known known) => Forecast(action, resource, new Outlook(known));
@@ -77,7 +82,6 @@ public sealed class CallerRights
 
     /// <inheritdoc cref="Forecast(string, string, Outlook)"/>
     /// <param name="request">Has the values of <see cref="Context"/>, if <see cref="NeedsValues"/>.</param>
-    /// <param name="outlook">The facts about the call.</param>
     public Decision Forecast(PolicyRequest request, Outlook outlook) =>
         NeedsValues ? Policy.Decide([Policy.For(_policies, outlook)], request) : Forecast(request.Action, request.Resource, outlook);
 
@@ -131,16 +135,16 @@ public sealed class CallerRights
     /// Returns the unique id of a user, a role or a role's session. Returns null if it does not exist or is an account. A later user with
     /// the same name has another id.
     /// </summary>
-    /// <param name="arn">ARN of the user, role or session.</param>
     public string? IdOf(string arn) => _identities?.Record.IdOf(arn);
 
     /// <summary>Whether the calling user, or the role of the calling session, already existed at a time.</summary>
-    public bool CallerExistedAt(DateTimeOffset time) =>
-        _identities?.Record is { } all
-        && (
-            Array.Exists(all.Users, user => user.Id == _caller!.PrincipalId && user.Created <= time)
-            || Array.Exists(all.AllRoles(), role => role.Id == _caller!.PrincipalId && role.Created <= time)
-        );
+    public bool CallerExistedAt(DateTimeOffset time)
+    {
+        var users = _identities?.Record.Users ?? [];
+        var roles = _identities?.Record.AllRoles() ?? [];
+        return Array.Exists(users, user => user.Id == _caller!.PrincipalId && user.Created <= time)
+            || Array.Exists(roles, role => role.Id == _caller!.PrincipalId && role.Created <= time);
+    }
 
     public User? FindUser(string account, string name) =>
         Array.Find(_identities?.Record.Users ?? [], user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
@@ -203,15 +207,14 @@ public sealed class CallerRights
 
     private void Require(string action, string resource, Decision decision)
     {
-        var reason = decision switch
+        if (decision == Decision.Denied)
         {
-            Decision.Allowed => null,
-            Decision.Denied => ExplainDenial(action, resource),
-            _ => $"because no identity-based policy allows the {action} action",
-        };
-        if (reason is not null)
+            throw Denied(action, resource, ExplainDenial(action, resource));
+        }
+
+        if (decision != Decision.Allowed)
         {
-            throw Denied(action, resource, reason);
+            throw Denied(action, resource, $"because no identity-based policy allows the {action} action");
         }
     }
 

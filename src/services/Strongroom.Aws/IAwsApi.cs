@@ -7,7 +7,6 @@ namespace Strongroom.Aws;
 /// <summary>An AWS-style API: its model, and the implementation of its operations.</summary>
 public interface IAwsApi
 {
-    /// <summary>AWS's description of the API's operations and their members.</summary>
     ServiceModel Model { get; }
 
     /// <summary>

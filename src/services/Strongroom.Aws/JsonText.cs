@@ -16,7 +16,7 @@ public static class JsonText
 
     // JsonSerializer's own buffer would return to a pool with the plaintexts in it.
     [ThreadStatic]
-    private static (ArrayBufferWriter<byte>, Utf8JsonWriter)? _kept;
+    private static (ArrayBufferWriter<byte>, Utf8JsonWriter)? _idleWriter;
 
     /// <summary>Returns a value that contains bytes. It is written as base64.</summary>
     internal static JsonValue Blob(byte[] bytes) => JsonValue.Create(bytes, Nodes.ByteArray)!;
@@ -27,14 +27,14 @@ public static class JsonText
     /// <summary>Like the other overload, for JSON that a function writes.</summary>
     public static byte[] Bytes<T>(T value, Action<Utf8JsonWriter, T> write)
     {
-        var (output, writer) = _kept ?? NewWriter();
-        _kept = null;
+        var (output, writer) = _idleWriter ?? NewWriter();
+        _idleWriter = null;
         write(writer, value);
         writer.Flush();
         var bytes = output.WrittenSpan.ToArray();
         output.Clear();
         writer.Reset();
-        _kept = output.Capacity == KeptSize ? (output, writer) : null;
+        _idleWriter = output.Capacity == KeptSize ? (output, writer) : null;
         return bytes;
     }
 

@@ -8,7 +8,6 @@ public static class Partitions
 {
     private const string Default = "arn:aws:";
 
-    /// <summary>Returns the partition of a region.</summary>
     public static string Of(string region) =>
         region switch
         {

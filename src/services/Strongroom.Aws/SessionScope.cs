@@ -3,7 +3,6 @@ namespace Strongroom.Aws;
 /// <summary>The policies, tags and claims of a role's session. They are stored in its token. Each member is null if the session has none.</summary>
 public sealed record SessionScope
 {
-    /// <summary>The inline session policy.</summary>
     public string? Policy { get; init; }
 
     /// <summary>The unique ids of the managed session policies.</summary>

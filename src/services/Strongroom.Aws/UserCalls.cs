@@ -12,19 +12,11 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     /// <exception cref="AwsException">The user no longer exists, the request is not valid, or it is refused.</exception>
     public Task<JsonObject> AskAsync(string userId, string operation, JsonObject input, CallOrigin origin, CancellationToken cancel)
     {
-        var known = identities.Read();
-        var user = Find(known, userId);
+        var current = identities.Read();
+        var user = Find(current, userId);
         var body = JsonText.Bytes(input);
-        return CheckedCall.AnswerAsync(
-            api,
-            api.Model.Operations[operation],
-            body,
-            (new Caller(user.Account, user.Arn, user.Id), known),
-            origin,
-            RequestId.Next(),
-            time.GetUtcNow(),
-            cancel
-        );
+        var signer = (new Caller(user.Account, user.Arn, user.Id), current);
+        return CheckedCall.AnswerAsync(api, api.Model.Operations[operation], body, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
     }
 
     /// <summary>Call this before a client is authenticated. See <see cref="Records.IRecordKeeper.FollowAsync"/>.</summary>
@@ -44,7 +36,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     /// <exception cref="AwsException">The user no longer exists.</exception>
     public string AccountOf(string userId) => Find(identities.Read(), userId).Account;
 
-    private static User Find(KnownIdentities known, string userId) =>
-        Array.Find(known.Record.Users, user => user.Id == userId)
+    private static User Find(KnownIdentities current, string userId) =>
+        Array.Find(current.Record.Users, user => user.Id == userId)
         ?? throw new AwsException("AccessDeniedException", "The user of this token no longer exists.");
 }

@@ -49,14 +49,8 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         _work = new BackgroundWork(troubles, time, log);
         _regionSteps = new RegionSteps(records, files, account, time, passed, log);
         _backupSteps = new BackupSteps(records, fleet, files, _regionSteps, account, time, passed, log);
-        _clusterSteps = new ClusterSteps(
-            records,
-            fleet,
-            _watch,
-            _backupSteps,
-            account == Ownership.Nobody ? null : new DeadHsms(records, fleet, time, log),
-            log
-        );
+        var deadHsms = account == Ownership.Nobody ? null : new DeadHsms(records, fleet, time, log);
+        _clusterSteps = new ClusterSteps(records, fleet, _watch, _backupSteps, deadHsms, log);
         var clusters = new ClusterOperations(records, fleet, _watch, _work, time);
         var hsms = new HsmOperations(records, fleet, _watch, _work, time, troubles);
         var backups = new BackupOperations(records, files, _work, time);
@@ -120,7 +114,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
 
     /// <summary>Does what the operations have promised, and makes backups. Starts with the steps that another process left unfinished.</summary>
     /// <param name="stop">Stops the work. The next process repeats interrupted steps.</param>
-    public Task RunAsync(CancellationToken stop) => _work.RunAsync(Due, stop);
+    public Task RunAsync(CancellationToken stop) => _work.RunAsync(ListDueSteps, stop);
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
 
@@ -183,24 +177,20 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         _records.Dispose();
     }
 
-    private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log) =>
-        new(
-            records,
-            new LocalFleet(layout, time),
-            new LocalBackupFiles(layout),
-            account,
-            region,
-            time,
-            new PassedTime(layout.TimeFile, time, BootClock.System),
-            log
-        );
+    private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log)
+    {
+        var fleet = new LocalFleet(layout, time);
+        var files = new LocalBackupFiles(layout);
+        var passed = new PassedTime(layout.TimeFile, time, BootClock.System);
+        return new(records, fleet, files, account, region, time, passed, log);
+    }
 
     /// <summary>Does everything that is due now.</summary>
-    internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);
+    internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(ListDueSteps, cancel);
 
     private Func<CancellationToken, Task>? Share(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, record => record));
 
-    private IEnumerable<BackgroundWork.Step> Due()
+    private IEnumerable<BackgroundWork.Step> ListDueSteps()
     {
         _passed.Look();
         _watch.FollowDeployment();

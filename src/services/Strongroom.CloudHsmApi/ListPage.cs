@@ -6,11 +6,9 @@ namespace Strongroom.CloudHsmApi;
 /// One page of a list. NextToken contains the sort key of the last item on this page. The next page begins after that key, so it is correct even if items were
 /// added or removed meanwhile.
 /// </summary>
-/// <param name="Items">The items, at most MaxResults.</param>
 /// <param name="NextToken">Null on the last page.</param>
 internal sealed record ListPage<T>(T[] Items, string? NextToken);
 
-/// <summary>Divides lists into pages.</summary>
 internal static class ListPage
 {
     /// <summary>Returns the page that a request asks for.</summary>
@@ -29,7 +27,7 @@ internal static class ListPage
         T[] rest =
         [
             .. all.Where(item => after is null || string.CompareOrdinal(order(item), after) * direction > 0)
-                .Order(Comparer<T>.Create((one, other) => string.CompareOrdinal(order(one), order(other)) * direction))
+                .Order(Comparer<T>.Create((a, b) => string.CompareOrdinal(order(a), order(b)) * direction))
                 .Take(count + 1),
         ];
         return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, null);

@@ -7,15 +7,13 @@ public static class NamedResources
 
     public static IReadOnlyList<string> Of(AwsCall call)
     {
-        var named = Named(call);
-        return named is null
-            ? ["*"]
-            :
-            [
-                named.StartsWith("arn:", StringComparison.Ordinal)
-                    ? Arns.In(call, named)
-                    : Arns.Of(call.Region, call.Caller.AccountId, $"{named.Split('-')[0]}/{named}"),
-            ];
+        if (Named(call) is not { } name)
+        {
+            return ["*"];
+        }
+
+        var isArn = name.StartsWith("arn:", StringComparison.Ordinal);
+        return [isArn ? Arns.In(call, name) : Arns.Of(call.Region, call.Caller.AccountId, $"{name.Split('-')[0]}/{name}")];
     }
 
     /// <summary>The id of that cluster or backup; null if the request names none.</summary>

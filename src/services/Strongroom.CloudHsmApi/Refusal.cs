@@ -8,7 +8,6 @@ internal static class Refusal
 
     /// <summary>The resource does not exist, or belongs to another account.</summary>
     /// <param name="kind">Cluster, HSM or Backup.</param>
-    /// <param name="id">The id from the request.</param>
     public static AwsException NotFound(string kind, string id) => new("CloudHsmResourceNotFoundException", $"{kind} {id} not found.");
 
     public static AwsException Tag(string message) => new("CloudHsmTagException", message);

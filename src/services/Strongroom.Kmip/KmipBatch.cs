@@ -45,21 +45,12 @@ public sealed class KmipBatch : IDisposable
     /// <param name="response">Null after a failure. Later items must not act on an older object then.</param>
     internal void Remember(Operation operation, Ttlv? response)
     {
-        if (
-            operation
-            is Operation.Create
-                or Operation.CreateKeyPair
-                or Operation.Register
-                or Operation.Import
-                or Operation.ReKey
-                or Operation.Locate
-                or Operation.Check
-                or Operation.Unknown
-        )
+        var createsKey = operation is Operation.Create or Operation.CreateKeyPair or Operation.ReKey;
+        var storesObject = operation is Operation.Register or Operation.Import;
+        if (createsKey || storesObject || operation is Operation.Locate or Operation.Check or Operation.Unknown)
         {
-            _placeholder = response?.All(operation == Operation.CreateKeyPair ? KmipTag.PrivateKeyUniqueIdentifier : KmipTag.UniqueIdentifier) is [var only]
-                ? only.Text
-                : null;
+            var idTag = operation == Operation.CreateKeyPair ? KmipTag.PrivateKeyUniqueIdentifier : KmipTag.UniqueIdentifier;
+            _placeholder = response?.All(idTag) is [var only] ? only.Text : null;
         }
     }
 }

@@ -108,10 +108,8 @@ internal sealed class KmipConnections(
             if (peer is null)
             {
                 _load.CountFailedHandshake();
-                Refuse(
-                    address,
-                    $"TLS handshake failed: {(failed is TlsException ? failed.Message : "the client has disconnected. It may lack the endpoint's CA")}"
-                );
+                var cause = failed is TlsException ? failed.Message : "the client has disconnected. It may lack the endpoint's CA";
+                Refuse(address, $"TLS handshake failed: {cause}");
             }
         }
         finally

@@ -8,6 +8,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
 {
     private const int MaxBatch = 100;
     private const int Undo = 3;
+    private const int Success = 0;
+    private const int Failure = 1;
     private const int MaxResponseSize = 16 * 1024 * 1024;
     private const int MaxEchoLength = 256;
 
@@ -20,14 +22,11 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         var room = header.MaxSize - TtlvCodec.SizeOf(Response(header, []));
         foreach (var item in header.Items)
         {
-            var (answer, isDone) = await AnswerAsync(
-                item,
-                new KmipRequest(Operation.Unknown, header.Version, Ttlv.Of(RequestPayload), peer, batch, room) { Fault = header.Fault },
-                cancel
-            );
+            var request = new KmipRequest(Operation.Unknown, header.Version, Ttlv.Of(RequestPayload), peer, batch, room) { Fault = header.Fault };
+            var (answer, hasSucceeded) = await AnswerAsync(item, request, cancel);
             answers.Add(answer);
             room -= TtlvCodec.SizeOf(answer);
-            if (!isDone && (!header.Continues || peer.IsRefused))
+            if (!hasSucceeded && (!header.Continues || peer.IsRefused))
             {
                 break;
             }
@@ -41,16 +40,14 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         var header = new Header(Versions.All[^1], [Ttlv.Of(BatchItem)]);
         try
         {
-            TtlvCodec.SizeOfRequest(bytes.Length < TtlvCodec.HeadSize ? [] : bytes.Span);
+            TtlvCodec.SizeOfRequest(bytes.Length < TtlvCodec.HeadSize ? [] : bytes.Span); // Checks the head.
             var message = TtlvCodec.Read(bytes);
             var fields = message.Require(RequestHeader, ItemType.Structure);
             var items = message.All(BatchItem);
             header = items is [] ? header : header with { Items = items };
-            header = header with
-            {
-                Version = Versions.Read(fields.Require(ProtocolVersion, ItemType.Structure))
-                    ?? throw Refusals.Of(Reason.InvalidMessage, $"This server speaks KMIP {string.Join(", ", Versions.All.Select(Versions.Show))}."),
-            };
+            var version = Versions.Read(fields.Require(ProtocolVersion, ItemType.Structure))
+                ?? throw Refusals.Of(Reason.InvalidMessage, $"This server speaks KMIP {string.Join(", ", Versions.All.Select(Versions.Show))}.");
+            header = header with { Version = version };
             message.Only(RequestHeader, BatchItem);
 
             // The certificate is the identity, so Authentication grants nothing. The other fields only permit something, or describe the client.
@@ -79,19 +76,20 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
             }
 
             var maxSize = fields.Count(MaximumResponseSize) ?? 0;
-            return header with
-            {
-                MaxSize = maxSize is > 0 and < MaxResponseSize ? maxSize : MaxResponseSize,
-                Continues =
-                    items.Length > 1
-                    && !(fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo && Array.TrueForAll(items, IsReadOnly))
-                    && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue,
-            };
+            var continues = items.Length > 1 && ContinuesAfterError(fields, items);
+            return header with { MaxSize = maxSize is > 0 and < MaxResponseSize ? maxSize : MaxResponseSize, Continues = continues };
         }
         catch (AwsException fault)
         {
             return header with { Fault = fault };
         }
+    }
+
+    private static bool ContinuesAfterError(Ttlv fields, Ttlv[] items)
+    {
+        var asksForUndo = fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo;
+        var hasNothingToUndo = asksForUndo && Array.TrueForAll(items, IsReadOnly);
+        return !hasNothingToUndo && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue;
     }
 
     private static bool IsReadOnly(Ttlv item) => Operations.IsReadOnly(item.Require(KmipTag.Operation, null).Choice<Operation>());
@@ -124,7 +122,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         }
     }
 
-    private async Task<(Ttlv Answer, bool IsDone)> AnswerAsync(Ttlv item, KmipRequest request, CancellationToken cancel)
+    private async Task<(Ttlv Answer, bool HasSucceeded)> AnswerAsync(Ttlv item, KmipRequest request, CancellationToken cancel)
     {
         Ttlv Answer(int status, params Ttlv[] rest) =>
             Ttlv.Of(
@@ -132,14 +130,14 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 [.. item.All(KmipTag.Operation).Take(1), .. item.All(UniqueBatchItemId).Take(1), Ttlv.Of(ResultStatus, ItemType.Enumeration, status), .. rest]
             );
 
-        request = ReadItem(item, request with { Room = request.Room - TtlvCodec.SizeOf(Answer(0)) });
+        request = ReadItem(item, request with { Room = request.Room - TtlvCodec.SizeOf(Answer(Success)) });
         var call = new ServedCall("kmip") { Operation = request.Operation == Operation.Unknown ? ServedCall.Unknown : request.Operation.ToString() };
         try
         {
             var payload = await Refusals.GuardAsync(() => service.AnswerAsync(request, users, cancel));
             request.Batch.Remember(request.Operation, payload);
             calls.Count(call, isOwnFault: false);
-            return (Answer(0, payload), true);
+            return (Answer(Success, payload), true);
         }
         catch (AwsException refusal)
         {
@@ -149,7 +147,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
             request.Peer.IsRefused |= reason == Reason.AuthenticationNotSuccessful;
             call.Error = refusal.Code;
             calls.Count(call, isOwnFault: reason == Reason.GeneralFailure);
-            return (Answer(1, Ttlv.Of(ResultReason, reason), Ttlv.Of(ResultMessage, refusal.Message.Length > 0 ? refusal.Message : refusal.Code)), false);
+            var message = refusal.Message.Length > 0 ? refusal.Message : refusal.Code;
+            return (Answer(Failure, Ttlv.Of(ResultReason, reason), Ttlv.Of(ResultMessage, message)), false);
         }
     }
 

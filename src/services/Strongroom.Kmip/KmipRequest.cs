@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 namespace Strongroom.Kmip;
 
 /// <summary>One item of a batch.</summary>
-/// <param name="Version">See <see cref="Versions"/>.</param>
 /// <param name="Room">The bytes that are left for the response.</param>
 public sealed record KmipRequest(Operation Operation, int Version, Ttlv Payload, KmipPeer Peer, KmipBatch Batch, int Room)
 {

@@ -45,7 +45,7 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         var identities = new IdentityStore(records);
         var endpoint = records.Folder;
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
-        _ = certificate.Current;
+        _ = certificate.Current; // Fails now if the files can't be used.
         var rsa = Path.Combine(endpoint, RsaFile);
         Users = new UserCalls(identities, kms, time);
         var connections = new KmipConnections(certificate, new(rsa, rsa, log), kms, new KmipMessages(kms, Users, calls, time), calls, log)

@@ -13,25 +13,33 @@ public static class Operations
 
     internal static readonly KmipTag[] Contents = [Certificate, SymmetricKey, PublicKey, PrivateKey, SplitKey, Template, SecretData, OpaqueObject];
     private static readonly KmipTag[] MasksOfPair = [CommonProtectionStorageMasks, PrivateProtectionStorageMasks, PublicProtectionStorageMasks];
+    private static readonly KmipTag[] AttributesOfPair =
+    [
+        CommonTemplateAttribute,
+        PrivateKeyTemplateAttribute,
+        PublicKeyTemplateAttribute,
+        CommonAttributes,
+        PrivateKeyAttributes,
+        PublicKeyAttributes,
+    ];
+    private static readonly KmipTag[] CipherInputs =
+    [
+        UniqueIdentifier,
+        CryptographicParameters,
+        Data,
+        IvCounterNonce,
+        CorrelationValue,
+        InitIndicator,
+        FinalIndicator,
+        AuthenticatedEncryptionAdditionalData,
+    ];
 
     // The first version that has the operation, and the fields that its request can have.
     private static readonly Dictionary<Operation, (int Since, bool Changes, KmipTag[] Fields)> Table = new()
     {
         [Operation.Unknown] = (int.MaxValue, Reads, []),
         [Operation.Create] = (10, Changes, [KmipTag.ObjectType, TemplateAttribute, Attributes, ProtectionStorageMasks]),
-        [Operation.CreateKeyPair] = (
-            10,
-            Changes,
-            [
-                CommonTemplateAttribute,
-                PrivateKeyTemplateAttribute,
-                PublicKeyTemplateAttribute,
-                CommonAttributes,
-                PrivateKeyAttributes,
-                PublicKeyAttributes,
-                .. MasksOfPair,
-            ]
-        ),
+        [Operation.CreateKeyPair] = (10, Changes, [.. AttributesOfPair, .. MasksOfPair]),
         [Operation.Register] = (10, Changes, [KmipTag.ObjectType, TemplateAttribute, Attributes, ProtectionStorageMasks, .. Contents]),
         [Operation.ReKey] = (10, Changes, [UniqueIdentifier, Offset, TemplateAttribute, Attributes, ProtectionStorageMasks]),
         [Operation.Locate] = (10, Reads, [MaximumItems, OffsetItems, StorageStatusMask, ObjectGroupMember, KmipTag.Attribute, TemplateAttribute, Attributes]),
@@ -47,40 +55,12 @@ public static class Operations
         [Operation.Destroy] = (10, Changes, [UniqueIdentifier]),
         [Operation.Query] = (10, Reads, [QueryFunction]),
         [Operation.DiscoverVersions] = (11, Reads, [ProtocolVersion]),
-        [Operation.Encrypt] = (
-            12,
-            Reads,
-            [
-                UniqueIdentifier,
-                CryptographicParameters,
-                Data,
-                IvCounterNonce,
-                CorrelationValue,
-                InitIndicator,
-                FinalIndicator,
-                AuthenticatedEncryptionAdditionalData,
-            ]
-        ),
-        [Operation.Decrypt] = (
-            12,
-            Reads,
-            [
-                UniqueIdentifier,
-                CryptographicParameters,
-                Data,
-                IvCounterNonce,
-                CorrelationValue,
-                InitIndicator,
-                FinalIndicator,
-                AuthenticatedEncryptionAdditionalData,
-                AuthenticatedEncryptionTag,
-            ]
-        ),
+        [Operation.Encrypt] = (12, Reads, CipherInputs),
+        [Operation.Decrypt] = (12, Reads, [.. CipherInputs, AuthenticatedEncryptionTag]),
         [Operation.Import] = (14, Changes, [UniqueIdentifier, KmipTag.ObjectType, ReplaceExisting, KeyWrapType, KmipTag.Attribute, Attributes, .. Contents]),
         [Operation.SetAttribute] = (20, Changes, [UniqueIdentifier, NewAttribute]),
     };
 
-    /// <summary>The names of all operations in the trail.</summary>
     public static IEnumerable<string> EventNames => Table.Keys.Select(EventName);
 
     public static string EventName(Operation operation) => $"Kmip{operation}";
@@ -100,11 +80,9 @@ public static class Operations
 
         foreach (var field in payload.Only(Table[operation].Fields).Items)
         {
-            if (
-                (field.Tag == ProtectionStorageMasks || MasksOfPair.Contains(field.Tag))
-                && field.Only(ProtectionStorageMask).Items is [_, ..] masks
-                && !Array.Exists(masks, mask => (mask.Expect(ItemType.Integer).Number & InSoftware) != 0)
-            )
+            var isMaskList = field.Tag == ProtectionStorageMasks || MasksOfPair.Contains(field.Tag);
+            var masks = isMaskList ? field.Only(ProtectionStorageMask).Items : [];
+            if (masks is not [] && masks.All(mask => (mask.Expect(ItemType.Integer).Number & InSoftware) == 0))
             {
                 throw Refusals.Of(Reason.FeatureNotSupported, "The only Protection Storage Mask is Software, because objects are decrypted outside the HSMs.");
             }

@@ -26,8 +26,10 @@ public static class Refusals
     }
 
     /// <summary>Returns the nearest reason that a version has.</summary>
-    internal static Reason ReasonOf(AwsException refusal, int version) =>
-        (Enum.TryParse<Reason>(refusal.Code, out var own) ? own : OfKms(refusal.Code), version) switch
+    internal static Reason ReasonOf(AwsException refusal, int version)
+    {
+        var exact = Enum.TryParse<Reason>(refusal.Code, out var kmipReason) ? kmipReason : OfKms(refusal.Code);
+        return (exact, version) switch
         {
             (Reason.Sensitive or Reason.NotExtractable, < 14) => Reason.PermissionDenied,
             (Reason.AttributeReadOnly or Reason.IncompatibleCryptographicUsageMask, < 20) => Reason.PermissionDenied,
@@ -36,8 +38,9 @@ public static class Refusals
             (Reason.AttributeNotFound or Reason.ObjectDestroyed, < 20) => Reason.ItemNotFound,
             (Reason.AttributeSingleValued, < 20) => Reason.IllegalOperation,
             (Reason.NonUniqueNameAttribute or Reason.ServerLimitExceeded, < 20) => Reason.InvalidField,
-            var (reason, _) => reason,
+            _ => exact,
         };
+    }
 
     // None of these is Item Not Found, because a database would then create a new master key.
     private static Reason OfKms(string code) =>

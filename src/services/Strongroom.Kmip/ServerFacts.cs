@@ -14,40 +14,37 @@ public static class ServerFacts
     /// <summary>The standard's other questions ask for lists, such as that of extensions. These lists are empty.</summary>
     public static IEnumerable<Ttlv?> Query(Ttlv request, int version)
     {
-        var asked = request
-            .Items.Select(item =>
-                item.Expect(ItemType.Enumeration).Number is >= 1 and <= LastQuestion
-                    ? item.Number
-                    : throw Refusals.Invalid($"QueryFunction 0x{item.Number:X} is not supported.")
-            )
-            .ToHashSet();
-        IEnumerable<Ttlv> If(int question, params IEnumerable<Ttlv> answers) =>
-            answers.Where(answer => asked.Contains(question) && Versions.Has(version, answer.Tag));
+        if (request.Items.FirstOrDefault(item => item.Expect(ItemType.Enumeration).Number is < 1 or > LastQuestion) is { } unknown)
+        {
+            throw Refusals.Invalid($"QueryFunction 0x{unknown.Number:X} is not supported.");
+        }
+
+        var asked = request.Items.Select(item => item.Number).ToHashSet();
+        var types = Enum.GetValues<ObjectType>().Where(type => version < 20 || type != ObjectType.Template);
+        Ttlv[] capabilities =
+        [
+            Ttlv.Of(StreamingCapability, true),
+            Ttlv.Of(AsynchronousCapability, false),
+            Ttlv.Of(AttestationCapability, false),
+            Ttlv.Of(BatchUndoCapability, false),
+            Ttlv.Of(BatchContinueCapability, true),
+        ];
         return
         [
-            .. If(AskOperations, Operations.In(version).Select(operation => Ttlv.Of(KmipTag.Operation, operation))),
-            .. If(
-                AskObjects,
-                Enum.GetValues<ObjectType>().Where(type => version < 20 || type != ObjectType.Template).Select(type => Ttlv.Of(KmipTag.ObjectType, type))
-            ),
-            .. If(AskInformation, Ttlv.Of(VendorIdentification, "Strongroom"), Ttlv.Of(ServerInformation)),
-            .. If(
-                AskCapabilities,
-                Ttlv.Of(
-                    CapabilityInformation,
-                    If(
-                        AskCapabilities,
-                        Ttlv.Of(StreamingCapability, true),
-                        Ttlv.Of(AsynchronousCapability, false),
-                        Ttlv.Of(AttestationCapability, false),
-                        Ttlv.Of(BatchUndoCapability, false),
-                        Ttlv.Of(BatchContinueCapability, true)
-                    )
-                )
-            ),
+            .. IfAsked(AskOperations, Operations.In(version).Select(operation => Ttlv.Of(KmipTag.Operation, operation))),
+            .. IfAsked(AskObjects, types.Select(type => Ttlv.Of(KmipTag.ObjectType, type))),
+            .. IfAsked(AskInformation, Ttlv.Of(VendorIdentification, "Strongroom"), Ttlv.Of(ServerInformation)),
+            .. IfAsked(AskCapabilities, Ttlv.Of(CapabilityInformation, IfAsked(AskCapabilities, capabilities))),
         ];
+
+        IEnumerable<Ttlv> IfAsked(int question, params IEnumerable<Ttlv> answers) =>
+            answers.Where(answer => asked.Contains(question) && Versions.Has(version, answer.Tag));
     }
 
-    public static IEnumerable<Ttlv> DiscoverVersions(Ttlv request) =>
-        (request.Items is [] ? Versions.All : Versions.All.Intersect(request.Items.Select(Versions.Read).OfType<int>())).Select(Versions.Write);
+    public static IEnumerable<Ttlv> DiscoverVersions(Ttlv request)
+    {
+        var offered = request.Items.Select(Versions.Read).OfType<int>();
+        var common = request.Items is [] ? Versions.All : Versions.All.Intersect(offered);
+        return common.Select(Versions.Write);
+    }
 }

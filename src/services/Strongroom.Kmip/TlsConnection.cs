@@ -76,7 +76,8 @@ internal sealed class TlsConnection(Socket socket, TlsContext context) : IDispos
     {
         _unsent.ResetWrittenCount();
         _session.Send(_unsent);
-        for (var rest = _unsent.WrittenMemory; !rest.IsEmpty; )
+        var rest = _unsent.WrittenMemory;
+        while (!rest.IsEmpty)
         {
             rest = rest[await socket.SendAsync(rest, cancel)..];
         }

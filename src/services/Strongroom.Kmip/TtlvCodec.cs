@@ -28,7 +28,7 @@ public static class TtlvCodec
     public static Ttlv Read(ReadOnlyMemory<byte> bytes)
     {
         var count = 0;
-        var item = bytes.Length <= MaxSize ? Read(ref bytes, 1, ref count) : throw Malformed($"has more than {MaxSize} bytes");
+        var item = bytes.Length <= MaxSize ? Read(ref bytes, depth: 1, ref count) : throw Malformed($"has more than {MaxSize} bytes");
         return bytes.IsEmpty ? item : throw Malformed("has bytes after its end");
     }
 

@@ -12,7 +12,8 @@ public static class Versions
         version.Only(KmipTag.ProtocolVersionMajor, KmipTag.ProtocolVersionMinor);
         var major = version.Count(KmipTag.ProtocolVersionMajor);
         var minor = version.Count(KmipTag.ProtocolVersionMinor);
-        return major < 10 && minor < 10 && (major * 10) + minor is { } number && All.Contains(number) ? number : null;
+        var number = major < 10 && minor < 10 ? (major * 10) + minor : null;
+        return number is not null && All.Contains(number.Value) ? number : null;
     }
 
     public static Ttlv Write(int version) =>
@@ -21,18 +22,18 @@ public static class Versions
     public static string Show(int version) => $"{version / 10}.{version % 10}";
 
     /// <summary>Whether a version has a tag. Each version has added its tags after those of the version before it.</summary>
-    internal static bool Has(int version, KmipTag tag) =>
-        (int)tag
-            <= version switch
-            {
-                10 => 0x4200A1,
-                11 => 0x4200B7,
-                12 => 0x4200D3,
-                13 => 0x4200F7,
-                14 => 0x420124,
-                _ => int.MaxValue,
-            }
-        && (
-            version < 20 || tag is not (KmipTag.OperationPolicyName or KmipTag.CertificateIdentifier or KmipTag.CertificateSubject or KmipTag.CertificateIssuer)
-        );
+    internal static bool Has(int version, KmipTag tag)
+    {
+        var lastTag = version switch
+        {
+            10 => 0x4200A1,
+            11 => 0x4200B7,
+            12 => 0x4200D3,
+            13 => 0x4200F7,
+            14 => 0x420124,
+            _ => int.MaxValue,
+        };
+        var isOnlyInVersion1 = tag is KmipTag.OperationPolicyName or KmipTag.CertificateIdentifier or KmipTag.CertificateSubject or KmipTag.CertificateIssuer;
+        return (int)tag <= lastTag && (version < 20 || !isOnlyInVersion1);
+    }
 }

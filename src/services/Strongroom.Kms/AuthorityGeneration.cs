@@ -10,23 +10,21 @@ public static class AuthorityGeneration
     public const string FirstName = "CN=Strongroom endpoint CA";
 
     /// <summary>Returns the name of the CA that replaces this one, which is in PEM.</summary>
-    public static string NameAfter(string authority) => string.Create(CultureInfo.InvariantCulture, $"{FirstName} {Of(authority) + 1}");
+    public static string NameAfter(string authority) => string.Create(CultureInfo.InvariantCulture, $"{FirstName} {NumberOf(authority) + 1}");
 
     /// <summary>Whether a CA replaces another one: it has a higher number, or it has the same key and expires later. Both are in PEM.</summary>
     internal static bool Replaces(string own, string shared)
     {
         using var renewed = X509Certificate2.CreateFromPem(own);
         using var earlier = X509Certificate2.CreateFromPem(shared);
-        return Of(own) > Of(shared) || (renewed.GetPublicKey().AsSpan().SequenceEqual(earlier.GetPublicKey()) && renewed.NotAfter > earlier.NotAfter);
+        var hasSameKey = renewed.GetPublicKey().AsSpan().SequenceEqual(earlier.GetPublicKey());
+        return NumberOf(own) > NumberOf(shared) || (hasSameKey && renewed.NotAfter > earlier.NotAfter);
     }
 
-    private static BigInteger Of(string authority)
+    private static BigInteger NumberOf(string authority)
     {
         using var certificate = X509Certificate2.CreateFromPem(authority);
-        return
-            certificate.Subject.Split(FirstName + " ") is ["", var rest]
-            && BigInteger.TryParse(rest, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : 1;
+        var text = certificate.Subject.Split(FirstName + " ") is ["", var rest] ? rest : "";
+        return BigInteger.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
     }
 }

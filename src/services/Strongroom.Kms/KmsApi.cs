@@ -44,13 +44,13 @@ internal sealed class KmsApi(
     /// something does not even begin then.
     /// </summary>
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
-        AnswerAsync(call, store.IsShared ? DoTwiceAsync : operations[call.Operation], cancel);
+        AnswerAsync(call, store.IsShared ? RunWithRetryAsync : operations[call.Operation], cancel);
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, Func<AwsCall, CancellationToken, Task<JsonObject>> operation, CancellationToken cancel)
     {
         JsonObject? answer;
         AwsException? refusal = null;
-        using var place = TrailEvent.IsReadOnly(call.Operation) ? null : FindPlace(call);
+        using var reserved = TrailEvent.IsReadOnly(call.Operation) ? null : ReserveRoomInTrail(call);
         try
         {
             quotas.Count(call);
@@ -73,18 +73,18 @@ internal sealed class KmsApi(
         try
         {
             var written = TrailEvent.Write(call, time.GetUtcNow(), answer, refusal);
-            if (place is null)
+            if (reserved is null)
             {
                 await _queue.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
             }
             else
             {
-                place.Append(written.Span);
+                reserved.Append(written.Span);
             }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw Fail(failed);
+            throw NoteTrailFailure(failed);
         }
 
         if (_trouble is not null)
@@ -114,16 +114,13 @@ internal sealed class KmsApi(
 
     // If something is not found or not ready, another server may have created it or made it ready a moment ago. So this reads the newest
     // records and tries again.
-    private async Task<JsonObject> DoTwiceAsync(AwsCall call, CancellationToken cancel)
+    private async Task<JsonObject> RunWithRetryAsync(AwsCall call, CancellationToken cancel)
     {
         try
         {
             return await operations[call.Operation](call, cancel);
         }
-        catch (AwsException refusal)
-            when (refusal.Code is "NotFoundException" or "DisabledException" or "CustomKeyStoreInvalidStateException"
-                || (refusal.Code == "KMSInvalidStateException" && call.Operation != "CreateKey")
-            )
+        catch (AwsException refusal) when (MayBeOutdated(refusal.Code, call.Operation))
         {
             await store.LookAsync();
         }
@@ -131,7 +128,11 @@ internal sealed class KmsApi(
         return await operations[call.Operation](call, cancel);
     }
 
-    private TrailPlace FindPlace(AwsCall call)
+    private static bool MayBeOutdated(string code, string operation) =>
+        code is "NotFoundException" or "DisabledException" or "CustomKeyStoreInvalidStateException"
+        || (code == "KMSInvalidStateException" && operation != "CreateKey");
+
+    private TrailPlace ReserveRoomInTrail(AwsCall call)
     {
         try
         {
@@ -139,11 +140,11 @@ internal sealed class KmsApi(
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw Fail(failed);
+            throw NoteTrailFailure(failed);
         }
     }
 
-    private AwsException Fail(Exception failed)
+    private AwsException NoteTrailFailure(Exception failed)
     {
         if (trail.IsClosed)
         {

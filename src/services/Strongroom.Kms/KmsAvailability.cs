@@ -85,9 +85,10 @@ internal sealed class KmsAvailability : IDisposable
         {
             // If another server may work, only the first calls of an outage wait long.
             Wake();
-            var isKnown = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
-            await Task.WhenAny(serving, Task.Delay(isKnown ? BriefWait : CallsWait, cancel));
-            _awaitedInVain = serving.IsCompleted || cancel.IsCancellationRequested ? _awaitedInVain : serving;
+            var isKnownOutage = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
+            await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : CallsWait, cancel));
+            var hasTimedOut = !serving.IsCompleted && !cancel.IsCancellationRequested;
+            _awaitedInVain = hasTimedOut ? serving : _awaitedInVain;
         }
 
         return serving.IsCompletedSuccessfully ? (await serving).Api : throw KmsErrors.Unavailable(_outage.Sentence);

@@ -31,7 +31,7 @@ public static class KmsKeyTrial
         using var keys = new MetadataKeys(fleet, hsms.ClusterId!, metadataKey, cancel);
         var withoutKeyStores = new KmsSetup(folder, hsms) { FirstInstanceKey = firstInstanceKey, Clusters = null! };
         await using var records = await KmsRunner.OpenRecordsAsync(withoutKeyStores, fleet, keys, time, cancel);
-        if (!records.State.Keys.Any())
+        if (records.State.KeyCount == 0)
         {
             return null;
         }
@@ -45,7 +45,7 @@ public static class KmsKeyTrial
     private static bool IsSuitable(KeyRecord key) =>
         key.Store is null
         && KeyStates.Of(key) == KeyState.Enabled
-        && key is { Spec: KmsKeySpec.Symmetric } or { Usage: KmsKeySpec.SignVerify or KmsKeySpec.GenerateVerifyMac };
+        && (key.Spec == KmsKeySpec.Symmetric || key.Usage is KmsKeySpec.SignVerify or KmsKeySpec.GenerateVerifyMac);
 
     // The HSM refuses the second request if the ciphertext or the signature is not valid.
     private static async Task UseAsync(HsmClient hsm, KeyRecord key, CancellationToken cancel)
@@ -61,7 +61,8 @@ public static class KmsKeyTrial
         }
 
         var algorithm = KmsKeySpec.Find(key.Spec)!.AlgorithmsFor(key.Usage)[0];
-        await CallAsync(Wire.Use.Verify, (await CallAsync(Wire.Use.Sign, none)).Data);
+        var signed = await CallAsync(Wire.Use.Sign, none);
+        await CallAsync(Wire.Use.Verify, signed.Data);
 
         Task<UseKeyTokenReply> CallAsync(Wire.Use use, ReadOnlyMemory<byte> signature) =>
             hsm.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(new(request, key.Id, token, (ulong)use, algorithm, false, Message, signature), cancel);

@@ -43,11 +43,11 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
             try
             {
                 _setupChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
-                var found = await setup(stop);
-                availability.IsAbsent = found is null;
-                if (found is { } known)
+                var settings = await setup(stop);
+                availability.IsAbsent = settings is null;
+                if (settings is not null)
                 {
-                    await ServeAsync(known, stop);
+                    await ServeAsync(settings, stop);
                 }
                 else
                 {
@@ -68,7 +68,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
                     HsmUnreachableException when !pause.IsLongest => KmsOutage.Starting,
                     HsmRefusedException refusal => new(refusal.Cause),
                     DamagedRecordsException => new($"{failed.Message} Run: strongroom kms set-aside"),
-                    KmsObstacleException known => new(known.Message, known.Obstacle),
+                    KmsObstacleException obstacle => new(obstacle.Message, obstacle.Obstacle),
                     _ => new(failed.Message),
                 };
                 if (pause.IsLongest)
@@ -87,23 +87,23 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         availability.Wake();
     }
 
-    public static async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, MetadataKeys keys, TimeProvider time, CancellationToken stop)
+    public static async Task<RecordStore> OpenRecordsAsync(KmsSetup settings, KeyFleet fleet, MetadataKeys keys, TimeProvider time, CancellationToken stop)
     {
         var orders = await fleet.FollowRotationAsync(0, stop);
         await keys.FetchAsync(orders.Epoch, stop);
-        using var anchorKey = RecordOpening.DeriveAnchorKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span);
+        using var anchorKey = RecordOpening.DeriveAnchorKey((settings.FirstInstanceKey ?? settings.Hsms.InstanceKey!.Value).Span);
         try
         {
             return await RecordStore.OpenAsync(
-                Path.Combine(known.Folder, "records"),
-                known.Shared,
+                Path.Combine(settings.Folder, "records"),
+                settings.Shared,
                 keys.Keys,
                 orders.Reached,
                 anchorKey,
-                known.AnchorCopy,
+                settings.AnchorCopy,
                 time,
                 stop,
-                known.Machine is null ? [] : await known.Machine.ListHeadsAsync(stop)
+                settings.Machine is null ? [] : await settings.Machine.ListHeadsAsync(stop)
             );
         }
         catch (StoreException unread) when (unread.Fatal)
@@ -119,34 +119,34 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         }
     }
 
-    private async Task ServeAsync(KmsSetup known, CancellationToken stop)
+    private async Task ServeAsync(KmsSetup settings, CancellationToken stop)
     {
         await using var fleet = new KeyFleet(
-            new HsmClient(known.Hsms),
-            areOthers: async () => await ListedHsmsAsync(stop) is { } now && !now.SetEquals(known.Hsms.Hsms),
-            areGone: async () => await ListedHsmsAsync(stop) is { } now && !now.Overlaps(known.Hsms.Hsms)
+            new HsmClient(settings.Hsms),
+            areOthers: async () => await ListedHsmsAsync(stop) is { } listed && !listed.SetEquals(settings.Hsms.Hsms),
+            areGone: async () => await ListedHsmsAsync(stop) is { } listed && !listed.Overlaps(settings.Hsms.Hsms)
         );
-        using var own = Calls is null ? new TrailLog(known.Trail, known.TrailPart, time) : null;
-        var trail = own ?? Calls!.Open();
+        using var ownTrail = Calls is null ? new TrailLog(settings.Trail, settings.TrailPart, time) : null;
+        var trail = ownTrail ?? Calls!.Open();
         if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
         {
             Keeper?.Withdraw();
             throw new KmsObstacleException(KmsObstacle.NotEnrolled, KmsServer.NotEnrolled);
         }
 
-        using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
+        using var keys = new MetadataKeys(fleet, settings.Hsms.ClusterId!, metadataKey, stop);
 
         var provider = new ProviderWatch(Crypto.SelfTests.FipsProvider, new ClusterFips(fleet).RequiresProviderAsync);
         await provider.RequireAsync(stop);
         availability.Outage = KmsOutage.Reading;
-        await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
+        await using var records = await OpenRecordsAsync(settings, fleet, keys, time, stop);
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        var forks = new ForkWatch(records, known.Machine, known.Machine is not null && await known.Machine.HasForkedHsmAsync(stop));
-        var sync = availability.Records is { } copy ? CreateSync(known, fleet, records, copy, trail) : null;
+        var forks = new ForkWatch(records, settings.Machine, settings.Machine is not null && await settings.Machine.HasForkedHsmAsync(stop));
+        var sync = availability.Records is { } copy ? CreateSync(settings, fleet, records, copy, trail) : null;
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
-        await using var running = new RunningKms(known, fleet, keys, records, availability.Records, trail, time, log);
+        await using var running = new RunningKms(settings, fleet, keys, records, availability.Records, trail, time, log);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         availability.Sync = sync;
         var working = Loops.RunAsync(
@@ -160,7 +160,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
             ]
         );
         Versions.Follow(records.State);
-        log.Serves(known.Hsms.ClusterId!, records.State.Keys.Count());
+        log.Serves(settings.Hsms.ClusterId!, records.State.KeyCount);
         if (LoggedSecrets.Advise(records.State.Stores) is { } advice)
         {
             log.MustAct(advice);
@@ -205,13 +205,13 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         }
     }
 
-    private RecordSync CreateSync(KmsSetup known, KeyFleet fleet, RecordStore store, DeploymentRecords copy, TrailLog trail)
+    private RecordSync CreateSync(KmsSetup settings, KeyFleet fleet, RecordStore store, DeploymentRecords copy, TrailLog trail)
     {
-        var servers = new EnrolledServers(store, copy, known.Machine);
-        var earlier = new EarlierServers(store, copy, known.Machine);
+        var servers = new EnrolledServers(store, copy, settings.Machine);
+        var earlier = new EarlierServers(store, copy, settings.Machine);
         var rights = new RightsGate(store, new RightsApproval(fleet, store), Calls is null ? null : new OwnEvents(trail, time));
-        var withdrawals = new Withdrawals(store, Path.Combine(known.Folder, "records"));
-        var reconciler = new CopyReconciler(store, copy, earlier, rights, withdrawals, known.Machine, time, log);
+        var withdrawals = new Withdrawals(store, Path.Combine(settings.Folder, "records"));
+        var reconciler = new CopyReconciler(store, copy, earlier, rights, withdrawals, settings.Machine, time, log);
         return new RecordSync(store, copy, servers, earlier, rights, reconciler, log);
     }
 

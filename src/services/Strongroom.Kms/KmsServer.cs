@@ -19,7 +19,7 @@ public sealed class KmsServer : IKmipService, IDisposable
 {
     /// <summary>Why a server does not serve after admins have withdrawn it, or after they have accepted a store from before its enrolment.</summary>
     public const string NotEnrolled =
-        "this KMS server was withdrawn, or is not enrolled in its cluster. If `strongroom kms servers` still lists it, run `strongroom kms rotate-key`. "
+        "this KMS server was withdrawn, or is not enrolled in its cluster. If `strongroom kms server list` still lists it, run `strongroom kms rotate-key`. "
         + "Otherwise, run: strongroom kms create";
 
     /// <summary>Why a server does not serve a copy of its records from another time than its cluster.</summary>
@@ -32,7 +32,6 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     /// <param name="setup">Returns what the KMS needs; null as long as the deployment has no KMS.</param>
     /// <param name="log">Logs what the KMS does in the background.</param>
-    /// <param name="time">The wall clock.</param>
     public KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) =>
         _runner = new KmsRunner(setup, _availability, log, time);
 
@@ -93,9 +92,10 @@ public sealed class KmsServer : IKmipService, IDisposable
     {
         try
         {
-            if (Running is { Health: var health })
+            if (Running is { } running)
             {
-                return await health.FindTroubleAsync(cancel) ?? (_runner.Keeper is { } keeper ? await keeper.FindTroubleAsync(cancel) : null);
+                var trouble = await running.Health.FindTroubleAsync(cancel);
+                return trouble is null && _runner.Keeper is { } keeper ? await keeper.FindTroubleAsync(cancel) : trouble;
             }
 
             return _availability.IsAbsent ? Trouble.Absent : new Trouble("the KMS does not serve", _availability.Outage.Text);
@@ -114,7 +114,7 @@ public sealed class KmsServer : IKmipService, IDisposable
     /// <summary>The names of the custom key stores whose keys can't be used, and the causes.</summary>
     public async Task<IReadOnlyList<(string Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel) =>
         Running is { Health: var health }
-            ? [.. (await health.FindStoreTroublesAsync(cancel)).Select(one => ($"{one.Store.Name} ({one.Store.Id})", one.Cause))]
+            ? [.. (await health.FindStoreTroublesAsync(cancel)).Select(trouble => ($"{trouble.Store.Name} ({trouble.Store.Id})", trouble.Cause))]
             : [];
 
     /// <summary>Empty, because <see cref="KeyAccess"/> decides. It combines key policies, grants and the caller's own policies.</summary>

@@ -8,23 +8,30 @@ namespace Strongroom.Kms;
 /// </summary>
 internal static class Paging
 {
-    /// <summary>Returns an answer with one page.</summary>
     /// <param name="call">The call, with Limit and Marker.</param>
     /// <param name="member">The list's name in the answer.</param>
-    /// <param name="usual">The number of items on a page if the request does not set it.</param>
+    /// <param name="defaultLimit">The number of items on a page if the request does not set it.</param>
     /// <param name="next">Returns the names after a given name, up to a given number of them. An empty name returns the first names.</param>
     /// <param name="show">Returns the item with a name; null omits it.</param>
     /// <exception cref="AwsException">The marker does not belong to this list, or the limit is too high.</exception>
-    public static JsonObject Of(AwsCall call, string member, int usual, Func<string, int, string[]> next, Func<string, JsonNode?> show, int most = 1000)
+    public static JsonObject Of(AwsCall call, string member, int defaultLimit, Func<string, int, string[]> next, Func<string, JsonNode?> show, int most = 1000)
     {
-        var limit = LimitOf(call, usual, most);
+        var limit = LimitOf(call, defaultLimit, most);
         return Of(call, member, limit, next(After(call), limit + 1), name => name, show);
     }
 
     /// <summary>Returns an answer with one page of a list that is in memory. The list must be in the ordinal order of its names.</summary>
-    public static JsonObject Of<T>(AwsCall call, string member, int usual, IEnumerable<T> all, Func<T, string> name, Func<T, JsonNode> show, int most = 1000)
+    public static JsonObject Of<T>(
+        AwsCall call,
+        string member,
+        int defaultLimit,
+        IEnumerable<T> all,
+        Func<T, string> name,
+        Func<T, JsonNode> show,
+        int most = 1000
+    )
     {
-        var limit = LimitOf(call, usual, most);
+        var limit = LimitOf(call, defaultLimit, most);
         var after = After(call);
         return Of(call, member, limit, [.. all.SkipWhile(item => string.CompareOrdinal(name(item), after) <= 0).Take(limit + 1)], name, show);
     }
@@ -41,9 +48,9 @@ internal static class Paging
         return answer;
     }
 
-    private static int LimitOf(AwsCall call, int usual, int most)
+    private static int LimitOf(AwsCall call, int defaultLimit, int most)
     {
-        var limit = call.Input.Number("Limit") ?? usual;
+        var limit = call.Input.Number("Limit") ?? defaultLimit;
         return limit <= most
             ? limit
             : throw KmsErrors.Invalid(
@@ -52,7 +59,7 @@ internal static class Paging
     }
 
     private static string After(AwsCall call) =>
-        call.Input.OptionalText("Marker") is not { } marker
-            ? ""
-            : PageToken.Read(call, marker) ?? throw new AwsException("InvalidMarkerException", "Could not deserialize marker");
+        call.Input.OptionalText("Marker") is { } marker
+            ? PageToken.Read(call, marker) ?? throw new AwsException("InvalidMarkerException", "Could not deserialize marker")
+            : "";
 }

@@ -61,13 +61,13 @@ internal sealed class EndpointService(
     /// <summary>The endpoint's state. Null without an endpoint, and until the first attempt to serve it.</summary>
     public ChildReport? Report => _report;
 
-    /// <summary>Reads the deployment's files again.</summary>
     public void Reload() => _reloaded.Release();
 
     /// <summary>Runs until it is stopped. Its own failures don't end it.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        for (var starts = 1; !stop.IsCancellationRequested; )
+        var starts = 1;
+        while (!stop.IsCancellationRequested)
         {
             try
             {
@@ -110,34 +110,21 @@ internal sealed class EndpointService(
         await control.AskAsync(ControlRequests.OpenClusterApi, stop);
         var clusters = new ForwardedClusterApi(control, FindOutage);
         var readers = new ReaderRelay(control, time);
-        using var handler = Development?.Serve(unknown => new ApiHandler(
-            identities,
-            [clusters, .. apis],
-            loggers,
-            time,
-            calls,
-            ReadOrigins,
-            unknown,
-            Calls,
-            Issuers,
-            readers
-        ));
+        IAwsApi[] all = [clusters, .. apis];
+        using var handler = Development?.Serve(unknown => new(identities, all, loggers, time, calls, ReadOrigins, unknown, Calls, Issuers, readers));
         await using var server = handler is not null
             ? null
-            : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers, readers);
+            : ApiServer.Start(endpoint.Listens, certificate, identities, all, loggers, time, calls, ReadOrigins, Calls, Issuers, readers);
         Uses = handler?.Uses ?? server!.Uses;
         _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
         _log.EndpointServes(endpoint.Url);
         _clusters = clusters;
-        await WaitForChangeAsync(
-            () =>
-                HasChanged(() =>
-                    _files.Read() is not { } now
-                    || now with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
-                    || identities.Read().Record.Accounts[0] != owner
-                ),
-            stop
-        );
+        await WaitForChangeAsync(() => HasChanged(IsOutdated), stop);
+
+        bool IsOutdated() =>
+            _files.Read() is not { } current
+            || current with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
+            || identities.Read().Record.Accounts[0] != owner;
     }
 
     private async Task WaitForChangeAsync(Func<bool> hasChanged, CancellationToken stop)
@@ -149,11 +136,11 @@ internal sealed class EndpointService(
     }
 
     // If a file can't be read now, for example because of a typing error, the endpoint continues to serve. `strongroom status` names the file.
-    internal static bool HasChanged(Func<bool> look)
+    internal static bool HasChanged(Func<bool> isChanged)
     {
         try
         {
-            return look();
+            return isChanged();
         }
         catch (Exception unreadable) when (unreadable is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
         {

@@ -69,14 +69,7 @@ internal sealed class NetworkServers : IDisposable
             Calls = _logged,
             FindOutage = () => FindOutage(Calls.Aws),
         };
-        var xks = new XksServer(
-            XksSetup.FileOf(layout),
-            files.Records,
-            (cluster, cancel) => ClusterAccess.AskAsync(control, cluster, cancel),
-            loggers,
-            time,
-            calls
-        )
+        var xks = new XksServer(XksSetup.FileOf(layout), files.Records, (id, cancel) => ClusterAccess.AskAsync(control, id, cancel), loggers, time, calls)
         {
             Calls = _logged,
             FindOutage = () => FindOutage(Calls.Xks),
@@ -136,19 +129,15 @@ internal sealed class NetworkServers : IDisposable
             stop,
             [
                 ("answering commands", socket.ServeAsync),
-                ("taking changes", ending => ServeAsync(changes, (connection, cancel) => RecordSocket.AnswerAsync(keeper, Run, connection, cancel), ending)),
-                ("taking repairs of the KMS", ending =>
-                    ServeAsync(
-                        maintenance,
-                        (connection, cancel) => MaintenanceSocket.AnswerAsync(_kms, new KmsFiles(_layout).Folder, connection, cancel),
-                        ending
-                    )
-                ),
+                ("taking changes", ending => ServeAsync(changes, AnswerChangeAsync, ending)),
+                ("taking repairs of the KMS", ending => ServeAsync(maintenance, AnswerRepairAsync, ending)),
                 .. _servers,
             ]
         );
         await served.CancelAsync();
         await logging;
+
+        Task AnswerChangeAsync(Socket connection, CancellationToken cancel) => RecordSocket.AnswerAsync(keeper, RunOperation, connection, cancel);
     }
 
     /// <summary>Answers a request on servers.sock.</summary>
@@ -172,7 +161,7 @@ internal sealed class NetworkServers : IDisposable
         }
 
         var others = await _health.ReportAsync(cancel);
-        return _endpoint.Report is { } own ? [own, .. others] : [.. others];
+        return _endpoint.Report is { } endpoint ? [endpoint, .. others] : [.. others];
     }
 
     public void Dispose()
@@ -180,6 +169,9 @@ internal sealed class NetworkServers : IDisposable
         _endpoint.Dispose();
         _logged.Dispose();
     }
+
+    private Task AnswerRepairAsync(Socket connection, CancellationToken cancel) =>
+        MaintenanceSocket.AnswerAsync(_kms, new KmsFiles(_layout).Folder, connection, cancel);
 
     private Task ServeAsync(UnixSocketServer server, Func<Socket, CancellationToken, Task> answer, CancellationToken stop) =>
         server.ServeAsync(answer, MaxChanges, failed => _log.CommitNotAnswered(failed.Message), stop);
@@ -194,9 +186,9 @@ internal sealed class NetworkServers : IDisposable
                 .Select(failed => new ReportedFinding(FindingKind.IssuerFailing.Code, failed.Arn, Printable.Text(failed.Text)));
             return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings, .. issuers] };
         }
-        catch (RefusalException) when (_loops.Trouble is { } own)
+        catch (RefusalException) when (_loops.Trouble is { } trouble)
         {
-            return new([], [], own);
+            return new([], [], trouble);
         }
     }
 
@@ -204,7 +196,7 @@ internal sealed class NetworkServers : IDisposable
         _trail.IsClosed ? new("the machine is being removed") : DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
 
     // The change may affect the access key that DIR/env exports.
-    private Dictionary<string, string> Run(IdentityOperation operation)
+    private Dictionary<string, string> RunOperation(IdentityOperation operation)
     {
         var output = new EndpointFiles(_layout).Identities.Run(operation, _time.GetUtcNow());
         try

@@ -54,15 +54,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         while (true)
         {
             await poll.PauseAsync(stop);
-
-            // In FIPS mode, running servers never give up their module, because the cluster may require one.
-            // The first cluster of the CloudHSM API must not interrupt the calls that create it.
-            if (
-                TryFind(layout) is not var (choice, hasKms)
-                || choice == Present
-                || (!hasKms && choice with { IsFipsMode = Present.IsFipsMode } == Present)
-                || (choice is { Module: null, IsFipsMode: true } && Present.Module is not null)
-            )
+            if (TryFind(layout) is not var (choice, hasKms) || !NeedsRestart(choice, hasKms))
             {
                 continue;
             }
@@ -77,6 +69,16 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         }
     }
 
+    private static bool NeedsRestart(ServersFips choice, bool hasKms)
+    {
+        // The first cluster of the CloudHSM API must not interrupt the calls that create it.
+        var compared = hasKms ? choice : choice with { IsFipsMode = Present.IsFipsMode };
+
+        // In FIPS mode, running servers never give up their module, because the cluster may require one.
+        var losesModule = choice is { Module: null, IsFipsMode: true } && Present.Module is not null;
+        return compared != Present && !losesModule;
+    }
+
     // Returns null if a file is damaged. The servers report that themselves.
     private static (ServersFips Choice, bool HasKms)? TryFind(Layout layout)
     {
@@ -84,19 +86,16 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         {
             var deployment = DeploymentFile.Read(layout);
             var ofKms = new KmsFiles(layout).Read()?.Cluster;
-            var cluster = deployment.Clusters.FirstOrDefault(known => known.Cluster == (ofKms ?? known.Cluster));
+            var cluster = deployment.Clusters.FirstOrDefault(entry => ofKms is null || entry.Cluster == ofKms);
             HsmId[] hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster).Select(hsm => hsm.Id)];
-            var module =
-                ofKms is not null && cluster?.Mode == "NON_FIPS"
-                    ? null
-                    : hsms.Select(hsm => FipsFiles.Of(layout, hsm)).FirstOrDefault(fips => fips is not null) ?? FipsFiles.OfMachine(layout);
-            return (
-                new(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null })
-                {
-                    Installation = module is { Config.Length: > 0 } ? ReadIfPossible(module.Config) : null,
-                },
-                ofKms is not null
-            );
+            var isKmsWithoutFips = ofKms is not null && cluster?.Mode == "NON_FIPS";
+            var modulesOfHsms = hsms.Select(hsm => FipsFiles.Of(layout, hsm));
+            var module = isKmsWithoutFips ? null : modulesOfHsms.FirstOrDefault(fips => fips is not null) ?? FipsFiles.OfMachine(layout);
+            var choice = new ServersFips(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null })
+            {
+                Installation = module is { Config.Length: > 0 } ? ReadIfPossible(module.Config) : null,
+            };
+            return (choice, ofKms is not null);
         }
         catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {

@@ -52,7 +52,7 @@ public sealed class CountedRefusals
             kind = Mixed;
         }
 
-        _kinds[kind] = _kinds.TryGetValue(kind, out var known) ? (refused, known.Others + 1, known.Since) : (refused, 0, (string?)refused["eventTime"]);
+        _kinds[kind] = _kinds.TryGetValue(kind, out var counted) ? (refused, counted.Others + 1, counted.Since) : (refused, 0, (string?)refused["eventTime"]);
     }
 
     /// <summary>Removes the kind that has waited longest, and returns its newest event with the count of the others.</summary>

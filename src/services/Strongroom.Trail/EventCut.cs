@@ -12,16 +12,16 @@ internal static class EventCut
     // The longest policy that an API's model accepts.
     private const int MaxRights = 128 << 10;
 
-    private static readonly string[] Rights = ["policy", "policyDocument", "assumeRolePolicyDocument", "rights"];
+    private static readonly string[] PolicyNames = ["policy", "policyDocument", "assumeRolePolicyDocument", "rights"];
 
-    private static readonly string[] Chosen = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
+    private static readonly string[] ChosenByCaller = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
     private static readonly (int Text, int Items)[] Steps = [(1024, 64), (512, 32), (128, 32), (64, 8), (32, 0)];
 
     public static void Apply(JsonObject logged, int maxBytes)
     {
         foreach (var step in Steps)
         {
-            foreach (var name in Chosen.Where(logged.ContainsKey))
+            foreach (var name in ChosenByCaller.Where(logged.ContainsKey))
             {
                 logged[name] = Cut(logged[name], step, depth: 0);
             }
@@ -38,15 +38,15 @@ internal static class EventCut
     public static bool ApplyToChange(JsonObject logged, int maxBytes)
     {
         var parameters = logged["requestParameters"] as JsonObject ?? [];
-        var rights = parameters.Where(one => Rights.Contains(one.Key) && $"{one.Value}".Length <= MaxRights).ToList();
-        rights.ForEach(one => parameters.Remove(one.Key));
+        var rights = parameters.Where(parameter => PolicyNames.Contains(parameter.Key) && $"{parameter.Value}".Length <= MaxRights).ToList();
+        rights.ForEach(parameter => parameters.Remove(parameter.Key));
         var isLong = logged.ToJsonString().Length > maxBytes;
         if (isLong)
         {
             Apply(logged, maxBytes);
         }
 
-        rights.ForEach(one => logged["requestParameters"]![one.Key] = one.Value);
+        rights.ForEach(parameter => logged["requestParameters"]![parameter.Key] = parameter.Value);
         return isLong;
     }
 
@@ -55,16 +55,16 @@ internal static class EventCut
         switch (value)
         {
             case JsonObject members:
-                var kept = new JsonObject();
+                var shortened = new JsonObject();
                 foreach (var (name, member) in members.Take(depth == 0 ? MaxParameters : max.Items))
                 {
-                    kept[Shorten(name, max.Text)] = Cut(member, max, depth + 1);
+                    shortened[Shorten(name, max.Text)] = Cut(member, max, depth + 1);
                 }
 
-                return kept;
+                return shortened;
             case JsonArray items:
                 return new JsonArray([.. items.DistinctBy(item => item?.ToJsonString()).Take(max.Items).Select(item => Cut(item, max, depth + 1))]);
-            case JsonValue one when one.TryGetValue(out string? text):
+            case JsonValue scalar when scalar.TryGetValue(out string? text):
                 return depth == 1 && IsName(text) ? text : Shorten(text, max.Text);
             default:
                 return value?.DeepClone();

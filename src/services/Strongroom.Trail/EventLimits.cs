@@ -49,17 +49,17 @@ public sealed class EventLimits(TimeProvider time)
                 return json;
             }
 
-            Note(logged, "cutFromBytes", json.Length);
+            AddEventData(logged, "cutFromBytes", json.Length);
             return BytesOf(logged);
         }
 
         if (json.Length > MaxBytes)
         {
-            Note(logged, "cutFromBytes", json.Length);
+            AddEventData(logged, "cutFromBytes", json.Length);
             EventCut.Apply(logged, MaxBytes);
         }
 
-        return logged["errorCode"] is null ? BytesOf(logged) : Admit(logged);
+        return logged["errorCode"] is null ? BytesOf(logged) : LogOrCount(logged);
     }
 
     /// <summary>Returns the counted refusals whose turn has come. So a count is also logged if no further refusal follows.</summary>
@@ -118,11 +118,11 @@ public sealed class EventLimits(TimeProvider time)
         return (string?)(identity?["sessionContext"]?["sessionIssuer"]?["arn"] ?? identity?["identityProvider"] ?? identity?["arn"]);
     }
 
-    private static void Note(JsonObject logged, string name, long number) => (logged["additionalEventData"] ??= new JsonObject())[name] = number;
+    private static void AddEventData(JsonObject logged, string name, long number) => (logged["additionalEventData"] ??= new JsonObject())[name] = number;
 
     private static byte[] BytesOf(JsonObject logged) => Encoding.UTF8.GetBytes(logged.ToJsonString());
 
-    private byte[] Admit(JsonObject refused)
+    private byte[] LogOrCount(JsonObject refused)
     {
         var caller = CallerOf(refused["userIdentity"]);
         var name = $"{refused["eventType"]} {refused["readOnly"]} {caller}"; // A flood of uses must not hide refused changes or logins.

@@ -17,10 +17,11 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
     /// <summary>Takes the marks of the next part.</summary>
     public void Take(TrailPart part, List<SignedMark> marks)
     {
-        foreach (var (signed, number) in marks.Select((signed, at) => (signed, at + 1)))
+        foreach (var (index, signed) in marks.Index())
         {
+            var number = index + 1;
             var mark = signed.Mark;
-            var before = Newest?.Signature!.Head;
+            var previousHead = Newest?.Signature!.Head;
             if (_waiting is not null || mark.Part != part.Name || mark.Log != (Newest?.Mark.Log ?? mark.Log))
             {
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it does not belong here, or the signature before it is missing");
@@ -30,7 +31,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             if (signed.Signature is null)
             {
                 _waiting = mark;
-                _hasAnchor |= TrailLink.Next(before?.Chain ?? default, mark.Hash()) == trust.Anchor?.Chain;
+                _hasAnchor |= TrailLink.Next(previousHead?.Chain ?? default, mark.Hash()) == trust.Anchor?.Chain;
                 continue;
             }
 
@@ -42,13 +43,14 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
 
             // The chain goes back only if admins have accepted an older copy of the cluster's store. It skips marks only if the disk went back, and
             // another copy has them. No later signature covers the marks before that.
-            if (before is not null && previous != before.Chain)
+            if (previousHead is not null && previous != previousHead.Chain)
             {
-                RequireSignature(
-                    head.Sequence <= before.Sequence || trust.EarlierEnds.Contains(previous)
-                        ? Newest!
-                        : throw new InvalidDataException($"{part.Marks}, mark {number}: marks before it were removed")
-                );
+                if (head.Sequence > previousHead.Sequence && !trust.EarlierEnds.Contains(previous))
+                {
+                    throw new InvalidDataException($"{part.Marks}, mark {number}: marks before it were removed");
+                }
+
+                RequireSignature(Newest!);
                 RequireSignature(signed);
             }
 
@@ -84,7 +86,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             if (!signed.Signature.Head.IsSignedBy(signer) || !trust.Accepts(signer))
             {
                 throw new InvalidDataException(
-                    $"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root (give another root with --path and --root)"
+                    $"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root (give another root with --folder and --root)"
                 );
             }
         }

@@ -52,17 +52,15 @@ public static class MarkFile
     /// <summary>Appends a line durably, in place of one that a crash has cut off.</summary>
     internal static void Append(TrailPart part, string line)
     {
-        using var file = new FileStream(
-            part.Marks,
-            new FileStreamOptions
-            {
-                Mode = FileMode.OpenOrCreate,
-                Access = FileAccess.ReadWrite,
-                Share = FileShare.ReadWrite | FileShare.Delete,
-                BufferSize = 0,
-                UnixCreateMode = SharedFolder.ModeOf(part.Marks, UnixFileMode.UserRead | UnixFileMode.UserWrite),
-            }
-        );
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            BufferSize = 0,
+            UnixCreateMode = SharedFolder.ModeOf(part.Marks, UnixFileMode.UserRead | UnixFileMode.UserWrite),
+        };
+        using var file = new FileStream(part.Marks, options);
         var end = EndOfLines(file);
 
         file.SetLength(end);
@@ -78,7 +76,16 @@ public static class MarkFile
     private static long EndOfLines(FileStream file)
     {
         var end = file.Length;
-        for (; end > 0 && file.Seek(end - 1, SeekOrigin.Begin) >= 0 && file.ReadByte() != '\n'; end--) { }
+        while (end > 0)
+        {
+            file.Position = end - 1;
+            if (file.ReadByte() == '\n')
+            {
+                break;
+            }
+
+            end--;
+        }
 
         return end;
     }

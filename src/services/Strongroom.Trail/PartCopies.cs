@@ -63,8 +63,8 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
             yield return (part, null);
         }
 
-        var same = Earlier.Where(other => Last is not null && other.Last?.Mark == Last.Mark);
-        foreach (var form in same.SelectMany(other => other.ListForms()).Where(form => form.Lack is null))
+        var withSameMark = Earlier.Where(other => Last is not null && other.Last?.Mark == Last.Mark);
+        foreach (var form in withSameMark.SelectMany(other => other.ListForms()).Where(form => form.Lack is null))
         {
             yield return form;
         }

@@ -19,10 +19,10 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     {
         var terms = new List<ulong>();
         var distinct = new HashSet<ulong>();
-        var before = new List<ulong>();
+        var previousTerms = new List<ulong>();
         var first = long.MaxValue;
         var last = long.MinValue;
-        var second = Array.Empty<byte>();
+        var previousSecond = Array.Empty<byte>();
         lines.Position = 0;
         foreach (var line in TrailLines.Of(lines))
         {
@@ -31,13 +31,16 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             for (var at = 0; at < terms.Count; at++)
             {
                 // Most terms are those of the line before.
-                _ = (at < before.Count && before[at] == terms[at]) || distinct.Add(terms[at]);
+                if (at >= previousTerms.Count || previousTerms[at] != terms[at])
+                {
+                    distinct.Add(terms[at]);
+                }
             }
 
-            (terms, before) = (before, terms);
-            if (time.Length >= 19 && !time[..19].SequenceEqual(second))
+            (terms, previousTerms) = (previousTerms, terms);
+            if (time.Length >= 19 && !time[..19].SequenceEqual(previousSecond))
             {
-                second = time[..19].ToArray();
+                previousSecond = time[..19].ToArray();
                 var isTime = DateTimeOffset.TryParse(TrailLines.Text(time), CultureInfo.InvariantCulture, out var parsed);
                 first = isTime ? Math.Min(first, parsed.ToUnixTimeSeconds()) : long.MinValue;
                 last = isTime ? Math.Max(last, parsed.ToUnixTimeSeconds()) : long.MaxValue;
@@ -66,18 +69,20 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             var end = index.BaseStream.Length;
             var blocks = new List<TrailBlock>();
             var offset = 0L;
-            for (var isKnown = index.ReadByte() == Format; isKnown && index.BaseStream.Position < end; offset += blocks[^1].Length)
+            var isKnownFormat = index.ReadByte() == Format;
+            while (isKnownFormat && index.BaseStream.Position < end)
             {
                 var length = index.ReadInt32();
                 var first = index.ReadInt64();
                 var last = index.ReadInt64();
-                var filter = index.ReadInt32();
-                if (length <= 0 || filter <= 0 || filter > end - index.BaseStream.Position)
+                var filterLength = index.ReadInt32();
+                if (length <= 0 || filterLength <= 0 || filterLength > end - index.BaseStream.Position)
                 {
                     return null;
                 }
 
-                blocks.Add(new(offset, length, first, last, index.ReadBytes(filter)));
+                blocks.Add(new(offset, length, first, last, index.ReadBytes(filterLength)));
+                offset += length;
             }
 
             return offset == fileLength ? blocks : null;
@@ -117,12 +122,14 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
         file.ReadExactly(compressed);
         using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
         var buffer = new byte[64 * 1024];
-        for (int read; (read = gzip.Read(buffer)) > 0; lines.Write(buffer, 0, read))
+        for (var read = gzip.Read(buffer); read > 0; read = gzip.Read(buffer))
         {
             if (lines.Length > 32 * PlainBytes)
             {
                 throw new InvalidDataException("A block is too long.");
             }
+
+            lines.Write(buffer, 0, read);
         }
 
         lines.Position = 0;

@@ -14,12 +14,12 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         List<LogGap> gaps = [.. Enumerable.Range(start, _parts.Length - start).Select(FindHoleBefore).OfType<LogGap>()];
         for (var first = start; first < _parts.Length; first++)
         {
-            if (LackOf(_parts[first]) is not { } cause)
+            if (CauseOfGap(_parts[first]) is not { } cause)
             {
                 continue;
             }
 
-            var last = first + _parts.Skip(first + 1).TakeWhile(part => LackOf(part) == cause).Count();
+            var last = first + _parts.Skip(first + 1).TakeWhile(part => CauseOfGap(part) == cause).Count();
 
             // If a log's oldest parts are gone, its start time is unknown.
             DateTimeOffset? from = first == 0 && cause == GapCause.Deleted ? null : StartOf(_parts[first]);
@@ -30,7 +30,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         return gaps;
     }
 
-    private static GapCause? LackOf(PartCopies part) =>
+    private static GapCause? CauseOfGap(PartCopies part) =>
         part.Failure switch
         {
             null => part.ListForms().First().Lack,
@@ -50,13 +50,14 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
     private DateTimeOffset EndOf(PartCopies part)
     {
         var signed = part.Last?.Signature?.Head.Time ?? part.Local.EndOfDay;
-        return part == _parts[^1] && signed >= expiredBefore && signed < part.Local.EndOfDay ? part.Local.EndOfDay : signed;
+        var mayGrow = part == _parts[^1] && signed >= expiredBefore;
+        return mayGrow && signed < part.Local.EndOfDay ? part.Local.EndOfDay : signed;
     }
 
     private LogGap? FindHoleBefore(int at)
     {
         var next = _parts[at];
-        if (at == 0 && LackOf(next) == GapCause.Deleted)
+        if (at == 0 && CauseOfGap(next) == GapCause.Deleted)
         {
             return null; // The gap of this part has no beginning.
         }
@@ -65,7 +66,8 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         {
             // The verification checks only the last signature of a part, so no other time may show that calls have expired.
             var first = next.First?.Signature?.Head.Time;
-            return GapOf(GapCause.Deleted, at == 0 ? null : StartOf(_parts[at - 1]), first >= expiredBefore ? first.Value : EndOf(next));
+            DateTimeOffset? since = at == 0 ? null : StartOf(_parts[at - 1]);
+            return GapOf(GapCause.Deleted, since, until: first >= expiredBefore ? first.Value : EndOf(next));
         }
 
         return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, null, oldest) : null;

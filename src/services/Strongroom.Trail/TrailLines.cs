@@ -32,21 +32,27 @@ public static class TrailLines
     public static IEnumerable<ReadOnlyMemory<byte>> Of(Stream content)
     {
         var buffer = new byte[64 * 1024];
-        var kept = 0;
-        for (int read; (read = content.Read(buffer, kept, buffer.Length - kept)) > 0; )
+        var pending = 0; // the bytes at the buffer's start, whose line has not ended yet
+        while (true)
         {
-            var start = 0;
-            var end = kept + read;
-            for (int length; (length = buffer.AsSpan(start..end).IndexOf((byte)'\n')) >= 0; start += length + 1)
+            var read = content.Read(buffer, pending, buffer.Length - pending);
+            if (read == 0)
             {
-                yield return buffer.AsMemory(start, length);
+                yield break;
             }
 
-            kept = end - start;
-            buffer.AsSpan(start..end).CopyTo(buffer);
-            if (kept == buffer.Length)
+            var rest = buffer.AsMemory(0, pending + read);
+            for (var length = rest.Span.IndexOf((byte)'\n'); length >= 0; length = rest.Span.IndexOf((byte)'\n'))
             {
-                Array.Resize(ref buffer, kept < MaxLength ? 2 * kept : throw new InvalidDataException($"A line has more than {MaxLength} bytes."));
+                yield return rest[..length];
+                rest = rest[(length + 1)..];
+            }
+
+            pending = rest.Length;
+            rest.CopyTo(buffer);
+            if (pending == buffer.Length)
+            {
+                Array.Resize(ref buffer, pending < MaxLength ? 2 * pending : throw new InvalidDataException($"A line has more than {MaxLength} bytes."));
             }
         }
     }
@@ -54,23 +60,30 @@ public static class TrailLines
     /// <summary>Like <see cref="Of"/>, but the newest line is first.</summary>
     internal static IEnumerable<ReadOnlyMemory<byte>> FromEnd(Stream content)
     {
-        var kept = Array.Empty<byte>(); // the end of a line that begins before the data read so far
+        var pending = Array.Empty<byte>(); // the end of a line that begins before the data read so far
         var position = content.Length;
         for (var size = 64 * 1024; position > 0; size = Math.Min(2 * size, 1 << 20))
         {
             var length = (int)Math.Min(size, position);
-            var buffer = GC.AllocateUninitializedArray<byte>(length + kept.Length);
+            var buffer = GC.AllocateUninitializedArray<byte>(length + pending.Length);
             position -= length;
             content.Position = position;
             content.ReadAtLeast(buffer.AsSpan(0, length), length, throwOnEndOfStream: false);
-            kept.CopyTo(buffer, length);
+            pending.CopyTo(buffer, length);
             var end = buffer.AsSpan().LastIndexOf((byte)'\n');
-            for (int begin; end >= 0 && ((begin = buffer.AsSpan(0, end).LastIndexOf((byte)'\n')) >= 0 || position == 0); end = begin)
+            while (end >= 0)
             {
-                yield return buffer.AsMemory(begin + 1, end - begin - 1);
+                var previousEnd = buffer.AsSpan(0, end).LastIndexOf((byte)'\n');
+                if (previousEnd < 0 && position > 0)
+                {
+                    break;
+                }
+
+                yield return buffer.AsMemory(previousEnd + 1, end - previousEnd - 1);
+                end = previousEnd;
             }
 
-            kept = end < MaxLength ? buffer[..(end + 1)] : throw new InvalidDataException($"A line has more than {MaxLength} bytes.");
+            pending = end < MaxLength ? buffer[..(end + 1)] : throw new InvalidDataException($"A line has more than {MaxLength} bytes.");
         }
     }
 

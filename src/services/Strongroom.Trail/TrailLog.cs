@@ -20,7 +20,7 @@ public sealed class TrailLog : IDisposable
     private int _part;
 
     // The position in the part up to which the disk has reserved space, and how many of these bytes are for the events of calls that have begun.
-    private long _room;
+    private long _reservedUntil;
     private long _promised;
 
     // Written under the lock.
@@ -28,7 +28,6 @@ public sealed class TrailLog : IDisposable
 
     /// <param name="folder">The folder of the log. It is created if it does not exist.</param>
     /// <param name="maxPart">The size in bytes after which the next part begins.</param>
-    /// <param name="time">The wall clock.</param>
     /// <exception cref="IOException">The folder can't be used.</exception>
     public TrailLog(string folder, long maxPart, TimeProvider time)
     {
@@ -132,7 +131,7 @@ public sealed class TrailLog : IDisposable
             BeginWhenDue();
             if (_promised > 0)
             {
-                SetAside(json.Length + (lengths.Length * TrailChain.AddedLength) + _promised);
+                ReserveRoom(json.Length + (lengths.Length * TrailChain.AddedLength) + _promised);
             }
 
             Write(json, lengths);
@@ -149,7 +148,7 @@ public sealed class TrailLog : IDisposable
             RequireOpen();
             BeginWhenDue();
             var bytes = length + TrailChain.AddedLength;
-            SetAside(bytes + _promised);
+            ReserveRoom(bytes + _promised);
             _promised += bytes;
             return new TrailPlace(this, bytes);
         }
@@ -273,16 +272,16 @@ public sealed class TrailLog : IDisposable
             // Some of the lines may be in the file. Removing them also releases the space that is reserved after them.
             before.CopyTo(_chain.Value);
             _file.SetLength(end);
-            _room = 0;
+            _reservedUntil = 0;
             throw;
         }
     }
 
     // Ensures that the disk has space for this many bytes after the newest line.
-    private void SetAside(long bytes)
+    private void ReserveRoom(long bytes)
     {
         var end = _file!.Position + bytes;
-        if (end <= _room)
+        if (end <= _reservedUntil)
         {
             return;
         }
@@ -290,12 +289,12 @@ public sealed class TrailLog : IDisposable
         try
         {
             DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end + RoomStep);
-            _room = end + RoomStep;
+            _reservedUntil = end + RoomStep;
         }
         catch (IOException)
         {
             DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end);
-            _room = end;
+            _reservedUntil = end;
         }
     }
 
@@ -338,7 +337,7 @@ public sealed class TrailLog : IDisposable
         _file = file;
         _day = day;
         _part = part;
-        _room = file.Position + _promised;
+        _reservedUntil = file.Position + _promised;
     }
 
     // Continues at the end of the newest part. If a crash cut off a line, nobody has got an answer to its call.
@@ -369,7 +368,8 @@ public sealed class TrailLog : IDisposable
     // Returns the last complete line, and the position of its end. It searches from the end, because a part can be large.
     private static (byte[] Line, long End) LastLine(FileStream file)
     {
-        for (var size = 64 * 1024L; ; size *= 4)
+        var size = 64 * 1024L;
+        while (true)
         {
             var tail = new byte[Math.Min(size, file.Length)];
             var start = file.Length - tail.Length;
@@ -381,22 +381,22 @@ public sealed class TrailLog : IDisposable
             {
                 return end < 0 ? ([], 0) : (tail[(begin + 1)..end], start + end + 1);
             }
+
+            size *= 4;
         }
     }
 
     private static FileStream Open(string path)
     {
-        var file = new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.OpenOrCreate,
-                Access = FileAccess.ReadWrite,
-                Share = FileShare.ReadWrite | FileShare.Delete,
-                BufferSize = 0,
-                UnixCreateMode = SharedFolder.ModeOf(path, UnixFileMode.UserRead | UnixFileMode.UserWrite),
-            }
-        );
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            BufferSize = 0,
+            UnixCreateMode = SharedFolder.ModeOf(path, UnixFileMode.UserRead | UnixFileMode.UserWrite),
+        };
+        var file = new FileStream(path, options);
         file.Seek(0, SeekOrigin.End);
         return file;
     }

@@ -8,7 +8,6 @@ using Strongroom.Audit;
 namespace Strongroom.Trail;
 
 /// <summary>States what a part contains up to a point. An HSM adds the hash of each mark to the cluster's chain for the log, and signs that.</summary>
-/// <param name="Log">The log's id.</param>
 /// <param name="Server">The name of the KMS server that writes the log; empty if there is none.</param>
 /// <param name="Bytes">The length of the marked lines.</param>
 /// <param name="Calls">The number of their events.</param>

@@ -49,7 +49,8 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
             var read = TryScan();
             _read = read;
-            if (read.Bytes > _marked!.Bytes && (next is not null || isLast || read.Changes != _marked.Changes || time.GetElapsedTime(_markedAt) >= UsesWait))
+            var isMarkDue = next is not null || isLast || read.Changes != _marked!.Changes || time.GetElapsedTime(_markedAt) >= UsesWait;
+            if (read.Bytes > _marked!.Bytes && isMarkDue)
             {
                 var (machine, server) = Writer();
                 Mark(read with { Machine = machine, Server = server });
@@ -88,7 +89,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     private bool Resume()
     {
         var parts = TrailPart.In(log.Folder);
-        if (parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part))).FirstOrDefault(one => one.Last is not null) is ({ } marked, { } last))
+        if (parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part))).FirstOrDefault(entry => entry.Last is not null) is ({ } marked, { } last))
         {
             _part = marked;
             _read = last.Mark;

@@ -83,7 +83,16 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
 
         var lines = new GZipStream(OpenStored(File), CompressionMode.Decompress);
         var skipped = new byte[64 * 1024];
-        for (int read; offset > 0 && (read = lines.Read(skipped, 0, (int)Math.Min(offset, skipped.Length))) > 0; offset -= read) { }
+        while (offset > 0)
+        {
+            var read = lines.Read(skipped, 0, (int)Math.Min(offset, skipped.Length));
+            if (read == 0)
+            {
+                break;
+            }
+
+            offset -= read;
+        }
 
         return lines;
     }

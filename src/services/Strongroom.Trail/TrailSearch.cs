@@ -132,7 +132,8 @@ public sealed class TrailSearch(Func<string, bool> matches)
         return
         [
             .. blocks
-                .Where(block => block.Last >= since && block.First <= until && Array.TrueForAll(Terms, group => Array.Exists(group, block.MayHave)))
+                .Where(block => block.Last >= since && block.First <= until)
+                .Where(block => Array.TrueForAll(Terms, alternatives => Array.Exists(alternatives, block.MayHave)))
                 .Reverse()
                 .SelectMany(block => Matching(TrailLines.Of(block.Read(file)), cancel).Reverse())
                 .Take(count),
@@ -160,8 +161,13 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     private bool HasTerms(ReadOnlySpan<byte> line, List<ulong> terms)
     {
+        if (Terms is [])
+        {
+            return true;
+        }
+
         terms.Clear();
-        _ = Terms is [] ? [] : TrailTerms.Collect(line, terms);
+        TrailTerms.Collect(line, terms);
         foreach (var group in Terms)
         {
             if (!CollectionsMarshal.AsSpan(terms).ContainsAny(group))

@@ -78,16 +78,18 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
             .ToList();
 
         // The repository announces a new part before it has any of its lines.
-        if (parts is [.., { Local.Form: PartForm.Plain or PartForm.Gone } newest] && !local.Contains(newest.Local) && newest is { Last: null, Failure: null })
+        if (parts is [.., var newest] && IsOnlyAnnounced(newest))
         {
             parts.Remove(newest);
         }
 
         // A new branch begins with the parts that the disk still had.
-        var inherited = EarlierBranches
-            .LastOrDefault()
-            ?.Parts.TakeWhile(part => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0);
-        return [.. inherited ?? [], .. parts];
+        var ofLastBranch = EarlierBranches.LastOrDefault()?.Parts ?? [];
+        var inherited = ofLastBranch.TakeWhile(part => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0);
+        return [.. inherited, .. parts];
+
+        bool IsOnlyAnnounced(PartCopies part) =>
+            part.Local.Form is PartForm.Plain or PartForm.Gone && !local.Contains(part.Local) && part is { Last: null, Failure: null };
 
         static (DateOnly, int) OrderOf(TrailPart part) => (part.Day, part.Number);
     }

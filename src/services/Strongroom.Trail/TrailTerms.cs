@@ -28,7 +28,7 @@ public static class TrailTerms
             terms.Add(Change);
         }
 
-        for (int at; (at = line.IndexOf("\":\""u8)) >= 0; )
+        for (var at = line.IndexOf("\":\""u8); at >= 0; at = line.IndexOf("\":\""u8))
         {
             var name = line[..at];
             line = line[(at + 3)..];
@@ -65,12 +65,10 @@ public static class TrailTerms
 
     private static void Add(ReadOnlySpan<byte> value, List<ulong> terms)
     {
-        for (int end; (end = value.IndexOfAny((byte)':', (byte)'/')) >= 0; value = value[(end + 1)..])
+        foreach (var piece in value.SplitAny(":/"u8))
         {
-            terms.Add(Hash(value[..end]));
+            terms.Add(Hash(value[piece]));
         }
-
-        terms.Add(Hash(value));
     }
 
     // FNV-1a. It ends before the first character that JSON may escape.

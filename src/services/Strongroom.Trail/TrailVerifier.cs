@@ -49,12 +49,10 @@ public sealed class TrailVerifier
 
             verifier._marks.End();
         }
-        catch (Exception broken) when (broken is InvalidDataException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            fault =
-                broken.Message.Contains(folder, StringComparison.Ordinal) || broken.Message.Contains(parts[at].Local.Name, StringComparison.Ordinal)
-                    ? broken.Message
-                    : $"{ChooseForm(parts[at]).File} can't be read: {broken.Message.TrimEnd('.')}";
+            var hasPath = error.Message.Contains(folder, StringComparison.Ordinal) || error.Message.Contains(parts[at].Local.Name, StringComparison.Ordinal);
+            fault = hasPath ? error.Message : $"{ChooseForm(parts[at]).File} can't be read: {error.Message.TrimEnd('.')}";
         }
 
         return verifier._verdict with
@@ -92,10 +90,7 @@ public sealed class TrailVerifier
         for (var at = log.Parts.Length - 1; at >= 0; at--)
         {
             var part = log.Parts[at];
-            if (
-                log.Outage is not null
-                && (log.HasHoleBefore(at) || (at > 0 && ChooseForm(log.Parts[at - 1]).Form == PartForm.Gone && !IsExpired(log.Parts[at - 1])))
-            )
+            if (log.Outage is not null && (log.HasHoleBefore(at) || (at > 0 && IsGoneEarly(log.Parts[at - 1]))))
             {
                 return at;
             }
@@ -109,6 +104,8 @@ public sealed class TrailVerifier
         return null;
 
         bool IsExpired(PartCopies copies) => copies.LastSigned?.Signature!.Head.Time < trust.ExpiredBefore;
+
+        bool IsGoneEarly(PartCopies copies) => ChooseForm(copies).Form == PartForm.Gone && !IsExpired(copies);
     }
 
     // A cut in the file that is being written is a break, even if the repository has the marked lines.
@@ -116,14 +113,16 @@ public sealed class TrailVerifier
     {
         var fullest = copies.ListForms().First().Part;
         var written = copies.Local with { Form = PartForm.Plain };
-        return fullest.Form == PartForm.Plain && copies.Marked.Archive is null && written.Has(written.File) ? written : fullest;
+        var isBeingWritten = fullest.Form == PartForm.Plain && copies.Marked.Archive is null && written.Has(written.File);
+        return isBeingWritten ? written : fullest;
     }
 
     private static IEnumerable<ReadOnlyMemory<byte>> LinesOf(TrailPart part, Stream content)
     {
         using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenStored(part.File) : null;
         var blocks = file is null ? null : TrailBlock.ReadIndex(part, file.Length);
-        foreach (var line in blocks?.SelectMany(block => TrailLines.Of(Checked(block, block.Read(file!)))) ?? TrailLines.Of(content))
+        var linesOfBlocks = blocks?.SelectMany(block => TrailLines.Of(Checked(block, block.Read(file!))));
+        foreach (var line in linesOfBlocks ?? TrailLines.Of(content))
         {
             yield return line;
         }
@@ -131,12 +130,11 @@ public sealed class TrailVerifier
         // A wrong entry would hide events from searches.
         MemoryStream Checked(TrailBlock block, MemoryStream lines)
         {
-            var right = TrailBlock.Of(block.Offset, block.Length, lines);
+            var expected = TrailBlock.Of(block.Offset, block.Length, lines);
             var isWhole = lines.Length > 0 && lines.GetBuffer()[lines.Length - 1] == '\n';
             lines.Position = 0;
-            return isWhole && (right.First, right.Last) == (block.First, block.Last) && right.Filter.AsSpan().SequenceEqual(block.Filter)
-                ? lines
-                : throw new InvalidDataException($"{part.Index} does not describe its part. Delete it, and verify again");
+            var fitsIndex = (expected.First, expected.Last) == (block.First, block.Last) && expected.Filter.AsSpan().SequenceEqual(block.Filter);
+            return isWhole && fitsIndex ? lines : throw new InvalidDataException($"{part.Index} does not describe its part. Delete it, and verify again");
         }
     }
 
@@ -150,7 +148,8 @@ public sealed class TrailVerifier
 
         _marks.Take(before, marks);
         _chain.Continue(Encoding.ASCII.GetBytes(last.Mark.Chain));
-        return _isChained = true;
+        _isChained = true;
+        return true;
     }
 
     private void Take(PartCopies copies, bool isFirst, bool isLast)
@@ -159,27 +158,23 @@ public sealed class TrailVerifier
 
         // The marks are read first, because their lines were written before them.
         var marks = MarkFile.Read(listed);
-        var waits = _calls > _signed;
+        var hasUnsignedCalls = _calls > _signed;
         _marks.Take(listed, marks);
         var signed = marks.FindLast(mark => mark.Signature is not null)?.Signature!.Head;
-        if (marks is [_, ..] && waits)
+        if (marks is [_, ..] && hasUnsignedCalls)
         {
             throw new InvalidDataException($"{listed.Marks}: the part before it has calls without a mark");
         }
 
-        var (part, content) = ChooseForm(copies).Use(present => (present, present.Open()));
+        var (part, content) = ChooseForm(copies).Use(form => (form, form.Open()));
         using (content)
         {
             var isExpired = signed?.Time < _trust.ExpiredBefore;
-            if (
-                !isExpired
-                && (part.Form == PartForm.Gone || (isFirst && !_trust.BeginsBy(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..]))
-                && _trust.Since < signed?.Time
-            )
+            var lacksEarlierParts = isFirst && !_trust.BeginsBy(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..];
+            if (!isExpired && (part.Form == PartForm.Gone || lacksEarlierParts) && _trust.Since < signed?.Time)
             {
-                throw new InvalidDataException(
-                    $"{(part.Form == PartForm.Gone ? "the calls of" : "the parts before")} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended"
-                );
+                var deleted = part.Form == PartForm.Gone ? "the calls of" : "the parts before";
+                throw new InvalidDataException($"{deleted} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended");
             }
 
             if (part.Form > PartForm.Compressed && ((isLast && !isExpired) || signed is null))
@@ -207,27 +202,29 @@ public sealed class TrailVerifier
 
     private void ReadLines(TrailPart part, Stream content, List<SignedMark> marks, bool isFirst)
     {
-        var number = 0;
+        var lineNumber = 0;
         var calls = 0L;
         var changes = "";
-        var next = 0;
-        var isWhole = part.Form != PartForm.Changes;
+        var nextMark = 0;
+        var hasAllLines = part.Form != PartForm.Changes;
         foreach (var line in LinesOf(part, content))
         {
-            number++;
+            lineNumber++;
             if (!TrailLines.IsEvent(line.Span))
             {
                 var value = TrailLines.ValueOf(line.Span);
-                if (value.IsEmpty || (isWhole && (number != 1 || (_isChained && !_chain.Is(value)))))
+                var continuesChain = lineNumber == 1 && (!_isChained || _chain.Is(value));
+                if (value.IsEmpty || (hasAllLines && !continuesChain))
                 {
                     throw Broken("the file does not continue the one before");
                 }
 
-                _verdict = isFirst && isWhole && value.ContainsAnyExcept((byte)'0') ? _verdict with { HasStart = false } : _verdict;
+                var lacksStart = isFirst && hasAllLines && value.ContainsAnyExcept((byte)'0');
+                _verdict = lacksStart ? _verdict with { HasStart = false } : _verdict;
                 _chain.Continue(value);
                 _isChained = true;
             }
-            else if (number == 1 || !_chain.Follows(line.Span) || !(isWhole || TrailLines.IsChange(line.Span)))
+            else if (lineNumber == 1 || !_chain.Follows(line.Span) || !(hasAllLines || TrailLines.IsChange(line.Span)))
             {
                 throw Broken("the line was changed, or lines before it were removed or added");
             }
@@ -238,27 +235,30 @@ public sealed class TrailVerifier
                 changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
             }
 
-            for (; isWhole && next < marks.Count && marks[next].Mark.Calls == calls; next++)
+            for (; hasAllLines && nextMark < marks.Count && marks[nextMark].Mark.Calls == calls; nextMark++)
             {
-                if (marks[next].Mark.Chain != _chain.Last || marks[next].Mark.Changes != changes)
+                if (marks[nextMark].Mark.Chain != _chain.Last || marks[nextMark].Mark.Changes != changes)
                 {
                     _calls = _signed;
                     throw Broken("the lines up to this one are not those that were signed");
                 }
 
-                _signed = marks[next].Signature is null ? _signed : _calls;
+                _signed = marks[nextMark].Signature is null ? _signed : _calls;
             }
         }
 
-        if (isWhole ? next < marks.Count : marks.LastOrDefault()?.Mark.Changes != changes)
+        if (hasAllLines && nextMark < marks.Count)
         {
-            throw Broken(
-                isWhole ? $"the file was shortened: it has {calls} of {marks[^1].Mark.Calls} marked calls" : "management events were removed or added"
-            );
+            throw Broken($"the file was shortened: it has {calls} of {marks[^1].Mark.Calls} marked calls");
         }
 
-        _signed = isWhole ? _signed : _calls;
+        if (!hasAllLines && marks.LastOrDefault()?.Mark.Changes != changes)
+        {
+            throw Broken("management events were removed or added");
+        }
 
-        InvalidDataException Broken(string cause) => new(string.Create(CultureInfo.InvariantCulture, $"{part.File}, line {number}: {cause}"));
+        _signed = hasAllLines ? _signed : _calls;
+
+        InvalidDataException Broken(string cause) => new(string.Create(CultureInfo.InvariantCulture, $"{part.File}, line {lineNumber}: {cause}"));
     }
 }

@@ -24,17 +24,17 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
         JsonObject? earlier = [];
         if (item.Base64(Context) is { } context)
         {
-            var names = Names(context);
-            if (names is null || names.ContainsKey(Context) || names.ContainsKey(AssociatedData))
+            var entries = ParseEntries(context);
+            if (entries is null || entries.ContainsKey(Context) || entries.ContainsKey(AssociatedData))
             {
                 current[Context] = Convert.ToBase64String(context);
-                earlier = names is null ? new JsonObject { [Context] = item.Text(Context) } : null;
+                earlier = entries is null ? new JsonObject { [Context] = item.Text(Context) } : null;
             }
             else
             {
                 // Ceph's object gateway sends S3's encryption context in this form, and policies may refer to its names.
-                current = Object(names);
-                earlier = Object(names);
+                current = ToJsonObject(entries);
+                earlier = ToJsonObject(entries);
                 if (!JsonText.Bytes(current).AsSpan().SequenceEqual(context))
                 {
                     current[Context] = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(context));
@@ -51,22 +51,20 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
         return new ContextBinding(current.Count == 0 ? null : current, JsonNode.DeepEquals(current, earlier) ? null : earlier);
     }
 
-    /// <summary>Whether a request has a context.</summary>
     public static bool HasContext(JsonObject item) => item.Text(Context) is { Length: > 0 };
 
-    private static JsonObject Object(SortedDictionary<string, string> names) => new(names.Select(name => KeyValuePair.Create(name.Key, (JsonNode?)name.Value)));
+    private static JsonObject ToJsonObject(SortedDictionary<string, string> entries) =>
+        new(entries.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
 
     // Returns null if the context is not a JSON object whose values are texts.
-    private static SortedDictionary<string, string>? Names(byte[] context)
+    private static SortedDictionary<string, string>? ParseEntries(byte[] context)
     {
         try
         {
-            return
-                Utf8.IsValid(context)
-                && JsonNode.Parse(context, documentOptions: new JsonDocumentOptions { AllowDuplicateProperties = false }) is JsonObject { Count: > 0 } names
-                && names.All(name => name.Value?.GetValueKind() == JsonValueKind.String)
-                ? new SortedDictionary<string, string>(names.ToDictionary(name => name.Key, name => name.Value!.GetValue<string>()), StringComparer.Ordinal)
-                : null;
+            var options = new JsonDocumentOptions { AllowDuplicateProperties = false };
+            var entries = Utf8.IsValid(context) ? JsonNode.Parse(context, documentOptions: options) as JsonObject : null;
+            var hasOnlyTexts = entries is { Count: > 0 } && entries.All(entry => entry.Value?.GetValueKind() == JsonValueKind.String);
+            return hasOnlyTexts ? new(entries!.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>()), StringComparer.Ordinal) : null;
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException) // InvalidOperationException means half a surrogate pair
         {

@@ -24,9 +24,9 @@ internal static partial class RotationPeriod
 
         var parts = Duration().Match(text);
         var seconds = (Part("d") * SecondsOfDay) + (Part("h") * 3600) + (Part("m") * 60) + Part("s");
-        return parts.Success && seconds % SecondsOfDay == 0 && seconds / SecondsOfDay is 0 or (>= MinDays and <= MaxDays)
-            ? (int)(seconds / SecondsOfDay)
-            : throw Parameters.Invalid($"{Name} must be 0, or {MinDays} to {MaxDays} whole days here");
+        var days = seconds / SecondsOfDay;
+        var isValid = parts.Success && seconds % SecondsOfDay == 0 && days is 0 or (>= MinDays and <= MaxDays);
+        return isValid ? (int)days : throw Parameters.Invalid($"{Name} must be 0, or {MinDays} to {MaxDays} whole days here");
 
         long Part(string unit) => parts.Groups[unit] is { Success: true } part ? long.Parse(part.ValueSpan, CultureInfo.InvariantCulture) : 0;
     }

@@ -22,7 +22,6 @@ internal sealed record SealedValue(byte[] Key, byte[] Content)
 
     /// <param name="key">the encrypted data key</param>
     /// <param name="plaintextKey">the data key, which must be new; it is cleared</param>
-    /// <param name="value">any length</param>
     public static SealedValue Seal(byte[] key, byte[] plaintextKey, ReadOnlySpan<byte> value)
     {
         var content = new byte[NonceSize + TagSize + value.Length];

@@ -9,8 +9,6 @@ namespace Strongroom.Vault;
 /// Vault's KV engine, version 2, with the functions that programs need to read their data keys. A secret is a data key that is encrypted
 /// with a KMS key. So if that key is disabled, nobody can read the secret.
 /// </summary>
-/// <param name="records">stores the secrets</param>
-/// <param name="token">the client's token</param>
 /// <param name="ask">calls the KMS as the client's user</param>
 internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, Func<string, JsonObject, Task<JsonObject>> ask)
 {
@@ -37,14 +35,12 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
                 ["KeySpec"] = SizeOfKey,
                 ["EncryptionContext"] = secret.ToEncryptionContext(),
             };
-            var made = (await ask("GenerateDataKeyWithoutPlaintext", input))["CiphertextBlob"]!.GetValue<string>();
+            var ciphertext = (await ask("GenerateDataKeyWithoutPlaintext", input))["CiphertextBlob"]!.GetValue<string>();
 
             // If a request to any server has generated the secret meanwhile, that one is used.
             var unread = secret;
-            secret = Find(
-                records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, unread with { Ciphertext = made }) : all),
-                unread.Path
-            );
+            var changed = records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, unread with { Ciphertext = ciphertext }) : all);
+            secret = Find(changed, unread.Path);
         }
 
         var opened = await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() });

@@ -18,8 +18,11 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
         var other => throw Parameters.Invalid($"marshaling_algorithm {other} is not supported: use asn1 or jws"),
     };
 
-    public string Write(byte[] signature) =>
-        Prefix + (_isJws ? Base64Url.EncodeToString(_numberSize > 0 ? FromDer(signature) : signature) : Convert.ToBase64String(signature));
+    public string Write(byte[] signature)
+    {
+        var bytes = _isJws && _numberSize > 0 ? FromDer(signature) : signature;
+        return Prefix + (_isJws ? Base64Url.EncodeToString(bytes) : Convert.ToBase64String(bytes));
+    }
 
     /// <returns>Empty if the signature has a length that can't be valid.</returns>
     /// <exception cref="VaultRefusal">The text is not a signature of this engine.</exception>
@@ -27,9 +30,8 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
     {
         if (!text.StartsWith(Prefix, StringComparison.Ordinal))
         {
-            throw Parameters.Invalid(
-                $"invalid signature: {(text.StartsWith("vault:v", StringComparison.Ordinal) ? "the key has only version 1" : "no prefix")}"
-            );
+            var fault = text.StartsWith("vault:v", StringComparison.Ordinal) ? "the key has only version 1" : "no prefix";
+            throw Parameters.Invalid($"invalid signature: {fault}");
         }
 
         try

@@ -22,13 +22,19 @@ internal sealed record SigningKeyType(string Name, string Spec, int CurveBits = 
     public bool IsEd25519 => Name == "ed25519";
 
     /// <summary>Returns the type that a request for a new key names. Null for a symmetric key.</summary>
-    public static SigningKeyType? Requested(JsonObject request) =>
-        request.Text("type") is { Length: > 0 } name and not TransitEngine.KeyType
-            ? Array.Find(All, type => type.Name == name)
-                ?? throw Parameters.Invalid(
-                    $"key type {name} is not supported here: use {TransitEngine.KeyType}, {string.Join(", ", All.Select(type => type.Name))}"
-                )
-            : null;
+    public static SigningKeyType? Requested(JsonObject request)
+    {
+        var name = request.Text("type");
+        if (name is null or "" or TransitEngine.KeyType)
+        {
+            return null;
+        }
+
+        return Array.Find(All, type => type.Name == name)
+            ?? throw Parameters.Invalid(
+                $"key type {name} is not supported here: use {TransitEngine.KeyType}, {string.Join(", ", All.Select(type => type.Name))}"
+            );
+    }
 
     /// <summary>Returns the type for the metadata of a KMS key, or null.</summary>
     public static SigningKeyType? Of(JsonNode key) => $"{key["KeyUsage"]}" == Usage ? Array.Find(All, type => type.Spec == $"{key["KeySpec"]}") : null;

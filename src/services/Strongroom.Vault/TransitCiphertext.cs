@@ -13,10 +13,12 @@ internal sealed record TransitCiphertext(int Version, byte[] OfKms, SealedValue?
     /// <exception cref="VaultRefusal">The request has no ciphertext of this engine.</exception>
     public static TransitCiphertext Read(JsonObject item)
     {
-        var text =
-            item.Text("ciphertext") is { } given && given.StartsWith(Prefix, StringComparison.Ordinal)
-                ? given.AsSpan(Prefix.Length)
-                : throw Parameters.Invalid("invalid ciphertext: no prefix");
+        if (item.Text("ciphertext") is not { } given || !given.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            throw Parameters.Invalid("invalid ciphertext: no prefix");
+        }
+
+        var text = given.AsSpan(Prefix.Length);
         var colon = text.IndexOf(':');
         if (colon < 0 || !int.TryParse(text[..colon], NumberStyles.None, CultureInfo.InvariantCulture, out var version))
         {

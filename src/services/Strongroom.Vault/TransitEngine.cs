@@ -34,7 +34,7 @@ internal sealed class TransitEngine(TransitKeys keys)
     public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
         route switch
         {
-            ["datakey", "plaintext" or "wrapped", _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, reveal: route[1] == "plaintext"),
+            ["datakey", "plaintext" or "wrapped", _, ..] => await GenerateDataKeyAsync(TransitKeyName.Of(route[2..]), request, reveal: route[1] == "plaintext"),
             ["encrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item)),
@@ -62,7 +62,7 @@ internal sealed class TransitEngine(TransitKeys keys)
             _ => throw VaultRefusal.NotFound,
         };
 
-    private async Task<VaultAnswer> DrawAsync(TransitKeyName key, JsonObject request, bool reveal)
+    private async Task<VaultAnswer> GenerateDataKeyAsync(TransitKeyName key, JsonObject request, bool reveal)
     {
         TransitRequest.DataKey.Check(request);
         var bits = request.Number("bits") ?? 256;
@@ -71,11 +71,11 @@ internal sealed class TransitEngine(TransitKeys keys)
             ["NumberOfBytes"] = bits is 128 or 256 or 512 ? bits / 8 : throw Parameters.Invalid("invalid bit length"),
             ["EncryptionContext"] = ContextBinding.Of(request).Current,
         };
-        var made = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
-        var answer = Encrypted(made, null, request);
+        var kmsAnswer = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
+        var answer = ToCiphertextAnswer(kmsAnswer, null, request);
         if (reveal)
         {
-            answer["plaintext"] = made["Plaintext"]!.DeepClone();
+            answer["plaintext"] = kmsAnswer["Plaintext"]!.DeepClone();
         }
 
         return new VaultAnswer(StatusCodes.Status200OK, answer);
@@ -111,51 +111,45 @@ internal sealed class TransitEngine(TransitKeys keys)
         if (plaintext.Length is > 0 and <= SealedValue.MaxDirectLength)
         {
             var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
-            return Encrypted(await keys.UseAsync(key, "Encrypt", input, item), null, item);
+            return ToCiphertextAnswer(await keys.UseAsync(key, "Encrypt", input, item), null, item);
         }
 
         var drawn = await keys.UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item);
-        return Encrypted(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
+        return ToCiphertextAnswer(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
     }
 
     private async Task<JsonObject> DecryptAsync(TransitKeyName key, JsonObject item)
     {
         var ciphertext = TransitCiphertext.Read(item);
-        var opened = await BoundAsync(item, context =>
-            keys.UseAsync(
-                key,
-                "Decrypt",
-                new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms), ["EncryptionContext"] = context },
-                item
-            )
-        );
-        CheckVersion(ciphertext);
-        return new JsonObject
+        var opened = await OpenWithEitherContextAsync(item, context =>
         {
-            ["plaintext"] = ciphertext.Value is { } value ? Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)) : opened["Plaintext"]!.DeepClone(),
-        };
+            var input = new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms), ["EncryptionContext"] = context };
+            return keys.UseAsync(key, "Decrypt", input, item);
+        });
+        CheckVersion(ciphertext);
+        var plaintext = ciphertext.Value is { } value ? Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)) : opened["Plaintext"]!.DeepClone();
+        return new JsonObject { ["plaintext"] = plaintext };
     }
 
     private async Task<JsonObject> RewrapAsync(TransitKeyName key, JsonObject item)
     {
         var ciphertext = TransitCiphertext.Read(item);
-        var made = await BoundAsync(item, context => keys.UseAsync(
-                key,
-                "ReEncrypt",
-                new JsonObject
-                {
-                    ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms),
-                    ["SourceEncryptionContext"] = context,
-                    ["DestinationEncryptionContext"] = ContextBinding.Of(item).Current,
-                },
-                item
-            ));
+        var rewrapped = await OpenWithEitherContextAsync(item, context =>
+        {
+            var input = new JsonObject
+            {
+                ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms),
+                ["SourceEncryptionContext"] = context,
+                ["DestinationEncryptionContext"] = ContextBinding.Of(item).Current,
+            };
+            return keys.UseAsync(key, "ReEncrypt", input, item);
+        });
         CheckVersion(ciphertext);
-        return Encrypted(made, ciphertext.Value, item);
+        return ToCiphertextAnswer(rewrapped, ciphertext.Value, item);
     }
 
     // For some contexts, ciphertexts from an earlier release have a different encryption context, so try both.
-    private static async Task<JsonObject> BoundAsync(JsonObject item, Func<JsonObject?, Task<JsonObject>> open)
+    private static async Task<JsonObject> OpenWithEitherContextAsync(JsonObject item, Func<JsonObject?, Task<JsonObject>> open)
     {
         var (current, earlier) = ContextBinding.Of(item);
         try
@@ -176,18 +170,22 @@ internal sealed class TransitEngine(TransitKeys keys)
     }
 
     // The KMS always encrypts with the latest version. A request for a version is checked afterwards, because a rotation can happen at any time.
-    private JsonObject Encrypted(JsonObject made, SealedValue? value, JsonObject request)
+    private JsonObject ToCiphertextAnswer(JsonObject kmsAnswer, SealedValue? value, JsonObject request)
     {
-        var ofKms = made.Blob("CiphertextBlob")!;
+        var ofKms = kmsAnswer.Blob("CiphertextBlob")!;
         var version = keys.VersionOf(ofKms) ?? 1;
-        return request.Number(TransitRequest.KeyVersion) switch
+        var wanted = request.Number(TransitRequest.KeyVersion) ?? 0; // 0 is the latest.
+        if (wanted > version)
         {
-            { } wanted when wanted > version => throw Parameters.Invalid("requested version for encryption is higher than the latest key version"),
-            { } wanted when wanted != 0 && wanted < version => throw Parameters.Invalid(
-                "requested version for encryption is less than the minimum encryption key version"
-            ),
-            _ => new TransitCiphertext(version, ofKms, value).ToAnswer(),
-        };
+            throw Parameters.Invalid("requested version for encryption is higher than the latest key version");
+        }
+
+        if (wanted != 0 && wanted < version)
+        {
+            throw Parameters.Invalid("requested version for encryption is less than the minimum encryption key version");
+        }
+
+        return new TransitCiphertext(version, ofKms, value).ToAnswer();
     }
 
     // All ciphertexts from earlier releases have version 1.

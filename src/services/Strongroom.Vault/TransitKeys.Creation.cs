@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws;
+using Strongroom.Files;
 
 namespace Strongroom.Vault;
 
@@ -80,16 +81,10 @@ internal sealed partial class TransitKeys
         }
 
         await Creating.WaitAsync();
-        try
+        using var releasedOnExit = new EnteredSemaphore(Creating);
+        if (!await ExistsAsync(name))
         {
-            if (!await ExistsAsync(name))
-            {
-                await CreateAsync(name, type, isDerived, days);
-            }
-        }
-        finally
-        {
-            Creating.Release();
+            await CreateAsync(name, type, isDerived, days);
         }
     }
 
@@ -102,19 +97,19 @@ internal sealed partial class TransitKeys
         var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
         input["KeySpec"] = type?.Spec;
         input["KeyUsage"] = type is null ? null : SigningKeyType.Usage;
-        var made = (await ask("CreateKey", input))["KeyMetadata"]!["KeyId"]!;
+        var keyId = (await ask("CreateKey", input))["KeyMetadata"]!["KeyId"]!;
         try
         {
             if (days > 0)
             {
-                await SetRotationAsync(made.GetValue<string>(), days);
+                await SetRotationAsync(keyId.GetValue<string>(), days);
             }
 
-            await ask("CreateAlias", new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = made.DeepClone() });
+            await ask("CreateAlias", new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = keyId.DeepClone() });
         }
         catch (AwsException refusal)
         {
-            await RemoveAsync(made);
+            await RemoveAsync(keyId);
             if (refusal.Code != "AlreadyExistsException")
             {
                 throw;

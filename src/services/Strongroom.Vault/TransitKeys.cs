@@ -7,8 +7,6 @@ namespace Strongroom.Vault;
 /// <summary>The keys of Vault's transit engine: KMS keys with aliases.</summary>
 /// <param name="ask">calls the KMS as the client's user</param>
 /// <param name="account">the account of the client's user</param>
-/// <param name="region">the region of the keys</param>
-/// <param name="versions">numbers the materials of keys</param>
 internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObject>> ask, string account, string region, IKeyVersions versions)
 {
     public const string NotFound = "NotFoundException";
@@ -17,7 +15,6 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     /// <summary>Returns the version of the key that has encrypted a ciphertext of the KMS.</summary>
     public int? VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
 
-    /// <summary>Uses a key.</summary>
     /// <param name="input">input of the operation, without the key</param>
     /// <exception cref="VaultRefusal">The key requires a context, and the request has none.</exception>
     /// <exception cref="AwsException">The KMS refuses.</exception>
@@ -25,10 +22,11 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         try
         {
-            return await AskAsync(key, name =>
+            return await TryNamesAsync(key, name =>
             {
                 var named = input.DeepClone().AsObject();
-                foreach (var member in operation == "ReEncrypt" ? (string[])["SourceKeyId", "DestinationKeyId"] : ["KeyId"])
+                string[] keyMembers = operation == "ReEncrypt" ? ["SourceKeyId", "DestinationKeyId"] : ["KeyId"];
+                foreach (var member in keyMembers)
                 {
                     named[member] = name;
                 }
@@ -72,8 +70,9 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         var key = await FindAsync(name);
         var id = key["KeyId"]!.GetValue<string>();
-        var dates = versions.DatesOf(region, id) is { Count: > 0 } known
-            ? known.Select(date => date.ToUnixTimeSeconds()).ToArray()
+        var versionDates = versions.DatesOf(region, id);
+        var dates = versionDates is { Count: > 0 }
+            ? versionDates.Select(date => date.ToUnixTimeSeconds()).ToArray()
             : [(long)key["CreationDate"]!.GetValue<double>()];
         var type = SigningKeyType.Of(key);
         return new JsonObject
@@ -167,10 +166,10 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             : ask("EnableKeyRotation", new JsonObject { ["KeyId"] = key, ["RotationPeriodInDays"] = days });
 
     private async Task<JsonNode> FindAsync(TransitKeyName key) =>
-        (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })))["KeyMetadata"]!;
+        (await TryNamesAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })))["KeyMetadata"]!;
 
     private async Task<byte[]> PublicKeyOfAsync(TransitKeyName key) =>
-        (await AskAsync(key, name => ask("GetPublicKey", new JsonObject { ["KeyId"] = name }))).Blob("PublicKey")!;
+        (await TryNamesAsync(key, name => ask("GetPublicKey", new JsonObject { ["KeyId"] = name }))).Blob("PublicKey")!;
 
     private async Task<bool> ExistsAsync(TransitKeyName key)
     {
@@ -203,7 +202,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         && description.StartsWith("transit/", StringComparison.Ordinal)
         && description.EndsWith(Derived, StringComparison.Ordinal);
 
-    private static async Task<JsonObject> AskAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)
+    private static async Task<JsonObject> TryNamesAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)
     {
         foreach (var name in key.Candidates[..^1])
         {

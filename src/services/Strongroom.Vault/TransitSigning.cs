@@ -20,7 +20,8 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     /// <param name="route">the key's name, which can be followed by the name of a hash</param>
     public static async Task<VaultAnswer> AnswerAsync(TransitKeys keys, string[] route, JsonObject request, bool verifies)
     {
-        var hash = route is [_, .., var last] && SigningScheme.HashesOfVault.Contains(last) ? last : null;
+        var endsWithHash = route.Length > 1 && SigningScheme.HashesOfVault.Contains(route[^1]);
+        var hash = endsWithHash ? route[^1] : null;
         var key = TransitKeyName.Of(hash is null ? route : route[..^1]);
         var type = await keys.SigningTypeOfAsync(key);
         if (request.Number(TransitRequest.KeyVersion) > 1)
@@ -38,7 +39,8 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
 
             return verifies ? signing.VerifyAsync(item) : signing.SignAsync(item);
         });
-        foreach (var result in verifies && answer.Data!["batch_results"] is JsonArray results ? results : [])
+        var verdicts = verifies ? answer.Data!["batch_results"] as JsonArray : null;
+        foreach (var result in verdicts ?? [])
         {
             result!["valid"] ??= false;
         }
@@ -55,17 +57,16 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
 
     private async Task<JsonObject> SignAsync(JsonObject item)
     {
-        var made = await keys.UseAsync(key, "Sign", InputOf(item), item);
-        return new JsonObject { ["signature"] = format.Write(made.Blob("Signature")!), [TransitRequest.KeyVersion] = 1 };
+        var reply = await keys.UseAsync(key, "Sign", InputOf(item), item);
+        return new JsonObject { ["signature"] = format.Write(reply.Blob("Signature")!), [TransitRequest.KeyVersion] = 1 };
     }
 
     private async Task<JsonObject> VerifyAsync(JsonObject item)
     {
         var input = InputOf(item);
         input["AnySaltLength"] = scheme.AcceptsAnySalt ? true : null;
-        input["Signature"] = format.Read(item.Text("signature") ?? throw Parameters.Invalid("missing signature")) is [_, ..] signature
-            ? Convert.ToBase64String(signature)
-            : throw Parameters.Invalid("supplied signature is invalid");
+        var signature = format.Read(item.Text("signature") ?? throw Parameters.Invalid("missing signature"));
+        input["Signature"] = signature.Length > 0 ? Convert.ToBase64String(signature) : throw Parameters.Invalid("supplied signature is invalid");
         try
         {
             await keys.UseAsync(key, "Verify", input, item);

@@ -1,6 +1,5 @@
 namespace Strongroom.Vault;
 
-/// <summary>The answer to a client.</summary>
 /// <param name="Data">null for an empty answer</param>
 internal sealed record VaultAnswer(int Status, JsonObject? Data)
 {

@@ -74,11 +74,12 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         if (route is ["v1", "sys", "health"])
         {
             call.Operation = "sys/health";
-            return Describe(http.Request.Query, isSealed: await health.AskAsync() is not null);
+            return DescribeHealth(http.Request.Query, isSealed: await health.AskAsync() is not null);
         }
 
         call.Operation = NameOf(route);
-        if (Array.Find(Unsupported, name => http.Request.Headers[name].ToString().Trim('/') is not ("" or "0" or "0s" or "root")) is { } header)
+        bool HasDefaultValue(string name) => http.Request.Headers[name].ToString().Trim('/') is "" or "0" or "0s" or "root";
+        if (Array.Find(Unsupported, name => !HasDefaultValue(name)) is { } header)
         {
             throw Parameters.Invalid($"{header} is not supported here");
         }
@@ -90,59 +91,51 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         var origin = CallOrigin.Of(http, region);
         call.Origin = origin;
         call.Caller = kms.FindCaller(token.UserId);
+
+        // Vault has older routes with a token in their path.
+        var loggedRoute = route is [_, "auth", ..] ? route.Take(4) : route;
         call.Parameters = new()
         {
             ["method"] = http.Request.Method,
-
-            // Vault has older routes with a token in their path.
-            ["path"] = string.Concat(string.Join('/', route.Take(route is [_, "auth", ..] ? 4 : int.MaxValue)).EnumerateRunes().Take(600)),
+            ["path"] = string.Concat(string.Join('/', loggedRoute).EnumerateRunes().Take(600)),
             ["tokenName"] = token.Name,
         };
-        Task<JsonObject> Ask(string operation, JsonObject input)
-        {
-            foreach (var absent in input.Where(member => member.Value is null).Select(member => member.Key).ToArray())
-            {
-                input.Remove(absent);
-            }
-
-            return kms.AskAsync(token.UserId, operation, input, origin, http.RequestAborted);
-        }
+        Task<JsonObject> Ask(string operation, JsonObject input) => kms.AskAsync(token.UserId, operation, Members.Compact(input), origin, http.RequestAborted);
 
         var transit = new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), region, versions));
         var secrets = new SecretEngine(records, token, Ask);
         if (!isReading)
         {
-            var changed = route is ["v1", "transit", .. var work] ? await transit.ChangeAsync(work, await body.ReadAsync()) : throw VaultRefusal.NotFound;
+            var changed = route is ["v1", "transit", .. var path] ? await transit.ChangeAsync(path, await body.ReadAsync()) : throw VaultRefusal.NotFound;
             return changed.Data is null ? changed : changed with { Data = Wrap(changed.Data, changed.Warning) };
         }
 
-        return new VaultAnswer(
-            StatusCodes.Status200OK,
-            route switch
-            {
-                ["v1", "transit", .. var rest] => Wrap(await transit.ReadAsync(rest)),
-                ["v1", "auth", "token", "lookup-self"] => Wrap(
-                    new JsonObject
-                    {
-                        ["display_name"] = token.Name,
-                        ["entity_id"] = token.UserId,
-                        ["ttl"] = 0,
-                        ["renewable"] = false,
-                        ["type"] = "service",
-                        ["policies"] = new JsonArray("default"),
-                    }
-                ),
-                ["v1", "sys", "mounts", var mount, "tune"] when all.All(VaultSecret.Kind).Any(secret => secret.Mount == mount) => WrapOfSystem(
-                    SecretEngine.Tune()
-                ),
-                ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => Wrap(await secrets.ReadAsync(mount, id)),
-                _ => throw VaultRefusal.NotFound,
-            }
-        );
+        var data = route switch
+        {
+            ["v1", "transit", .. var rest] => Wrap(await transit.ReadAsync(rest)),
+            ["v1", "auth", "token", "lookup-self"] => Wrap(DescribeToken(token)),
+            ["v1", "sys", "mounts", var mount, "tune"] when HasMount(mount) => WrapOfSystem(SecretEngine.Tune()),
+            ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => Wrap(await secrets.ReadAsync(mount, id)),
+            _ => throw VaultRefusal.NotFound,
+        };
+        return new VaultAnswer(StatusCodes.Status200OK, data);
+
+        bool HasMount(string mount) => all.All(VaultSecret.Kind).Any(secret => secret.Mount == mount);
     }
 
+    private static JsonObject DescribeToken(VaultToken token) =>
+        new()
+        {
+            ["display_name"] = token.Name,
+            ["entity_id"] = token.UserId,
+            ["ttl"] = 0,
+            ["renewable"] = false,
+            ["type"] = "service",
+            ["policies"] = new JsonArray("default"),
+        };
+
     // A Vault that can't use its keys is sealed. Its clients and load balancers know what to do then.
-    private static VaultAnswer Describe(IQueryCollection wanted, bool isSealed)
+    private static VaultAnswer DescribeHealth(IQueryCollection wanted, bool isSealed)
     {
         var status = isSealed
             ? StatusOf(wanted["sealedcode"], StatusCodes.Status503ServiceUnavailable)
@@ -159,11 +152,11 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         return new VaultAnswer(status, status == StatusCodes.Status204NoContent ? null : state);
     }
 
-    private static int StatusOf(string? wanted, int usual)
+    private static int StatusOf(string? wanted, int defaultStatus)
     {
         if (wanted is null)
         {
-            return usual;
+            return defaultStatus;
         }
 
         var isNumber = int.TryParse(wanted, NumberStyles.None, CultureInfo.InvariantCulture, out var status);
@@ -199,9 +192,9 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(token));
         VaultToken? found = null;
-        foreach (var known in all.All(VaultToken.Kind))
+        foreach (var stored in all.All(VaultToken.Kind))
         {
-            found = CryptographicOperations.FixedTimeEquals(hash, Convert.FromHexString(known.Hash)) ? known : found;
+            found = CryptographicOperations.FixedTimeEquals(hash, Convert.FromHexString(stored.Hash)) ? stored : found;
         }
 
         return found ?? throw new VaultRefusal(StatusCodes.Status403Forbidden, "permission denied");
@@ -216,13 +209,9 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             ["renewable"] = false,
             ["lease_duration"] = 0,
             ["data"] = data,
+            ["warnings"] = warning is null ? null : new JsonArray(warning),
         };
-        if (warning is not null)
-        {
-            answer["warnings"] = new JsonArray(warning);
-        }
-
-        return answer;
+        return Members.Compact(answer);
     }
 
     // Answers under /v1/sys contain their data twice: as usual, and also directly beside the other members, where some clients read it.

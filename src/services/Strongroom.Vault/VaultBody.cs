@@ -40,7 +40,8 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
     /// <exception cref="JsonException">The body is not a JSON object.</exception>
     public async Task<JsonObject> ReadAsync()
     {
-        var body = http.Request.ContentLength <= RequestBody.Limit ? await RequestBody.ReadAsync(http.Request) ?? throw TooLarge : await ReadLargeAsync();
+        var isKnownToBeSmall = http.Request.ContentLength <= RequestBody.Limit;
+        var body = isKnownToBeSmall ? await RequestBody.ReadAsync(http.Request) ?? throw TooLarge : await ReadLargeAsync();
         return body.IsEmpty ? [] : Parse(body.Span);
     }
 

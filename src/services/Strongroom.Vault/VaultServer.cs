@@ -11,8 +11,6 @@ namespace Strongroom.Vault;
 /// <summary>Lets programs use the KMS that support HashiCorp Vault but not AWS's KMS. It is off until an admin turns it on.</summary>
 /// <param name="records">the settings, tokens and secrets. Their folder has the server's certificate</param>
 /// <param name="address">returns the endpoint's address; null if there is no endpoint with a certificate</param>
-/// <param name="kms">the KMS that processes the requests</param>
-/// <param name="time">the wall clock</param>
 /// <param name="calls">where calls are counted; null: nowhere</param>
 public sealed class VaultServer(
     DeploymentRecords records,
@@ -25,7 +23,6 @@ public sealed class VaultServer(
 {
     private readonly ILogger _log = loggers.CreateLogger("vault");
 
-    /// <summary>The versions of the KMS's keys.</summary>
     public required IKeyVersions Versions { get; init; }
 
     /// <summary>Null: requests are not logged. The KMS logs the calls that they cause in any case.</summary>
@@ -37,7 +34,6 @@ public sealed class VaultServer(
     /// <summary>Gets the token and the region of each request.</summary>
     public Action<VaultToken, string> NoteUse { get; init; } = (_, _) => { };
 
-    /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
     /// <summary>Null until it has served.</summary>
@@ -66,12 +62,12 @@ public sealed class VaultServer(
     /// <summary>Null unless a path has several data keys. Not for load balancers, because each client still gets its own.</summary>
     public Trouble? FindTroubleOfSecrets() =>
         VaultSecret.Conflicts(records.Read()) is [_, ..] paths
-            ? new Trouble("several machines had different secrets at one path", $"{string.Join(", ", paths)}. Run: strongroom vault rename-secret")
+            ? new Trouble("several machines had different secrets at one path", $"{string.Join(", ", paths)}. Run: strongroom vault secret rename")
             : null;
 
     private (IPEndPoint Listens, string Region)? Settings() =>
-        address() is { } own && ServiceSettings.Find(records, ServiceSettings.Vault) is { } settings
-            ? (new IPEndPoint(own, settings.Port), settings.Region!)
+        address() is { } endpointAddress && ServiceSettings.Find(records, ServiceSettings.Vault) is { } settings
+            ? (new IPEndPoint(endpointAddress, settings.Port), settings.Region!)
             : null;
 
     private async Task<bool> ServeAsync((IPEndPoint Listens, string Region) settings, CancellationToken stop)
@@ -90,9 +86,9 @@ public sealed class VaultServer(
             connections: new ListedProxies(records, _log).ServeAsync,
             load: calls?.Watch(new("vault"))
         );
-        await LastingServer.ServeAsync(application, $"Vault's clients at https://{settings.Listens}", IsSame, _log, stop, State);
+        await LastingServer.ServeAsync(application, $"Vault's clients at https://{settings.Listens}", HasSameSettings, _log, stop, State);
         return true;
 
-        bool IsSame() => Settings().Equals(settings);
+        bool HasSameSettings() => Settings().Equals(settings);
     }
 }

@@ -34,15 +34,20 @@ public sealed class ConsoleFiles(Layout layout)
     /// <exception cref="RefusalException">The settings are not valid.</exception>
     public ConsoleSettings? Read()
     {
+        if (!Exist)
+        {
+            return null;
+        }
+
         try
         {
-            return !Exist
-                ? null
-                : SavedJson.Read(_settings, ConsoleJson.Default.ConsoleSettings) switch
-                {
-                    { Format: ConsoleSettings.CurrentFormat } settings => settings.FindFault() is { } fault ? throw new JsonException(fault) : settings,
-                    var other => throw new JsonException($"It has format {other?.Format}, but this version supports only {ConsoleSettings.CurrentFormat}."),
-                };
+            var settings = SavedJson.Read(_settings, ConsoleJson.Default.ConsoleSettings);
+            if (settings is not { Format: ConsoleSettings.CurrentFormat })
+            {
+                throw new JsonException($"It has format {settings?.Format}, but this version supports only {ConsoleSettings.CurrentFormat}.");
+            }
+
+            return settings.FindFault() is { } fault ? throw new JsonException(fault) : settings;
         }
         catch (JsonException error)
         {
@@ -53,11 +58,7 @@ public sealed class ConsoleFiles(Layout layout)
     /// <exception cref="RefusalException">The settings are not valid. Nothing was changed.</exception>
     public void Write(ConsoleSettings settings)
     {
-        if (settings.FindFault() is { } fault)
-        {
-            throw new RefusalException(fault);
-        }
-
+        settings.RequireValid();
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(_settings, TextOf(settings));
     }
@@ -66,9 +67,9 @@ public sealed class ConsoleFiles(Layout layout)
     public IEnumerable<DatedCertificate> Certificates()
     {
         var settings = Read();
-        if (settings?.Certificate is { Length: > 0 } own)
+        if (settings?.Certificate is { Length: > 0 } file)
         {
-            yield return DatedCertificate.OfChain(CertificateKind.Console, "console", own);
+            yield return DatedCertificate.OfChain(CertificateKind.Console, "console", file);
         }
 
         if (settings?.Provider?.Authorities is { Length: > 0 } authorities)

@@ -82,6 +82,14 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
         return isComplete ? null : "The identity provider needs a client id and at least one role.";
     }
 
+    internal void RequireValid()
+    {
+        if (FindFault() is { } fault)
+        {
+            throw new RefusalException(fault);
+        }
+    }
+
     /// <summary>Whether nobody on the network can read or change what is sent to an address.</summary>
     internal static bool IsProtected(Uri address) => address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && address.IsLoopback);
 

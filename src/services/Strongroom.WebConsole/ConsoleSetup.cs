@@ -29,11 +29,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
             ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint create"));
         var present = Find();
         var settings = change(present ?? ConsoleFiles.Default(endpoint));
-        if (settings.FindFault() is { } fault)
-        {
-            throw new RefusalException(fault);
-        }
-
+        settings.RequireValid();
         CheckCertificate(settings);
 
         // The servers' user can write the present settings, so only files that the change itself names are lent.
@@ -59,11 +55,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     /// <summary>Stores settings, and waits until the console uses them.</summary>
     public async Task ApplyAsync(ConsoleSettings settings, CancellationToken cancel)
     {
-        if (settings.FindFault() is { } fault)
-        {
-            throw new RefusalException(fault);
-        }
-
+        settings.RequireValid();
         var files = new ConsoleFiles(layout);
         var records = new EndpointFiles(layout).Records;
         var present = files.Read();
@@ -74,7 +66,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
             files.Write(settings);
         });
         await OwnService.RequireAsync(layout, time, cancel);
-        await new SupervisorControl(layout, time).RenewAsync(cancel);
+        await new SupervisorControl(layout, time).RenewIfOutdatedAsync(cancel);
         await new SupervisorControl(layout, time).StartAsync(cancel);
         await WaitAsync(settings, cancel);
         progress.Done($"the console is at {settings.PublicAddress}");
@@ -129,16 +121,14 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         }
     }
 
-    private static async Task<bool> AcceptsAsync(EndPoint address, CancellationToken cancel)
+    private static async Task<bool> AcceptsAsync(IPEndPoint listen, CancellationToken cancel)
     {
-        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        using var socket = new Socket(listen.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        var isAny = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any);
+        var loopback = listen.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Loopback : IPAddress.IPv6Loopback;
         try
         {
-            var own =
-                address is IPEndPoint any && (any.Address.Equals(IPAddress.Any) || any.Address.Equals(IPAddress.IPv6Any))
-                    ? new IPEndPoint(any.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Loopback : IPAddress.IPv6Loopback, any.Port)
-                    : address;
-            await socket.ConnectAsync(own, cancel);
+            await socket.ConnectAsync(isAny ? new IPEndPoint(loopback, listen.Port) : listen, cancel);
             return true;
         }
         catch (SocketException)

@@ -2,8 +2,6 @@ namespace Strongroom.WebConsole;
 
 /// <summary>An OpenID Connect provider.</summary>
 /// <param name="Issuer">The provider's URL, exactly as in its tokens.</param>
-/// <param name="ClientId">The console's id at the provider.</param>
-/// <param name="GroupsClaim">The claim that lists a person's groups.</param>
 /// <param name="Scopes">The scopes to request, separated by spaces.</param>
 /// <param name="Roles">A person gets the role of the first entry whose group the person is in.</param>
 public sealed record ProviderSettings(string Issuer, string ClientId, string GroupsClaim, string Scopes, GroupRole[] Roles)

@@ -27,8 +27,8 @@ public sealed class SharedConsole(Layout layout) : SharedSetting(ConsoleProgram.
             return;
         }
 
-        var own = _files.Read() ?? ConsoleFiles.Default(new EndpointFiles(layout).Read() ?? throw new RefusalException($"{layout.Root} has no endpoint."));
-        _files.Write(own with { IdleMinutes = (int)value["idle_minutes"]!, Provider = value["provider"].Deserialize(ConsoleJson.Default.ProviderSettings) });
+        var local = _files.Read() ?? ConsoleFiles.Default(new EndpointFiles(layout).Read() ?? throw new RefusalException($"{layout.Root} has no endpoint."));
+        _files.Write(local with { IdleMinutes = (int)value["idle_minutes"]!, Provider = value["provider"].Deserialize(ConsoleJson.Default.ProviderSettings) });
     }
 
     // The supervisor starts or stops the console. A running console notices changed settings by itself.

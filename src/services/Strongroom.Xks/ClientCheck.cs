@@ -33,12 +33,8 @@ internal sealed class ClientCheck(string authority, string? name)
                 return CertificateFault.Describe(client, chain);
             }
 
-            if (name is not null && client.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != name)
-            {
-                return CertificateFault.Describe(client, $"does not have the name {name}");
-            }
-
-            return null;
+            var hasName = name is null || client.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == name;
+            return hasName ? null : CertificateFault.Describe(client, $"does not have the name {name}");
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or IOException or UnauthorizedAccessException)
         {

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Strongroom.Xks;
 
 /// <summary>
-/// Remembers that the HSMs have refused the proxy's password, until an admin runs <c>strongroom xks serve</c> again. Otherwise five restarts would lock
+/// Remembers that the HSMs have refused the proxy's password, until an admin runs <c>strongroom xks enable</c> again. Otherwise five restarts would lock
 /// the user, and with it all applications of that user.
 /// </summary>
 internal sealed class RefusedPassword(XksFile file, XksRecord record)

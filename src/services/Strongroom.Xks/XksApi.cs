@@ -5,6 +5,7 @@ using Strongroom.Aws;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.SigV4;
+using Strongroom.Files;
 
 namespace Strongroom.Xks;
 
@@ -30,11 +31,8 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             log.Refused(http.Request.Path, refusal.Name, refusal.Message);
             call.Error = refusal.Name;
             call.Message = refusal.Message;
-            await WriteAsync(
-                http,
-                refusal.Status,
-                JsonText.Bytes(new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) })
-            );
+            var error = new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) };
+            await WriteAsync(http, refusal.Status, JsonText.Bytes(error));
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -152,17 +150,15 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             throw XksRefusal.NoKey($"This key store has no key {key}.");
         }
 
-        if (
-            store.Principals.Length > 0
-            && !Array.Exists(store.Principals, name =>
-                name.EndsWith('*') ? request.Principal.StartsWith(name[..^1], StringComparison.Ordinal) : request.Principal == name
-            )
-        )
+        if (store.Principals.Length > 0 && !Array.Exists(store.Principals, Matches))
         {
             throw new XksRefusal(StatusCodes.Status403Forbidden, "AccessDeniedException", $"{request.Principal} may not use keys of this key store.");
         }
 
         return key;
+
+        bool Matches(string pattern) =>
+            pattern.EndsWith('*') ? request.Principal.StartsWith(pattern[..^1], StringComparison.Ordinal) : request.Principal == pattern;
     }
 
     private async Task<JsonObject> HealthAsync(XksRequest request, CancellationToken cancel)
@@ -219,11 +215,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
     internal static string Printable(string message)
     {
         var text = message[..Math.Min(message.Length, 511)];
-        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
-        {
-            return text;
-        }
-
-        return string.Concat(text.Select(letter => letter is >= ' ' and <= '~' ? letter : '?'));
+        var isPrintable = !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+        return isPrintable ? text : string.Concat(text.Select(letter => letter is >= ' ' and <= '~' ? letter : '?'));
     }
 }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -42,20 +43,18 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
         var handle = await AskAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
-        var found = await AskAsync(
-            hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel)
-        );
-        if (Number(found[0]) != Ckk.Aes || Number(found[1]) != KeySize)
+        var reading = hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel);
+        var attributes = await AskAsync(reading);
+        if (Number(attributes[0]) != Ckk.Aes || Number(attributes[1]) != KeySize)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
         }
 
+        string?[] usages = [Number(attributes[2]) == 1 ? "ENCRYPT" : null, Number(attributes[3]) == 1 ? "DECRYPT" : null];
         return new JsonObject
         {
             ["keySpec"] = "AES_256",
-            ["keyUsage"] = new JsonArray([
-                .. ((JsonNode?[])[Number(found[2]) == 1 ? "ENCRYPT" : null, Number(found[3]) == 1 ? "DECRYPT" : null]).Where(usage => usage is not null),
-            ]),
+            ["keyUsage"] = Members.TextArray(usages.OfType<string>()),
             ["keyStatus"] = "ENABLED",
         };
     }
@@ -117,7 +116,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     {
         try
         {
-            return await AskAsync(hsms.AskAsync(session => TryAsync(session, cancel), cancel)) ? null : "The ciphertext has the wrong length.";
+            return await AskAsync(hsms.AskAsync(session => TryEncryptAsync(session, cancel), cancel)) ? null : "The ciphertext has the wrong length.";
         }
         catch (XksRefusal refusal)
         {
@@ -132,14 +131,14 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         try
         {
             await AskAsync(hsms.GetSettingsAsync(cancel));
-            if (_hasFailed)
+            if (!_hasFailed)
             {
-                var failure = await CheckAsync(cancel);
-                _hasFailed = failure is not null;
-                return failure;
+                return null;
             }
 
-            return null;
+            var failure = await CheckAsync(cancel);
+            _hasFailed = failure is not null;
+            return failure;
         }
         catch (XksRefusal refusal)
         {
@@ -155,7 +154,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         return [.. length, .. associated, (byte)metadata.Length, .. metadata];
     }
 
-    private static async Task<bool> TryAsync(HsmSession session, CancellationToken cancel)
+    private static async Task<bool> TryEncryptAsync(HsmSession session, CancellationToken cancel)
     {
         WireAttribute[] template = [new(Cka.Token, No), new(Cka.ValueLen, BitConverter.GetBytes((ulong)KeySize)), new(Cka.Encrypt, Yes)];
         var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel);
@@ -177,10 +176,9 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         Guid? id = Guid.TryParseExact(request.Id, "D", out var parsed) ? parsed : null;
         try
         {
-            return (
-                await AskAsync(hsms.PerformAsync(id, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), key, data, cancel))
-                ?? throw Missing(key)
-            ).Data;
+            var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits);
+            var reply = await AskAsync(hsms.PerformAsync(id, use, mechanism, key, data, cancel)) ?? throw Missing(key);
+            return reply.Data;
         }
         catch (XksRefusal refusal) when (refusal.Status >= 500)
         {
@@ -208,7 +206,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
                 ),
                 Ckr.KeyFunctionNotPermitted or Ckr.KeyTypeInconsistent or Ckr.KeySizeRange => new XksRefusal(400, "InvalidKeyUsageException", refusal.Cause),
                 Ckr.PinIncorrect or Ckr.PinLocked => XksRefusal.Internal(
-                    $"{user} can't log in to the cluster any more: {refusal.Cause}. Run `strongroom xks serve` with the new password."
+                    $"{user} can't log in to the cluster any more: {refusal.Cause}. Run `strongroom xks enable` with the new password."
                 ),
                 Ckr.TemplateInconsistent => new XksRefusal(400, "InvalidStateException", refusal.Cause),
                 _ => XksRefusal.Internal(refusal.Cause),

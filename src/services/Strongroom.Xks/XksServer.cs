@@ -15,7 +15,6 @@ namespace Strongroom.Xks;
 /// next connection.
 /// </summary>
 /// <param name="file">what is served; there may be none yet</param>
-/// <param name="records">the key stores</param>
 /// <param name="hsms">how to reach a cluster</param>
 /// <param name="time">for signatures</param>
 /// <param name="calls">where calls are counted; null: nowhere</param>
@@ -46,7 +45,6 @@ public sealed class XksServer(
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
     public Func<Trouble?> FindOutage { get; init; } = () => null;
 
-    /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
     /// <summary>Where it is to listen; null: there is nothing to serve.</summary>
@@ -105,7 +103,7 @@ public sealed class XksServer(
             NoteWrongPassword = refused.Note,
         };
         var certificate = new ServedCertificate(FindFile(record.Certificate), FindFile(record.CertificateKey), _log);
-        _ = certificate.Current;
+        _ = certificate.Current; // Fails now if the files can't be used.
         var keys = new XksKeys(login, record.User);
 
         // Log in now, because this takes longer than AWS KMS would wait for the first answer.
@@ -116,22 +114,15 @@ public sealed class XksServer(
         }
 
         var api = new XksApi(records, record.Cluster, keys, _log, time);
-        var watched = new WatchedServer(
-            "xks",
-            _calls,
-            WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time),
-            api.AnswerAsync
-        )
-        {
-            Log = Calls,
-        };
+        var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
+        var watched = new WatchedServer("xks", _calls, health, api.AnswerAsync) { Log = Calls };
         var listens = IPEndPoint.Parse(record.Listens);
         var tls = new TlsServer(
             () => certificate.Current,
             record.ClientAuthority is { } authority ? new ClientCheck(FindFile(authority), record.ClientName).Refuse : null
         );
         await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers, load: _calls.Watch(new("xks")));
-        var moved = Task.FromResult(false);
+        var addressLookup = Task.FromResult(false);
         _keys = keys;
         try
         {
@@ -155,14 +146,14 @@ public sealed class XksServer(
         // A client learns new addresses only from an HSM that it reaches. This check does not wait: it uses the lookup that an earlier check started.
         bool HaveHsmsMoved()
         {
-            if (moved is { IsCompletedSuccessfully: true, Result: true })
+            if (addressLookup is { IsCompletedSuccessfully: true, Result: true })
             {
                 return true;
             }
 
-            if (moved.IsCompleted && keys.TakeUnreachable())
+            if (addressLookup.IsCompleted && keys.TakeUnreachable())
             {
-                moved = HasNewAddressAsync(record.Cluster, options, stop);
+                addressLookup = HasNewAddressAsync(record.Cluster, options, stop);
             }
 
             return false;

@@ -6,7 +6,6 @@ namespace Strongroom.Audit;
 [InlineArray(Size)]
 public struct AuditDigest : IEquatable<AuditDigest>
 {
-    /// <summary>Length in bytes.</summary>
     public const int Size = 32;
 
     private byte _first;

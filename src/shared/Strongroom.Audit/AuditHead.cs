@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -27,9 +28,9 @@ public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Se
         var bytes = new byte[text.Length + 20 + AuditDigest.Size];
         text.CopyTo(bytes, 0);
         var rest = bytes.AsSpan(text.Length);
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt32BigEndian(rest, reboot);
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt64BigEndian(rest[4..], sequence);
-        System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(rest[12..], AuditTime.ToMicroseconds(time));
+        BinaryPrimitives.WriteUInt32BigEndian(rest, reboot);
+        BinaryPrimitives.WriteUInt64BigEndian(rest[4..], sequence);
+        BinaryPrimitives.WriteInt64BigEndian(rest[12..], AuditTime.ToMicroseconds(time));
         ((ReadOnlySpan<byte>)chain).CopyTo(rest[20..]);
         return bytes;
     }
@@ -38,13 +39,8 @@ public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Se
     public bool IsSignedBy(X509Certificate2 certificate)
     {
         using var key = certificate.GetECDsaPublicKey();
-        return key is not null
-            && key.VerifyData(
-                SignedBytes(Cluster, Hsm, Reboot, Sequence, Chain, Time),
-                Signature.Span,
-                HashAlgorithmName.SHA384,
-                DSASignatureFormat.Rfc3279DerSequence
-            );
+        var signed = SignedBytes(Cluster, Hsm, Reboot, Sequence, Chain, Time);
+        return key is not null && key.VerifyData(signed, Signature.Span, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
     }
 
     /// <summary>Returns one line of JSON. Heads are exported and forwarded in this form.</summary>
@@ -71,16 +67,16 @@ public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Se
 
         try
         {
-            var o = JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = 2 })!.AsObject();
-            var chain = AuditDigest.From(Convert.FromHexString(o["chain"]!.GetValue<string>()));
+            var members = JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = 2 })!.AsObject();
+            var chain = AuditDigest.From(Convert.FromHexString(members["chain"]!.GetValue<string>()));
             return new AuditHead(
-                o["cluster"]!.GetValue<string>(),
-                o["hsm"]!.GetValue<string>(),
-                o["reboot"]!.GetValue<uint>(),
-                o["sequence"]!.GetValue<ulong>(),
+                members["cluster"]!.GetValue<string>(),
+                members["hsm"]!.GetValue<string>(),
+                members["reboot"]!.GetValue<uint>(),
+                members["sequence"]!.GetValue<ulong>(),
                 chain,
-                AuditTime.FromMicroseconds(o["time"]!.GetValue<long>()),
-                Convert.FromBase64String(o["signature"]!.GetValue<string>())
+                AuditTime.FromMicroseconds(members["time"]!.GetValue<long>()),
+                Convert.FromBase64String(members["signature"]!.GetValue<string>())
             );
         }
         catch (Exception e)

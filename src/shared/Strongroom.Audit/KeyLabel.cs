@@ -15,7 +15,8 @@ public static class KeyLabel
     public static string Of(ReadOnlySpan<byte> label)
     {
         var text = Encoding.UTF8.GetString(label);
-        if (label.Length <= MaxBytes && Utf8.IsValid(label) && !text.Any(letter => letter is '"' or '~' || char.IsControl(letter)))
+        var isPrintable = Utf8.IsValid(label) && !text.Any(letter => letter is '"' or '~' || char.IsControl(letter));
+        if (label.Length <= MaxBytes && isPrintable)
         {
             return $"label \"{text}\"";
         }

@@ -56,11 +56,13 @@ public static class LogFiles
     /// <summary>Returns the number in the name of a segment's file. Null for any other name.</summary>
     public static uint? NumberOf(string name)
     {
-        var isSegment =
-            name.StartsWith("segment-", StringComparison.Ordinal)
-            && (name.EndsWith(".log", StringComparison.Ordinal) || name.EndsWith(".log.gz", StringComparison.Ordinal));
-        return isSegment && uint.TryParse(name.Split('.')[0].AsSpan("segment-".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : null;
+        var hasExtension = name.EndsWith(".log", StringComparison.Ordinal) || name.EndsWith(".log.gz", StringComparison.Ordinal);
+        if (!hasExtension || !name.StartsWith("segment-", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var digits = name.Split('.')[0].AsSpan("segment-".Length);
+        return uint.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
 }

@@ -9,7 +9,6 @@ public sealed class SegmentEntries
     /// <summary>The first record of the segment; null until it was read.</summary>
     public OpeningRecord? Opening { get; private set; }
 
-    /// <summary>Processes the next record of the segment.</summary>
     /// <returns>An entry if the record is an event; else null.</returns>
     /// <exception cref="AuditFormatException">The record is unreadable or at the wrong place.</exception>
     public AuditEntry? Take(AuditRecord record)
@@ -24,7 +23,8 @@ public sealed class SegmentEntries
                 return null;
             case EventRecord e:
                 var log = Opening ?? throw new AuditFormatException("a segment does not begin with its opening record");
-                return new AuditEntry(e, _subjects.GetValueOrDefault(e.Subject) ?? throw new AuditFormatException("an event has an undefined subject"), log);
+                var actor = _subjects.GetValueOrDefault(e.Subject) ?? throw new AuditFormatException("an event has an undefined subject");
+                return new AuditEntry(e, actor, log);
             case OpeningRecord or SubjectRecord:
                 throw new AuditFormatException("a segment has a second opening record, or too many subjects");
             default:

@@ -15,17 +15,20 @@ public static class StoredReceipt
 
     /// <summary>Returns the receipt for the oldest segments, up to the first one that was not read back.</summary>
     /// <param name="isReadBack">Gets the path of a compressed segment.</param>
-    public static string Describe(string folder, Func<string, bool> isReadBack) =>
-        LogFiles.Segments(folder).TakeWhile(segment => segment.Compressed && isReadBack(segment.Path)).LastOrDefault() is { } last ? TextOf(last) : "";
+    public static string Describe(string folder, Func<string, bool> isReadBack)
+    {
+        var stored = LogFiles.Segments(folder).TakeWhile(segment => segment.Compressed && isReadBack(segment.Path));
+        return stored.LastOrDefault() is { } last ? TextOf(last) : "";
+    }
 
     /// <returns>The number of the last stored segment. 0 if the receipt matches no segment. Null without a receipt, which means without a repository.</returns>
     public static uint? Read(string folder)
     {
         try
         {
-            var text = File.ReadAllText(Path.Combine(folder, FileName));
-            var named = LogFiles.Segments(folder).FirstOrDefault(segment => Path.GetFileName(segment.Path) == text.Split(' ')[0]);
-            return named is { Compressed: true } && TextOf(named) == text ? named.Number : 0;
+            var receipt = File.ReadAllText(Path.Combine(folder, FileName));
+            var namedSegment = LogFiles.Segments(folder).FirstOrDefault(segment => Path.GetFileName(segment.Path) == receipt.Split(' ')[0]);
+            return namedSegment is { Compressed: true } && TextOf(namedSegment) == receipt ? namedSegment.Number : 0;
         }
         catch (FileNotFoundException)
         {

@@ -38,17 +38,14 @@ public sealed record EntryFilter(
         return (User is null || entry.Subject.User == User || e.Target?.Name == User)
             && (Key is null || e.Key == Key || e.SecondKey == Key)
             && (Keys is null || (e.Key is { } first && Keys.Contains(first)) || (e.SecondKey is { } second && Keys.Contains(second)))
-            && (
-                _namedLabel is null
-                || (
-                    e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 }
-                    && e.Detail.Contains(_namedLabel, StringComparison.Ordinal)
-                )
-            )
+            && (_namedLabel is null || LosesLabel(e, _namedLabel))
             && (Operation is null || e.Operation == Operation)
             && (Result is null || e.Result == Result)
             && (!Failures || e.Result != 0)
             && (From is null || e.Time >= From)
             && (Until is null || e.Time < Until);
     }
+
+    private static bool LosesLabel(EventRecord e, string namedLabel) =>
+        e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 } && e.Detail.Contains(namedLabel, StringComparison.Ordinal);
 }

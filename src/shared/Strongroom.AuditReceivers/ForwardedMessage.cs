@@ -20,20 +20,17 @@ public enum Severity
 /// <param name="Json">An object with all fields.</param>
 public sealed record ForwardedMessage(DateTimeOffset Time, Severity Severity, string Source, uint Reboot, string Operation, string Json)
 {
-    public static ForwardedMessage Of(FollowedItem item) =>
-        item switch
+    public static ForwardedMessage Of(FollowedItem item)
+    {
+        if (item.Entry is { } entry)
         {
-            { Entry: { } entry } => new(
-                entry.Event.Time,
-                SeverityOf(entry),
-                entry.Log.Hsm,
-                entry.Log.Reboot,
-                entry.Event.Operation.ToString(),
-                JsonLines.ToText(entry)
-            ),
-            { Head: { } head } => new(head.Time, Severity.Informational, head.Hsm, head.Reboot, "Head", head.ToJson()),
-            _ => throw new ArgumentException("an item is an event or a head", nameof(item)),
-        };
+            var e = entry.Event;
+            return new(e.Time, SeverityOf(entry), entry.Log.Hsm, entry.Log.Reboot, e.Operation.ToString(), JsonLines.ToText(entry));
+        }
+
+        var head = item.Head ?? throw new ArgumentException("an item is an event or a head", nameof(item));
+        return new(head.Time, Severity.Informational, head.Hsm, head.Reboot, "Head", head.ToJson());
+    }
 
     /// <summary>Returns this record with at most <see cref="ShortJson.MaxBytes"/> of JSON.</summary>
     public ForwardedMessage Shorten() => this with { Json = ShortJson.Of(Json) };

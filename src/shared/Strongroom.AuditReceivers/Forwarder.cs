@@ -7,7 +7,6 @@ namespace Strongroom.AuditReceivers;
 /// Sends the audit log or the trail to one receiver, in order and at least once. It reads the log's files, so it never delays a call. One loop runs
 /// the steps, and any thread can read the properties.
 /// </summary>
-/// <param name="name">The receiver's name.</param>
 /// <param name="receiver">The forwarder disposes it.</param>
 /// <param name="log">The forwarder disposes it.</param>
 /// <param name="report">Gets each rejection, and each failure that differs from the one before.</param>
@@ -18,10 +17,10 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
     private static readonly RetryPause FirstRetry = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly List<ForwardedMessage> _waiting = [];
+    private readonly List<ForwardedMessage> _unsent = [];
     private Task _work = Task.CompletedTask;
     private RetryPause _retry = FirstRetry;
-    private int _batch = MaxBatch;
+    private int _batchSize = MaxBatch;
     private long _savedAt;
     private bool _isUnsaved;
     private long _rejectedAt;
@@ -95,24 +94,24 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
             await receiver.SendAsync([], cancel);
         }
 
-        if (_waiting.Count == 0)
+        if (_unsent.Count == 0)
         {
-            _waiting.AddRange(await log.ReadAsync(MaxBatch, cancel));
+            _unsent.AddRange(await log.ReadAsync(MaxBatch, cancel));
         }
 
-        while (_waiting.Count > 0)
+        while (_unsent.Count > 0)
         {
             // Smaller batches find the record that the receiver refuses, and arrive in time over a slow link.
-            ForwardedMessage[] batch = [.. _waiting.Take(_batch)];
-            _batch = Math.Max(1, batch.Length / 2);
+            ForwardedMessage[] batch = [.. _unsent.Take(_batchSize)];
+            _batchSize = Math.Max(1, batch.Length / 2);
             if (await TrySendAsync(batch, cancel))
             {
-                _waiting.RemoveRange(0, batch.Length);
-                _batch = 2 * batch.Length;
+                _unsent.RemoveRange(0, batch.Length);
+                _batchSize = 2 * batch.Length;
             }
         }
 
-        _batch = MaxBatch;
+        _batchSize = MaxBatch;
         log.Acknowledge();
     }
 
@@ -171,7 +170,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         if (_failure != cause)
         {
             report(
-                _waiting.Count > 0 || receiver.MustRepeat
+                _unsent.Count > 0 || receiver.MustRepeat
                     ? $"{name} does not accept events: {cause}; they stay in the log and are sent again"
                     : $"the events for {name} can't be read: {cause}"
             );

@@ -27,12 +27,14 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
     // A request without records is valid in OTLP. It serves as the probe.
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
-        using var content = new ByteArrayContent((items.Count == 0 ? """{"resourceLogs":[]}"""u8 : Body(items)).ToArray());
+        var request = items.Count == 0 ? """{"resourceLogs":[]}"""u8.ToArray() : Body(items).ToArray();
+        using var content = new ByteArrayContent(request);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         try
         {
             using var answer = await _http.PostAsync(to, content, cancel);
-            return OtlpAnswer.Read(answer.StatusCode, Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)), items.Count);
+            var body = await answer.Content.ReadAsByteArrayAsync(cancel);
+            return OtlpAnswer.Read(answer.StatusCode, Encoding.UTF8.GetString(body), items.Count);
         }
         catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
@@ -55,7 +57,7 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
         json.WriteStartArray("resourceLogs");
         json.WriteStartObject();
         json.WriteStartObject("resource");
-        Attributes(json, [("service.name", service.Name), ("service.version", service.Version), ("service.instance.id", items[0].Source)]);
+        WriteAttributes(json, [("service.name", service.Name), ("service.version", service.Version), ("service.instance.id", items[0].Source)]);
         json.WriteEndObject();
         json.WriteStartArray("scopeLogs");
         json.WriteStartObject();
@@ -65,7 +67,7 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
         json.WriteStartArray("logRecords");
         foreach (var item in items)
         {
-            Record(json, item);
+            WriteRecord(json, item);
         }
 
         json.WriteEndArray();
@@ -78,25 +80,22 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
         return buffer.WrittenSpan;
     }
 
-    private static void Record(Utf8JsonWriter json, ForwardedMessage item)
+    private static void WriteRecord(Utf8JsonWriter json, ForwardedMessage item)
     {
-        var time = item.Time;
         var severity = item.Severity == Severity.Informational ? Info : Warn;
-        var operation = item.Operation;
-        var fields = item.Json;
         json.WriteStartObject();
-        json.WriteString("timeUnixNano", string.Create(CultureInfo.InvariantCulture, $"{AuditTime.ToMicroseconds(time)}000"));
+        json.WriteString("timeUnixNano", string.Create(CultureInfo.InvariantCulture, $"{AuditTime.ToMicroseconds(item.Time)}000"));
         json.WriteNumber("severityNumber", severity);
         json.WriteString("severityText", severity == Info ? "INFO" : "WARN");
         json.WriteStartObject("body");
-        json.WriteString("stringValue", operation);
+        json.WriteString("stringValue", item.Operation);
         json.WriteEndObject();
-        using var parsed = JsonDocument.Parse(fields);
-        Attributes(json, parsed.RootElement.EnumerateObject().Select(field => (field.Name, field.Value.ToString())));
+        using var parsed = JsonDocument.Parse(item.Json);
+        WriteAttributes(json, parsed.RootElement.EnumerateObject().Select(field => (field.Name, field.Value.ToString())));
         json.WriteEndObject();
     }
 
-    private static void Attributes(Utf8JsonWriter json, IEnumerable<(string Name, string Value)> attributes)
+    private static void WriteAttributes(Utf8JsonWriter json, IEnumerable<(string Name, string Value)> attributes)
     {
         json.WriteStartArray("attributes");
         foreach (var (name, value) in attributes)

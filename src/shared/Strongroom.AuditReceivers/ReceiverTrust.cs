@@ -10,14 +10,10 @@ namespace Strongroom.AuditReceivers;
 /// </summary>
 internal static class ReceiverTrust
 {
-    public static SslClientAuthenticationOptions Options(string? caFile)
-    {
-        var options = new SslClientAuthenticationOptions { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 };
-        if (caFile is not null)
+    public static SslClientAuthenticationOptions Options(string? caFile) =>
+        new()
         {
-            options.CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(caFile), offline: true);
-        }
-
-        return options;
-    }
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+            CertificateChainPolicy = caFile is null ? null : PrivateCa.Policy(SavedText.ReadPemFile(caFile), offline: true),
+        };
 }

@@ -21,10 +21,10 @@ internal static class ShortJson
             return json;
         }
 
-        var start = string.Create(CultureInfo.InvariantCulture, $"{{\"shortenedFrom\":{SizeOf(json)}");
+        var prefix = string.Create(CultureInfo.InvariantCulture, $"{{\"shortenedFrom\":{SizeOf(json)}");
         using var parsed = JsonDocument.Parse(json);
-        var members = CutMembers(parsed.RootElement, MaxBytes - start.Length - 2);
-        return members is "" ? start + "}" : start + "," + members + "}";
+        var members = CutMembers(parsed.RootElement, MaxBytes - prefix.Length - 2);
+        return members is "" ? prefix + "}" : prefix + "," + members + "}";
     }
 
     private static int SizeOf(string text) => Encoding.UTF8.GetByteCount(text);
@@ -41,62 +41,60 @@ internal static class ShortJson
         return value.ValueKind switch
         {
             JsonValueKind.Object => "{" + CutMembers(value, room - 2) + "}",
-            JsonValueKind.Array => "[" + Share([.. value.EnumerateArray().Select(item => ("", item))], room - 2) + "]",
+            JsonValueKind.Array => "[" + JoinWithin([.. value.EnumerateArray().Select(item => ("", item))], room - 2) + "]",
             JsonValueKind.String => CutString(text, room - 4) + "...\"",
             _ => text,
         };
     }
 
     // The shortest members are first, so the longest ones get all the room that is left.
-    private static string CutMembers(JsonElement value, int room) =>
-        Share(
-            [
-                .. from member in value.EnumerateObject()
-                let text = member.ToString()
-                orderby text.Length
-                select (text[..^member.Value.GetRawText().Length], member.Value),
-            ],
-            room
-        );
-
-    private static string Share((string Name, JsonElement Value)[] members, int room)
+    private static string CutMembers(JsonElement value, int room)
     {
-        List<string> kept = [];
+        var shortestFirst = value.EnumerateObject().OrderBy(member => member.ToString().Length);
+        return JoinWithin([.. shortestFirst.Select(member => (RawName(member), member.Value))], room);
+    }
+
+    // With its quotation marks and the colon.
+    private static string RawName(JsonProperty member) => member.ToString()[..^member.Value.GetRawText().Length];
+
+    private static string JoinWithin((string Name, JsonElement Value)[] members, int room)
+    {
+        List<string> parts = [];
         foreach (var (index, (name, value)) in members.Index())
         {
             var share = Math.Min(room, Math.Max(MinShare, room / (members.Length - index)));
             var text = name + Cut(value, share - SizeOf(name) - 1);
             if (SizeOf(text) < share)
             {
-                kept.Add(text);
+                parts.Add(text);
                 room -= SizeOf(text) + 1;
             }
         }
 
-        return string.Join(',', kept);
+        return string.Join(',', parts);
     }
 
     // Returns the opening quotation mark and as many whole characters as fit.
     private static string CutString(string quoted, int room)
     {
         var end = 1;
-        var size = 1;
+        var bytes = 1;
         while (end < quoted.Length - 1)
         {
-            var length = quoted.AsSpan(end) switch
+            var characterLength = quoted.AsSpan(end) switch
             {
                 ['\\', 'u', 'D' or 'd', '8' or '9' or 'A' or 'B' or 'a' or 'b', _, _, '\\', 'u', ..] => 12, // a surrogate pair
                 ['\\', 'u', ..] => 6,
                 ['\\' or (>= '\uD800' and <= '\uDBFF'), ..] => 2,
                 _ => 1,
             };
-            size += Encoding.UTF8.GetByteCount(quoted.AsSpan(end, length));
-            if (size > room)
+            bytes += Encoding.UTF8.GetByteCount(quoted.AsSpan(end, characterLength));
+            if (bytes > room)
             {
                 break;
             }
 
-            end += length;
+            end += characterLength;
         }
 
         return quoted[..end];

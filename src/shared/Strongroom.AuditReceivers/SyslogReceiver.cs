@@ -29,14 +29,14 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     private static readonly TimeSpan ReadsWithin = TimeSpan.FromSeconds(8);
 
     // The batches that don't count as read yet, oldest first.
-    private readonly Queue<(long Written, byte[] Bytes)> _recent = new();
+    private readonly Queue<(long Written, byte[] Bytes)> _unconfirmed = new();
 
     private SslStream? _stream;
 
     // The result is the timestamp at which the connection has ended.
-    private Task<long>? _ended;
+    private Task<long>? _connectionEnd;
 
-    public bool MustRepeat => _recent.Count > 0 && _ended is null or { IsCompleted: true };
+    public bool MustRepeat => _unconfirmed.Count > 0 && _connectionEnd is null or { IsCompleted: true };
 
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
@@ -48,13 +48,13 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             bytes.Write(message);
         }
 
-        await TryAsync(DeliverAsync(bytes.ToArray(), cancel), cancel);
+        await CloseOnFailureAsync(DeliverAsync(bytes.ToArray(), cancel), cancel);
         return null;
     }
 
-    public Task ProbeAsync(CancellationToken cancel) => TryAsync(ConnectAsync(cancel), cancel);
+    public Task ProbeAsync(CancellationToken cancel) => CloseOnFailureAsync(ConnectAsync(cancel), cancel);
 
-    private async Task TryAsync(Task exchange, CancellationToken cancel)
+    private async Task CloseOnFailureAsync(Task exchange, CancellationToken cancel)
     {
         try
         {
@@ -64,10 +64,8 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             await DisposeAsync();
-            throw new IOException(
-                e is OperationCanceledException ? $"no answer within {MaxWait.TotalSeconds:f0} s" : e.InnerException?.Message ?? e.Message,
-                e
-            );
+            var cause = e.InnerException?.Message ?? e.Message;
+            throw new IOException(e is OperationCanceledException ? $"no answer within {MaxWait.TotalSeconds:f0} s" : cause, e);
         }
     }
 
@@ -76,7 +74,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         if (_stream is { } stream)
         {
             _stream = null;
-            _ended = null;
+            _connectionEnd = null;
             await stream.DisposeAsync();
         }
     }
@@ -97,9 +95,9 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 
     private async Task DeliverAsync(byte[] bytes, CancellationToken cancel)
     {
-        if (_ended is { IsCompleted: true })
+        if (_connectionEnd is { IsCompleted: true })
         {
-            ForgetRead(await _ended);
+            ForgetRead(await _connectionEnd);
             await DisposeAsync();
             if (MustRepeat)
             {
@@ -110,14 +108,14 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         if (MustRepeat)
         {
             await ConnectAsync(cancel);
-            foreach (var (_, unread) in _recent)
+            foreach (var (_, unread) in _unconfirmed)
             {
                 await WriteAsync(unread, cancel);
             }
 
             // No further record is risked until this connection has lasted.
             await RequireOpenAsync(ReadsWithin, cancel);
-            _recent.Clear();
+            _unconfirmed.Clear();
         }
 
         if (bytes.Length == 0)
@@ -132,16 +130,17 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 
         await WriteAsync(bytes, cancel);
         var now = TimeProvider.System.GetTimestamp();
-        _recent.Enqueue((now, bytes));
+        _unconfirmed.Enqueue((now, bytes));
         ForgetRead(now);
     }
 
     private void ForgetRead(long now)
     {
-        var size = _recent.Sum(batch => batch.Bytes.Length);
-        while (_recent.TryPeek(out var oldest) && (size > MaxRecentBytes || TimeProvider.System.GetElapsedTime(oldest.Written, now) > ReadsWithin))
+        var size = _unconfirmed.Sum(batch => batch.Bytes.Length);
+        bool CountsAsRead(long writtenAt) => TimeProvider.System.GetElapsedTime(writtenAt, now) > ReadsWithin;
+        while (_unconfirmed.TryPeek(out var oldest) && (size > MaxRecentBytes || CountsAsRead(oldest.Written)))
         {
-            size -= _recent.Dequeue().Bytes.Length;
+            size -= _unconfirmed.Dequeue().Bytes.Length;
         }
     }
 
@@ -156,14 +155,14 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     private async Task ConnectAsync(CancellationToken cancel)
     {
         _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
-        _ended = ReadToEndAsync(_stream);
+        _connectionEnd = ReadToEndAsync(_stream);
         await RequireOpenAsync(RefusesWithin, cancel);
     }
 
     // With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
     private async Task RequireOpenAsync(TimeSpan period, CancellationToken cancel)
     {
-        Task ended = _ended!;
+        Task ended = _connectionEnd!;
         await ended.WaitAsync(period, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancel.ThrowIfCancellationRequested();
         if (ended.IsCompleted)

@@ -44,20 +44,15 @@ public static unsafe partial class RandomSource
 
     private static void Generate(nint generator, Span<byte> output)
     {
-        if (generator == 0)
-        {
-            throw LibCrypto.Failure("RAND_get0");
-        }
-
+        LibCrypto.Must(generator, "RAND_get0");
         var fresh = stackalloc byte[32];
         fixed (byte* start = output)
         {
-            for (var done = 0; done < output.Length; )
+            for (var offset = 0L; offset < output.Length; offset += MaxRequest)
             {
-                var part = Math.Min(MaxRequest, output.Length - done);
+                var length = (nuint)Math.Min(MaxRequest, output.Length - offset);
                 KernelBytes(fresh, 32);
-                LibCrypto.Must(LibCrypto.EVP_RAND_generate(generator, start + done, (nuint)part, Strength, 0, fresh, 32), "EVP_RAND_generate");
-                done += part;
+                LibCrypto.Must(LibCrypto.EVP_RAND_generate(generator, start + offset, length, Strength, 0, fresh, 32), "EVP_RAND_generate");
             }
         }
     }

@@ -41,7 +41,8 @@ internal static class DerFormats
     public static List<ReadOnlyMemory<byte>> Fields(ReadOnlyMemory<byte> der)
     {
         List<ReadOnlyMemory<byte>> fields = [];
-        for (var reader = new AsnReader(der, AsnEncodingRules.BER).ReadSequence(); reader.HasData && fields.Count < MaxFields; )
+        var reader = new AsnReader(der, AsnEncodingRules.BER).ReadSequence();
+        while (reader.HasData && fields.Count < MaxFields)
         {
             fields.Add(reader.ReadEncodedValue());
         }

@@ -37,13 +37,14 @@ public static class EncryptedPem
     /// <exception cref="FormatException">The block is damaged.</exception>
     internal static byte[]? Decrypt(string block, FilePassphrase passphrase)
     {
-        if (block.Split([' ', ',', '\t', '\r', '\n'], 4, StringSplitOptions.RemoveEmptyEntries) is not ["DEK-Info:", var name, var hex, var body])
+        var words = block.Split([' ', ',', '\t', '\r', '\n'], 4, StringSplitOptions.RemoveEmptyEntries);
+        if (words is not ["DEK-Info:", var cipherName, var ivInHex, var body])
         {
             throw new FormatException("it has no complete DEK-Info");
         }
 
-        var cipher = FileCipher.Find(name);
-        var iv = Convert.FromHexString(hex);
+        var cipher = FileCipher.Find(cipherName);
+        var iv = Convert.FromHexString(ivInHex);
         var data = Convert.FromBase64String(body);
         return passphrase.TryUtf8(form => FilePassphrase.Wiping(DeriveKey(form, iv[..SaltSize], cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
     }

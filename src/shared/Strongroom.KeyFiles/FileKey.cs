@@ -45,18 +45,19 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         };
 
     internal static FileKey Of(string label, AsymmetricAlgorithm key) =>
-        new(label, key is RSA ? Ckk.Rsa : Ckk.Ec, key.ExportPkcs8PrivateKey(), key.ExportSubjectPublicKeyInfo())
+        new(label, key is RSA ? Ckk.Rsa : Ckk.Ec, key.ExportPkcs8PrivateKey(), key.ExportSubjectPublicKeyInfo()) { Obstacle = FindObstacle(key) };
+
+    private static string? FindObstacle(AsymmetricAlgorithm key)
+    {
+        if (key is RSA { KeySize: var bits })
         {
-            Obstacle = key switch
-            {
-                RSA { KeySize: var bits } when bits != MaxRsaBits && (bits is < 2048 or > 4096 || bits % 256 != 0) =>
-                    $"the RSA key has {bits} bits; the HSM takes 2048 to 4096 bits in steps of 256, and 8192. Generate a new key",
-                ECAlgorithm ec when ec.ExportParameters(includePrivateParameters: false).Curve.Oid.Value is { } oid && !Curves.ContainsKey(oid) => OtherCurve(
-                    oid
-                ),
-                _ => null,
-            },
-        };
+            var isSupported = bits == MaxRsaBits || (bits is >= 2048 and <= 4096 && bits % 256 == 0);
+            return isSupported ? null : $"the RSA key has {bits} bits; the HSM takes 2048 to 4096 bits in steps of 256, and 8192. Generate a new key";
+        }
+
+        var oid = (key as ECAlgorithm)?.ExportParameters(includePrivateParameters: false).Curve.Oid.Value;
+        return oid is null || Curves.ContainsKey(oid) ? null : OtherCurve(oid);
+    }
 
     internal static string OtherCurve(string? oid) =>
         $"the EC key is on {(oid is null ? "a curve without a name" : KeyFileException.NameOf(oid))}; the HSM takes P-224, P-256, P-384, P-521 and secp256k1. Generate a new key";
@@ -80,12 +81,8 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         }
 
         byte[] algorithm = [0x30, 5, 6, 3, 0x2B, 0x65, (byte)(isEdwards ? 0x70 : 0x6E)];
-        return new(
-            label,
-            isEdwards ? Ckk.EcEdwards : Ckk.EcMontgomery,
-            Pkcs8.Encode25519(isEdwards ? Pkcs8.Ed25519 : Pkcs8.X25519, secret),
-            [0x30, 42, .. algorithm, 3, 33, 0, .. point]
-        );
+        var pkcs8 = Pkcs8.Encode25519(isEdwards ? Pkcs8.Ed25519 : Pkcs8.X25519, secret);
+        return new(label, isEdwards ? Ckk.EcEdwards : Ckk.EcMontgomery, pkcs8, [0x30, 42, .. algorithm, 3, 33, 0, .. point]);
     }
 
     /// <summary>Reads unencrypted PKCS#8. Returns null if the key is damaged or of another type.</summary>
@@ -125,15 +122,21 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     {
         var stated = certificate.PublicKey;
         var point = stated.EncodedKeyValue.RawData;
-        if (stated.Oid.Value == Pkcs8.Ec && point.Length > 1 && (point[0] != 4 || stated.EncodedParameters?.RawData is not [6, ..]))
+        var isUncompressedOnNamedCurve = point is [4, ..] && stated.EncodedParameters?.RawData is [6, ..];
+        if (stated.Oid.Value == Pkcs8.Ec && point.Length > 1 && !isUncompressedOnNamedCurve)
         {
-            var x = point[0] is 2 or 3 ? point[1..] : point[1..((point.Length + 1) / 2)];
-            return keys.FirstOrDefault(key => key.Type == Ckk.Ec && key.PublicKey.AsSpan().IndexOf(x) >= 0)?.PublicKey ?? stated.ExportSubjectPublicKeyInfo();
+            var isCompressed = point[0] is 2 or 3;
+            var x = isCompressed ? point[1..] : point[1..((point.Length + 1) / 2)];
+            var keyWithSameX = keys.FirstOrDefault(key => key.Type == Ckk.Ec && key.PublicKey.AsSpan().IndexOf(x) >= 0);
+            return keyWithSameX?.PublicKey ?? stated.ExportSubjectPublicKeyInfo();
         }
 
-        return (
-            stated.Oid.Value == Pkcs8.RsaPss ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue) : stated
-        ).ExportSubjectPublicKeyInfo();
+        if (stated.Oid.Value == Pkcs8.RsaPss)
+        {
+            stated = new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue);
+        }
+
+        return stated.ExportSubjectPublicKeyInfo();
     }
 
     /// <summary>Returns a copy for the import. The caller must dispose it.</summary>
@@ -142,8 +145,8 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         var checkNote = IsUnchecked
             ? $"the file has no public key that would show a damage, so check that your public key in DER has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(PublicKey))}"
             : null;
-        var own = IsForPss ? PssNote : checkNote;
-        return new(Cko.PrivateKey, Type, [.. PrivateKey]) { PublicKey = PublicKey, Notes = own is null ? [.. notes] : [own, .. notes] };
+        var keyNote = IsForPss ? PssNote : checkNote;
+        return new(Cko.PrivateKey, Type, [.. PrivateKey]) { PublicKey = PublicKey, Notes = keyNote is null ? [.. notes] : [keyNote, .. notes] };
     }
 
     public void Dispose() => CryptographicOperations.ZeroMemory(PrivateKey);

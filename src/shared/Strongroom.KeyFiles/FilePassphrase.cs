@@ -46,11 +46,11 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
     public T? TryPkcs12<T>(Func<byte[], T?> open)
         where T : class
     {
-        return TryUtf8(form => As(Encoding.UTF8, form) ?? (form is [] ? open([]) : AsLatin1(form)));
+        return TryUtf8(form => TryDecodedAs(Encoding.UTF8, form) ?? (form is [] ? open([]) : TryLatin1(form)));
 
-        T? AsLatin1(byte[] form) => Ascii.IsValid(form) ? null : As(Encoding.Latin1, form);
+        T? TryLatin1(byte[] form) => Ascii.IsValid(form) ? null : TryDecodedAs(Encoding.Latin1, form);
 
-        T? As(Encoding encoding, byte[] form) => Wiping(encoding.GetChars(form), text =>
+        T? TryDecodedAs(Encoding encoding, byte[] form) => Wiping(encoding.GetChars(form), text =>
             {
                 var encoded = new byte[(2 * text.Length) + 2];
                 Encoding.BigEndianUnicode.GetBytes(text, encoded);

@@ -24,16 +24,16 @@ internal sealed class JavaKeystore
     {
         _file = file;
         _rest = file;
-        Take(4);
-        var namesTypes = Number() > 1;
-        for (var entries = Number(); entries > 0; entries--)
+        Take(4); // the magic number
+        var hasCertificateTypes = ReadInt32() > 1;
+        for (var entriesLeft = ReadInt32(); entriesLeft > 0; entriesLeft--)
         {
-            var tag = Number();
-            var alias = Text();
+            var tag = ReadInt32();
+            var alias = ReadText();
             Take(8); // the date
             if (tag == PrivateKeyTag)
             {
-                Entries.Add(new(StoredEntry.PrivateKey, alias, Take(Number())));
+                Entries.Add(new(StoredEntry.PrivateKey, alias, Take(ReadInt32())));
             }
             else if (tag == SecretKeyTag)
             {
@@ -46,10 +46,10 @@ internal sealed class JavaKeystore
                 throw new CryptographicException($"it has an entry of the unknown kind {tag}");
             }
 
-            for (var chain = tag == PrivateKeyTag ? Number() : 1; chain > 0; chain--)
+            for (var certificatesLeft = tag == PrivateKeyTag ? ReadInt32() : 1; certificatesLeft > 0; certificatesLeft--)
             {
-                _ = namesTypes ? Text() : null;
-                Entries.Add(new(StoredEntry.Certificate, alias, Take(Number())));
+                _ = hasCertificateTypes ? ReadText() : null; // skips the type
+                Entries.Add(new(StoredEntry.Certificate, alias, Take(ReadInt32())));
             }
         }
 
@@ -136,9 +136,9 @@ internal sealed class JavaKeystore
         Take(_rest.Span.StartsWith(cipher) ? cipher.Length : 5);
     }
 
-    private int Number() => BinaryPrimitives.ReadInt32BigEndian(Take(4).Span);
+    private int ReadInt32() => BinaryPrimitives.ReadInt32BigEndian(Take(4).Span);
 
-    private string Text() => Encoding.UTF8.GetString(Take(BinaryPrimitives.ReadUInt16BigEndian(Take(2).Span)).Span);
+    private string ReadText() => Encoding.UTF8.GetString(Take(BinaryPrimitives.ReadUInt16BigEndian(Take(2).Span)).Span);
 
     private ReadOnlyMemory<byte> Take(int length)
     {

@@ -11,7 +11,6 @@ namespace Strongroom.KeyFiles;
 /// </summary>
 public static class Jwk
 {
-    /// <summary>Reads a key.</summary>
     /// <param name="path">The path of the file, for error messages.</param>
     /// <param name="secretType">The CKK_ number for an "oct" key.</param>
     public static ClearKey Read(string path, byte[] file, ulong secretType)
@@ -26,12 +25,12 @@ public static class Jwk
                 members.TryGetValue(name, out var text)
                     ? Decode(path, name, text)
                     : throw new KeyFileException($"{path}: the JWK has no \"{name}\"{ExplainMissing(name)}");
-            return Name(members, "kty") switch
+            return TextOf(members, "kty") switch
             {
                 "oct" => new ClearKey(Cko.SecretKey, secretType, Need("k")),
-                "RSA" => Finish(path, Rsa(Need)),
-                "EC" => Finish(path, Ec(path, Name(members, "crv"), Need)),
-                "OKP" when Name(members, "crv") == "Ed25519" => Finish(path, Ed25519(members.ContainsKey("x") ? Need("x") : null, Need("d"))),
+                "RSA" => ToClearKey(path, Rsa(Need)),
+                "EC" => ToClearKey(path, Ec(path, TextOf(members, "crv"), Need)),
+                "OKP" when TextOf(members, "crv") == "Ed25519" => ToClearKey(path, Ed25519(members.ContainsKey("x") ? Need("x") : null, Need("d"))),
                 _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
@@ -61,7 +60,7 @@ public static class Jwk
         var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
         string? name = null;
         var depth = 1;
-        var keys = 0;
+        var keyCount = 0;
         while (json.Read())
         {
             if (json.TokenType == JsonTokenType.StartArray && json.CurrentDepth == 1 && name == "keys")
@@ -70,22 +69,22 @@ public static class Jwk
             }
             else if (json.TokenType == JsonTokenType.StartObject && json.CurrentDepth == 2 && depth == 3)
             {
-                keys++;
+                keyCount++;
             }
             else if (json.TokenType == JsonTokenType.PropertyName && json.CurrentDepth == depth)
             {
                 name = json.GetString();
             }
-            else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == depth && keys <= 1 && !members.TryAdd(name!, json.ValueSpan.ToArray()))
+            else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == depth && keyCount <= 1 && !members.TryAdd(name!, json.ValueSpan.ToArray()))
             {
                 throw new KeyFileException($"{path}: the JWK has \"{name}\" twice");
             }
         }
 
-        if (depth == 3 && keys != 1)
+        if (depth == 3 && keyCount != 1)
         {
             throw new KeyFileException(
-                $"{path} is a JWK set of {keys} keys; one is imported at a time. Save it as a file of its own: jq '.keys[0]' {path} > KEY.jwk"
+                $"{path} is a JWK set of {keyCount} keys; one is imported at a time. Save it as a file of its own: jq '.keys[0]' {path} > KEY.jwk"
             );
         }
     }
@@ -98,7 +97,7 @@ public static class Jwk
             _ => ", so it is incomplete. Export the key again",
         };
 
-    private static string? Name(Dictionary<string, byte[]> members, string name) =>
+    private static string? TextOf(Dictionary<string, byte[]> members, string name) =>
         members.TryGetValue(name, out var text) ? System.Text.Encoding.UTF8.GetString(text) : null;
 
     private static byte[] Decode(string path, string name, byte[] text)
@@ -116,10 +115,10 @@ public static class Jwk
             return bytes;
         }
 
-        var right = GC.AllocateUninitializedArray<byte>(length, pinned: true);
-        bytes.AsSpan(0, length).CopyTo(right);
+        var exact = GC.AllocateUninitializedArray<byte>(length, pinned: true);
+        bytes.AsSpan(0, length).CopyTo(exact);
         CryptographicOperations.ZeroMemory(bytes);
-        return right;
+        return exact;
     }
 
     private static FileKey Rsa(Func<string, byte[]> need)
@@ -142,9 +141,8 @@ public static class Jwk
         }
         finally
         {
-            Array.ForEach([parameters.D, parameters.P, parameters.Q, parameters.DP, parameters.DQ, parameters.InverseQ], secret =>
-                CryptographicOperations.ZeroMemory(secret)
-            );
+            byte[]?[] secrets = [parameters.D, parameters.P, parameters.Q, parameters.DP, parameters.DQ, parameters.InverseQ];
+            Array.ForEach(secrets, secret => CryptographicOperations.ZeroMemory(secret));
         }
     }
 
@@ -162,15 +160,9 @@ public static class Jwk
             Q = new ECPoint { X = need("x"), Y = need("y") },
             D = need("d"),
         };
-        try
-        {
-            using var ec = ECDsa.Create(parameters);
-            return FileKey.Of("", ec);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(parameters.D);
-        }
+        using var clearedOnExit = new ClearedBytes(parameters.D);
+        using var ec = ECDsa.Create(parameters);
+        return FileKey.Of("", ec);
     }
 
     private static FileKey Ed25519(byte[]? point, byte[] seed)
@@ -185,7 +177,7 @@ public static class Jwk
         return matches ? key : key with { Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}" };
     }
 
-    private static ClearKey Finish(string path, FileKey key)
+    private static ClearKey ToClearKey(string path, FileKey key)
     {
         using (key)
         {

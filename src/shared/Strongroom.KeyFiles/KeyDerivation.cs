@@ -20,21 +20,21 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
         var oid = algorithm.ReadObjectIdentifier();
         var fields = oid is Pbkdf2 or Scrypt ? algorithm.ReadSequence() : throw KeyFileException.Unsupported(KeyFileException.NameOf(oid));
         var salt = fields.ReadOctetString();
-        var count = limits.Allow(fields.ReadInteger());
+        var cost = limits.Allow(fields.ReadInteger());
         if (oid == Scrypt)
         {
             // Each unit needs 128 bytes of memory.
             var blocks = limits.Allow(fields.ReadInteger());
             var lanes = limits.Allow(fields.ReadInteger());
-            limits.Allow((System.Numerics.BigInteger)count * blocks * lanes);
-            return new((passphrase, size) => SCrypt.Generate(passphrase, salt, count, blocks, lanes, size), ReadKeySize(fields));
+            limits.Allow((System.Numerics.BigInteger)cost * blocks * lanes);
+            return new((passphrase, size) => SCrypt.Generate(passphrase, salt, cost, blocks, lanes, size), ReadKeySize(fields));
         }
 
-        var stated = ReadKeySize(fields);
+        var keySize = ReadKeySize(fields);
         var hash = fields.HasData ? HashOf(fields.ReadSequence()) : "SHA1";
         return hash is "SHA1" or "SHA256" or "SHA384" or "SHA512"
-            ? new((passphrase, size) => Rfc2898DeriveBytes.Pbkdf2(passphrase, salt, count, new(hash), size), stated)
-            : new((passphrase, size) => Run(new Pkcs5S2ParametersGenerator(DigestUtilities.GetDigest(hash)), passphrase, salt, count, size), stated);
+            ? new((passphrase, size) => Rfc2898DeriveBytes.Pbkdf2(passphrase, salt, cost, new(hash), size), keySize)
+            : new((passphrase, size) => Run(new Pkcs5S2ParametersGenerator(DigestUtilities.GetDigest(hash)), passphrase, salt, cost, size), keySize);
     }
 
     /// <summary>Reads the identifier of a hash or of an HMAC.</summary>
@@ -63,11 +63,7 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
             return null;
         }
 
-        if (fields.TryReadInt32(out var size) && size is > 0 and <= MaxKeySize)
-        {
-            return size;
-        }
-
-        throw new CryptographicException("it states an impossible key size");
+        var isPossible = fields.TryReadInt32(out var size) && size is > 0 and <= MaxKeySize;
+        return isPossible ? size : throw new CryptographicException("it states an impossible key size");
     }
 }

@@ -12,7 +12,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     private const string WholeFile = "file";
 
     private readonly string _label = Path.GetFileNameWithoutExtension(path);
-    private readonly (int Keys, int Certificates) _before = (found.Keys.Count, found.Certificates.Count);
+    private readonly (int Keys, int Certificates) _countsBefore = (found.Keys.Count, found.Certificates.Count);
     private readonly List<(string Name, string What, string? PublicKey)> _others = [];
     private bool _hasReported;
 
@@ -25,19 +25,19 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         var publicKeysBefore = found.PublicKeys.Count;
         Guard(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
-        CheckKeysWith([
-            .. found.PublicKeys[publicKeysBefore..],
-            .. found.Certificates[_before.Certificates..].Select(one => one.PublicKey.ExportSubjectPublicKeyInfo()),
-        ]);
+        var certified = found.Certificates[_countsBefore.Certificates..].Select(certificate => certificate.PublicKey.ExportSubjectPublicKeyInfo());
+        CheckKeysWith([.. found.PublicKeys[publicKeysBefore..], .. certified]);
         NumberEqualLabels();
-        if (!_hasReported && _others.TrueForAll(other => other.Name == path) && _before == (found.Keys.Count, found.Certificates.Count))
+        var hasFoundNothing = _countsBefore == (found.Keys.Count, found.Certificates.Count);
+        var hasNamedEntries = _others.Exists(other => other.Name != path);
+        if (hasFoundNothing && !hasNamedEntries && !_hasReported)
         {
             var content = _others is [] ? "in a known format" : $"but only: {string.Join(", ", _others.Select(other => other.What).Distinct().Take(10))}";
             skip(new(WholeFile, path, $"it contains no private key or certificate {content}"));
             return;
         }
 
-        var imported = found.Keys[_before.Keys..].Select(key => (string?)Convert.ToHexString(key.PublicKey)).ToHashSet();
+        var imported = found.Keys[_countsBefore.Keys..].Select(key => (string?)Convert.ToHexString(key.PublicKey)).ToHashSet();
         foreach (var (name, what, _) in _others.Where(other => !imported.Contains(other.PublicKey)))
         {
             skip(new("entry", name, $"its {what} is neither a private key nor a certificate") { IsUnsupported = true });
@@ -47,29 +47,25 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     // Any number is a valid secret of a curve. So only a public key shows whether a secret is damaged.
     private void CheckKeysWith(byte[][] publicKeys)
     {
-        var stated = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
-        var withoutSecret = stated
-            .Except(found.Keys[_before.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey)))
-            .Select(x => x!.Length)
-            .ToHashSet();
-        for (var index = _before.Keys; index < found.Keys.Count; index++)
+        var statedCoordinates = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
+        var withSecret = found.Keys[_countsBefore.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey));
+        var lengthsWithoutSecret = statedCoordinates.Except(withSecret).Select(x => x!.Length).ToHashSet();
+        for (var index = _countsBefore.Keys; index < found.Keys.Count; index++)
         {
-            if (found.Keys[index] is not { IsUnchecked: true } key || PublicKeyDer.CoordinateOf(key.PublicKey) is not { } own)
+            if (found.Keys[index] is not { IsUnchecked: true } key || PublicKeyDer.CoordinateOf(key.PublicKey) is not { } coordinate)
             {
                 continue;
             }
 
-            if (stated.Contains(own))
+            if (statedCoordinates.Contains(coordinate))
             {
                 found.Keys[index] = key with { IsUnchecked = false };
             }
-            else if (withoutSecret.Contains(own.Length))
+            else if (lengthsWithoutSecret.Contains(coordinate.Length))
             {
-                found.Keys[index] = key with
-                {
-                    Obstacle =
-                        "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file",
-                };
+                const string Mismatch =
+                    "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file";
+                found.Keys[index] = key with { Obstacle = Mismatch };
             }
         }
     }
@@ -78,7 +74,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     private void NumberEqualLabels()
     {
         Dictionary<string, int> counts = [];
-        for (var index = _before.Keys; index < found.Keys.Count; index++)
+        for (var index = _countsBefore.Keys; index < found.Keys.Count; index++)
         {
             var key = found.Keys[index];
             var number = counts.GetValueOrDefault(key.Label) + 1;
@@ -92,10 +88,12 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         if (JavaKeystore.Is(bytes))
         {
             var keystore = new JavaKeystore(bytes);
-            _ = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null) ?? throw KeyFileException.NotOpened();
-            keystore.Entries.ForEach(entry =>
-                ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", "keytool", "-keypasswd", "-keystore", path, "-alias", entry.Alias!)
-            );
+            var opened = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null) ?? throw KeyFileException.NotOpened();
+            foreach (var entry in opened.Entries)
+            {
+                string[] remedy = ["keytool", "-keypasswd", "-keystore", path, "-alias", entry.Alias!];
+                ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", remedy);
+            }
         }
         else if (OpenPgpFile.Is(bytes) || OpenPgpFile.Is(text))
         {
@@ -136,16 +134,15 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         // A key names its curve itself.
         foreach (var (label, der) in pem.Blocks.Where(block => block.Label != "EC PARAMETERS"))
         {
-            Guard(label.EndsWith("CERTIFICATE", StringComparison.Ordinal) ? StoredEntry.Certificate : WholeFile, path, () => ReadBlock($"block {label}", der));
+            var kind = label.EndsWith("CERTIFICATE", StringComparison.Ordinal) ? StoredEntry.Certificate : WholeFile;
+            Guard(kind, path, () => ReadBlock($"block {label}", der));
         }
 
         if (pem.Text.Count("-----BEGIN ") > pem.Blocks.Count + encrypted.Count)
         {
             var isPgp = pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal);
-            throw new KeyFileException(isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged")
-            {
-                IsOfDamage = !isPgp,
-            };
+            var reason = isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged";
+            throw new KeyFileException(reason) { IsOfDamage = !isPgp };
         }
     }
 
@@ -163,7 +160,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     private void ReadBlock(string what, ReadOnlyMemory<byte> block)
     {
-        var format = block.Span is [0x30, ..] ? DerFormats.Of(block) : DerFormat.Other;
+        var isSequence = block.Span is [0x30, ..];
+        var format = isSequence ? DerFormats.Of(block) : DerFormat.Other;
         switch (format)
         {
             case DerFormat.Other when SshKeyFile.IsOpenSsh(block.Span):
@@ -186,7 +184,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 bundle.Decode(block.Span);
                 found.Certificates.AddRange(bundle.Certificates);
                 var parts = DerFormats.Fields(new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes());
-                _others.AddRange(parts.Exists(part => part.Span is [0xA1, not 0, ..]) ? [(path, "CRL", null)] : []);
+                var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]);
+                _others.AddRange(hasCrls ? [(path, "CRL", null)] : []);
                 break;
             case DerFormat.Pkcs12:
                 _conversion = ["openssl", "pkcs12", "-legacy", "-in", path, "-out", "NEW.pem"];
@@ -232,7 +231,13 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     private void ReadOpenPgp(byte[] bytes)
     {
-        foreach (var packet in OpenPgpFile.Packets(bytes) is [_, ..] packets ? packets : throw new CryptographicException("it contains no secret key"))
+        var packets = OpenPgpFile.Packets(bytes);
+        if (packets is [])
+        {
+            throw new CryptographicException("it contains no secret key");
+        }
+
+        foreach (var packet in packets)
         {
             var label = $"{_label}-{OpenPgpFile.IdOf(packet)}";
             if (OpenPgpFile.ObstacleOf(packet) is { } obstacle)
@@ -241,16 +246,19 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 continue;
             }
 
-            Guard("OpenPGP key", label, () =>
-                found.Keys.Add(
-                    (
-                        OpenPgpFile.IsEncrypted(packet)
-                            ? passphrase.TryText(form => form is [] ? null : OpenPgpFile.Open(label, packet, form))
-                            : OpenPgpFile.Open(label, packet, [])
-                    ) ?? throw new KeyFileException(OpenPgpFile.IsEncrypted(packet) ? KeyFileException.WrongPassphrase : "it is damaged")
-                )
-            );
+            Guard("OpenPGP key", label, () => found.Keys.Add(OpenPgpKey(label, packet)));
         }
+    }
+
+    private FileKey OpenPgpKey(string label, Org.BouncyCastle.Bcpg.SecretKeyPacket packet)
+    {
+        if (!OpenPgpFile.IsEncrypted(packet))
+        {
+            return OpenPgpFile.Open(label, packet, []) ?? throw new KeyFileException("it is damaged");
+        }
+
+        var key = passphrase.TryText(form => form is [] ? null : OpenPgpFile.Open(label, packet, form));
+        return key ?? throw new KeyFileException(KeyFileException.WrongPassphrase);
     }
 
     private void AddDecrypted(string label, byte[]? der) =>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
 
 namespace Strongroom.KeyFiles;
 
@@ -20,14 +21,8 @@ public sealed class KeyFileReader(Func<string, byte[][]> askPassphrase, Action<S
     public void Read(string path, byte[] bytes)
     {
         using var passphrase = new FilePassphrase(() => askPassphrase(path));
-        try
-        {
-            new KeyFile(path, passphrase, this, skip).Read(bytes);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(bytes);
-        }
+        using var clearedOnExit = new ClearedBytes(bytes);
+        new KeyFile(path, passphrase, this, skip).Read(bytes);
     }
 
     public void Dispose()

@@ -35,10 +35,10 @@ internal static class OpenPgpFile
 
             // A file can have several blocks, and BouncyCastle stops after one.
             var start = 0;
-            for (var found = bytes.AsSpan().IndexOf(Armor); found >= 0; found = bytes.AsSpan(start).IndexOf(Armor))
+            for (var distance = bytes.AsSpan().IndexOf(Armor); distance >= 0; distance = bytes.AsSpan(start).IndexOf(Armor))
             {
-                Read(new ArmoredInputStream(new MemoryStream(bytes, start + found, bytes.Length - start - found)), keys);
-                start += found + Armor.Length;
+                Read(new ArmoredInputStream(new MemoryStream(bytes, start + distance, bytes.Length - start - distance)), keys);
+                start += distance + Armor.Length;
             }
 
             return keys;
@@ -54,9 +54,8 @@ internal static class OpenPgpFile
     public static string IdOf(SecretKeyPacket key)
     {
         var content = key.PublicKeyPacket.GetEncodedContents();
-        return Convert.ToHexString(
-            CryptographicOperations.HashData(HashAlgorithmName.SHA1, [0x99, (byte)(content.Length >> 8), (byte)content.Length, .. content])[^8..]
-        );
+        var fingerprint = CryptographicOperations.HashData(HashAlgorithmName.SHA1, [0x99, (byte)(content.Length >> 8), (byte)content.Length, .. content]);
+        return Convert.ToHexString(fingerprint[^8..]);
     }
 
     /// <summary>Returns why a key can't move, or null.</summary>
@@ -93,12 +92,12 @@ internal static class OpenPgpFile
         try
         {
             plain = IsEncrypted(key) ? Decrypt(key, passphrase) : key.GetSecretKeyData();
-            using var numbers = plain is null ? null : new BcpgInputStream(new MemoryStream(plain));
-            if (numbers is null)
+            if (plain is null)
             {
                 return null;
             }
 
+            using var numbers = new BcpgInputStream(new MemoryStream(plain));
             if (key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa)
             {
                 return Rsa(label, rsa, new RsaSecretBcpgKey(numbers));
@@ -140,20 +139,20 @@ internal static class OpenPgpFile
         byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]];
         var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, 8 * Block);
         var end = data.Length - SHA1.HashSizeInBytes;
-        return end > 0 && CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, end)).AsSpan().SequenceEqual(plain.AsSpan(end..data.Length))
-            ? plain
-            : null;
+        var isIntact =
+            end > 0 && CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, end)).AsSpan().SequenceEqual(plain.AsSpan(end..data.Length));
+        return isIntact ? plain : null;
     }
 
-    private static FileKey Rsa(string label, RsaPublicBcpgKey known, RsaSecretBcpgKey secret)
+    private static FileKey Rsa(string label, RsaPublicBcpgKey publicKey, RsaSecretBcpgKey secret)
     {
-        var size = (known.Modulus.BitLength + 7) / 8;
+        var size = (publicKey.Modulus.BitLength + 7) / 8;
         var half = (size + 1) / 2;
         using var key = RSA.Create(
             new RSAParameters
             {
-                Modulus = Bytes(known.Modulus, size),
-                Exponent = known.PublicExponent.ToByteArrayUnsigned(),
+                Modulus = Bytes(publicKey.Modulus, size),
+                Exponent = publicKey.PublicExponent.ToByteArrayUnsigned(),
                 D = Bytes(secret.PrivateExponent, size),
                 P = Bytes(secret.PrimeP, half),
                 Q = Bytes(secret.PrimeQ, half),
@@ -171,10 +170,10 @@ internal static class OpenPgpFile
         if (curve is Ed25519 or X25519)
         {
             // OpenPGP stores an X25519 key with its bytes in reverse order.
-            var made = FileKey.Of25519(label, curve == Ed25519, curve == Ed25519 ? Bytes(secret, 32) : [.. Enumerable.Reverse(Bytes(secret, 32))]);
-            return point.Length == 33 && made.PublicKey.AsSpan().EndsWith(point.AsSpan(1))
-                ? made
-                : throw new CryptographicException("its secret does not match its public key");
+            var seed = curve == Ed25519 ? Bytes(secret, 32) : [.. Enumerable.Reverse(Bytes(secret, 32))];
+            var fileKey = FileKey.Of25519(label, curve == Ed25519, seed);
+            var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1));
+            return matches ? fileKey : throw new CryptographicException("its secret does not match its public key");
         }
 
         var size = point.Length / 2;

@@ -53,7 +53,8 @@ internal static class PasswordEncryption
             var fields = algorithm.ReadSequence();
             var salt = fields.ReadOctetString();
             var iterations = passphrase.Allow(fields.ReadInteger());
-            return tryForms(form => Wiping(derive(form, salt, iterations), both => cipher.Decrypt(both.AsSpan(..^IvSize), both.AsSpan(^IvSize), data)));
+            byte[]? DecryptWith(byte[] keyAndIv) => cipher.Decrypt(keyAndIv.AsSpan(..^IvSize), keyAndIv.AsSpan(^IvSize), data);
+            return tryForms(form => Wiping(derive(form, salt, iterations), DecryptWith));
         }
     }
 

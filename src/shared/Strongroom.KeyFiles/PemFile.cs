@@ -40,11 +40,12 @@ public sealed class PemFile : IDisposable
     {
         QuotedPem.Unquote(text);
         List<(string, byte[])> blocks = [];
-        for (; PemEncoding.TryFind(text, out var fields); text = text[fields.Location.End..])
+        while (PemEncoding.TryFind(text, out var fields))
         {
             var der = GC.AllocateUninitializedArray<byte>(fields.DecodedDataLength, pinned: true);
             Convert.TryFromBase64Chars(text[fields.Base64Data], der, out _);
             blocks.Add((text[fields.Label].ToString(), der));
+            text = text[fields.Location.End..];
         }
 
         return blocks;

@@ -23,18 +23,29 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
     public IEnumerable<StoredEntry> Read(ReadOnlyMemory<byte> file)
     {
         var fields = Open(file);
-        fields.ReadInteger();
+        fields.ReadInteger(); // the version
         var safes = ReadContent(fields.ReadSequence());
         byte[]? safe = null;
         try
         {
-            IsVerified = fields.HasData && (HasMac(fields.ReadSequence(), safes) ? true : throw KeyFileException.NotOpened());
-            for (var list = Open(safes); list.HasData; CryptographicOperations.ZeroMemory(safe))
+            var hasMac = fields.HasData;
+            if (hasMac && !VerifyMac(fields.ReadSequence(), safes))
             {
-                for (var bags = Open(safe = ReadContent(list.ReadSequence())); bags.HasData; )
+                throw KeyFileException.NotOpened();
+            }
+
+            IsVerified = hasMac;
+            var list = Open(safes);
+            while (list.HasData)
+            {
+                safe = ReadContent(list.ReadSequence());
+                var bags = Open(safe);
+                while (bags.HasData)
                 {
                     yield return ReadBag(bags.ReadSequence());
                 }
+
+                CryptographicOperations.ZeroMemory(safe);
             }
         }
         finally
@@ -51,14 +62,16 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         var type = bag.ReadObjectIdentifier();
         var value = bag.ReadSequence(Content).ReadEncodedValue();
         string? alias = null;
-        for (var attributes = bag.HasData ? bag.ReadSetOf() : null; attributes is { HasData: true }; )
+        var attributes = bag.HasData ? bag.ReadSetOf() : null;
+        while (attributes is { HasData: true })
         {
             var attribute = attributes.ReadSequence();
             if (attribute.ReadObjectIdentifier() == FriendlyName)
             {
                 // Tools write surrogates into this BMPString, which .NET would refuse.
                 var name = attribute.ReadSetOf().PeekContentBytes().Span;
-                alias = System.Text.Encoding.BigEndianUnicode.GetString(name).TrimEnd('\0') is { Length: > 0 } text ? text : null;
+                var text = System.Text.Encoding.BigEndianUnicode.GetString(name).TrimEnd('\0');
+                alias = text.Length > 0 ? text : null;
             }
         }
 
@@ -90,40 +103,38 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
                 : throw new KeyFileException($"it contains {KeyFileException.NameOf(type)}, which is not supported");
         }
 
-        content = content.ReadSequence();
-        content.ReadInteger();
-        content = content.ReadSequence();
-        content.ReadObjectIdentifier();
-        return PasswordEncryption.Decrypt(content.ReadSequence(), content.ReadOctetString(Content), passphrase)
+        var encryptedData = content.ReadSequence();
+        encryptedData.ReadInteger(); // the version
+        var encrypted = encryptedData.ReadSequence();
+        encrypted.ReadObjectIdentifier(); // the type of the plaintext
+        return PasswordEncryption.Decrypt(encrypted.ReadSequence(), encrypted.ReadOctetString(Content), passphrase)
             ?? throw new KeyFileException(IsVerified ? "its content has another passphrase than its MAC" : KeyFileException.WrongPassphrase);
     }
 
-    private bool HasMac(AsnReader fields, byte[] safes)
+    private bool VerifyMac(AsnReader fields, byte[] safes)
     {
         var digest = fields.ReadSequence();
         var algorithm = digest.ReadSequence();
         var expected = digest.ReadOctetString();
         string hash;
-        var named = algorithm.Clone();
-        if (named.ReadObjectIdentifier() == Pbmac1)
+        var peeked = algorithm.Clone();
+        if (peeked.ReadObjectIdentifier() == Pbmac1)
         {
             // RFC 9579. OpenSSL takes the passphrase in UTF-8, and other tools in UTF-16.
-            var parameters = named.ReadSequence();
+            var parameters = peeked.ReadSequence();
             var derivation = KeyDerivation.Read(parameters.ReadSequence(), passphrase);
             hash = KeyDerivation.HashOf(parameters.ReadSequence());
-            return (passphrase.TryUtf8(Derived) ?? passphrase.TryPkcs12(Derived)) is not null;
+            return (passphrase.TryUtf8(VerifyDerived) ?? passphrase.TryPkcs12(VerifyDerived)) is not null;
 
-            byte[]? Derived(byte[] form) => Verify(derivation.Derive(form, derivation.KeySize ?? 32));
+            byte[]? VerifyDerived(byte[] form) => Verify(derivation.Derive(form, derivation.KeySize ?? 32));
         }
 
         hash = KeyDerivation.HashOf(algorithm);
         var salt = fields.ReadOctetString();
         var iterations = passphrase.Allow(fields.HasData ? fields.ReadInteger() : 1);
-        var function = DigestUtilities.GetDigest(hash);
-        return passphrase.TryPkcs12(form =>
-            Verify(KeyDerivation.Run(new Pkcs12ParametersGenerator(function), form, salt, iterations, function.GetDigestSize()))
-        )
-            is not null;
+        var hashFunction = DigestUtilities.GetDigest(hash);
+        byte[] DeriveKey(byte[] form) => KeyDerivation.Run(new Pkcs12ParametersGenerator(hashFunction), form, salt, iterations, hashFunction.GetDigestSize());
+        return passphrase.TryPkcs12(form => Verify(DeriveKey(form))) is not null;
 
         byte[]? Verify(byte[] key) =>
             CryptographicOperations.FixedTimeEquals(MacUtilities.CalculateMac($"HMAC-{hash}", new KeyParameter(key), safes), expected) ? expected : null;

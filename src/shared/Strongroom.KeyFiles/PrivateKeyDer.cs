@@ -41,7 +41,8 @@ internal static class PrivateKeyDer
     // Without a public key, the last field is the secret (4) or the attributes (0xA0). 0xA0 around a BIT STRING is a damaged 0xA1.
     private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
-        var key = FileKey.Of25519(label, isEdwards, der.Span is [4, ..] ? Reader(der).PeekContentBytes().Span : default);
+        var isOctetString = der.Span is [4, ..];
+        var key = FileKey.Of25519(label, isEdwards, isOctetString ? Reader(der).PeekContentBytes().Span : default);
         var lacksPublicKey = lastField is [4 or 0xA0, ..] and not [0xA0, _, 3, ..];
         if (lacksPublicKey || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
         {
@@ -58,9 +59,8 @@ internal static class PrivateKeyDer
         var fields = DerFormats.Fields(der);
         if (fields.Count > 9 || fields.Exists(number => number.Length > (FileKey.MaxRsaBits / 8) + 8))
         {
-            throw new KeyFileException(
-                $"its RSA key has more than {(fields.Count > 9 ? "two primes" : $"{FileKey.MaxRsaBits} bits")}, which the HSM does not support"
-            );
+            var limit = fields.Count > 9 ? "two primes" : $"{FileKey.MaxRsaBits} bits";
+            throw new KeyFileException($"its RSA key has more than {limit}, which the HSM does not support");
         }
 
         using var key = RSA.Create();
@@ -72,16 +72,17 @@ internal static class PrivateKeyDer
     private static FileKey Ec(string label, ReadOnlyMemory<byte> der, ReadOnlyMemory<byte> parameters)
     {
         var fields = DerFormats.Fields(der);
-        var (curve, size) = CurveOf(parameters.IsEmpty ? Optional(0xA0) : parameters);
+        var (curve, size) = CurveOf(parameters.IsEmpty ? FieldWithTag(0xA0) : parameters);
 
         // The version is an INTEGER of one byte, and the secret is an OCTET STRING. With a damaged length, other bytes could pass as the secret.
-        var secret = fields is [{ Span: [2, 1, _] }, { Span: [4, ..] }, ..] ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
+        var hasValidStart = fields is [{ Span: [2, 1, _] }, { Span: [4, ..] }, ..];
+        var secret = hasValidStart ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
 
         // A damaged tag must not hide the public key, because only the public key shows whether the secret is intact.
         var hasValidEnd = fields.Skip(2).ToArray() switch
         {
             [] or [{ Span: [0xA1, > 0, ..] }] => true,
-            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => CurveOf(Optional(0xA0)).Curve.Oid.Value == curve.Oid.Value,
+            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => CurveOf(FieldWithTag(0xA0)).Curve.Oid.Value == curve.Oid.Value,
             _ => false,
         };
         if (secret.IsEmpty || secret.Length > size || !hasValidEnd)
@@ -94,20 +95,23 @@ internal static class PrivateKeyDer
             secret.CopyTo(padded.AsMemory(size - secret.Length));
             return ECDsa.Create(new ECParameters { Curve = curve, D = padded });
         });
-        return Optional(0xA1) is { IsEmpty: false } point && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0
-            ? throw new CryptographicException(OtherPublicKey)
-            : FileKey.Of(label, key) with
-            {
-                IsUnchecked = Optional(0xA1).IsEmpty,
-            };
+        var point = FieldWithTag(0xA1);
+        if (!point.IsEmpty && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0)
+        {
+            throw new CryptographicException(OtherPublicKey);
+        }
 
-        ReadOnlyMemory<byte> Optional(byte tag) =>
+        var fileKey = FileKey.Of(label, key);
+        return fileKey with { IsUnchecked = point.IsEmpty };
+
+        ReadOnlyMemory<byte> FieldWithTag(byte tag) =>
             fields.Find(field => field.Span[0] == tag) is { IsEmpty: false } found ? Reader(found).PeekContentBytes() : default;
     }
 
     public static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
     {
-        var oid = parameters.Span is [6, ..] ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(IsSpelledOut);
+        var isOid = parameters.Span is [6, ..];
+        var oid = isOid ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(IsSpelledOut);
         return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)
             ? (ECCurve.CreateFromValue(oid), size)
             : throw new KeyFileException(FileKey.OtherCurve(oid));

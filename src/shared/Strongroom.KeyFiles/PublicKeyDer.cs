@@ -26,9 +26,8 @@ public static class PublicKeyDer
                 [] => throw new KeyFileException(skipped.Find(entry => entry.IsDamaged)?.Reason ?? "it has none in PEM or DER"),
                 var several => throw new KeyFileException($"it has {several.Count} public keys. Save each in its own file"),
             };
-            return types.Contains(BitConverter.ToUInt64(attributes[0].Value!.Value.Span))
-                ? attributes
-                : throw new KeyFileException("it is another kind of key");
+            var type = BitConverter.ToUInt64(attributes[0].Value!.Value.Span);
+            return types.Contains(type) ? attributes : throw new KeyFileException("it is another kind of key");
         }
         catch (Exception failed) when (failed is KeyFileException || KeyFileReader.IsDamage(failed))
         {

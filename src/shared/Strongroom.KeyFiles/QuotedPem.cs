@@ -25,7 +25,8 @@ internal static class QuotedPem
         while (TryFindBlock(text, out var start, out var end))
         {
             var block = text[start..end];
-            if (block.Contains('\\') || text[..start] is [.., '"' or '\'' or '`' or '=' or ':'])
+            var beginsString = text[..start] is [.., '"' or '\'' or '`' or '=' or ':'];
+            if (block.Contains('\\') || beginsString)
             {
                 Unescape(block);
                 Separate(text, start - 1);
@@ -66,7 +67,8 @@ internal static class QuotedPem
     private static void Unescape(Span<char> block)
     {
         var written = 0;
-        for (var read = 0; read < block.Length; )
+        var read = 0;
+        while (read < block.Length)
         {
             // Java properties continue a line after a backslash, and ignore the next line's indentation.
             if (block[read..] is ['\\', '\r' or '\n', ..])

@@ -27,20 +27,23 @@ internal static class SshKeyFile
     public static FileKey ReadOpenSsh(string label, ReadOnlyMemory<byte> block, FilePassphrase passphrase)
     {
         var rest = block[Magic.Length..];
-        var cipher = Take(ref rest);
-        Take(ref rest); // the name of the key derivation
-        var options = Take(ref rest);
-        passphrase.Allow(options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]));
+        var cipher = TakeField(ref rest);
+        TakeField(ref rest); // the name of the key derivation
+        var options = TakeField(ref rest);
+        var cost = options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]);
+        passphrase.Allow(cost);
         rest = rest[4..]; // the number of keys
-        var publicKey = Take(ref rest);
+        var publicKey = TakeField(ref rest);
         var text = PemEncoding.WriteString("OPENSSH PRIVATE KEY", block.Span);
-        var key = Read(label, text, Encoding.ASCII.GetString(Take(ref publicKey).Span), cipher.Span.SequenceEqual("none"u8) ? null : passphrase);
+        var algorithm = Encoding.ASCII.GetString(TakeField(ref publicKey).Span);
+        var isEncrypted = !cipher.Span.SequenceEqual("none"u8);
+        var key = Read(label, text, algorithm, isEncrypted ? passphrase : null);
 
         // The file has no checksum. Both encodings of the public key contain the end of its point or modulus.
         if (key.PublicKey.AsSpan().IndexOf(publicKey.Span[^32..]) < 0)
         {
             key.Dispose();
-            throw new CryptographicException("its public key does not belong to its secret");
+            throw new CryptographicException(PrivateKeyDer.OtherPublicKey);
         }
 
         return key;
@@ -58,9 +61,12 @@ internal static class SshKeyFile
         var lines = file.Trim().ToString().ReplaceLineEndings("\n").Split('\n');
         var text = string.Join('\n', char.IsWhiteSpace(lines[0][^1]) ? lines.Select(line => line.TrimEnd()) : lines);
         var memory = Number("Argon2-Memory");
-        passphrase.Allow(
-            memory <= MaxArgon2KiB ? (long)memory * Number("Argon2-Passes") : throw new KeyFileException("its passphrase needs more than 1 GiB of memory")
-        );
+        if (memory > MaxArgon2KiB)
+        {
+            throw new KeyFileException("its passphrase needs more than 1 GiB of memory");
+        }
+
+        passphrase.Allow((long)memory * Number("Argon2-Passes"));
         return Read(label, text, Header("PuTTY-User-Key-File-") ?? "", Header("Encryption") == "none" ? null : passphrase);
 
         string? Header(string name) => text.Split('\n').SingleOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?.Split(' ')[^1];
@@ -68,7 +74,7 @@ internal static class SshKeyFile
         int Number(string name) => int.Parse(Header(name) ?? "1", CultureInfo.InvariantCulture);
     }
 
-    private static ReadOnlyMemory<byte> Take(ref ReadOnlyMemory<byte> rest)
+    private static ReadOnlyMemory<byte> TakeField(ref ReadOnlyMemory<byte> rest)
     {
         var taken = rest.Slice(4, BinaryPrimitives.ReadInt32BigEndian(rest.Span));
         rest = rest[(4 + taken.Length)..];

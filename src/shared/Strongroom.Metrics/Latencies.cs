@@ -14,22 +14,19 @@ public sealed class Latencies(Buckets buckets)
     {
         var took = Stopwatch.GetTimestamp() - began;
         var ticks = buckets.Ticks;
-        var at = 0;
-        while (at < ticks.Length && took > ticks[at])
+        var bucket = 0;
+        while (bucket < ticks.Length && took > ticks[bucket])
         {
-            at++;
+            bucket++;
         }
 
-        Interlocked.Increment(ref _counts[at]);
+        Interlocked.Increment(ref _counts[bucket]);
         Interlocked.Add(ref _sum, took);
     }
 
-    public Histogram Read(string name, string labels) =>
-        new(
-            name,
-            labels,
-            buckets.Seconds,
-            [.. Enumerable.Range(0, _counts.Length).Select(i => (ulong)Interlocked.Read(ref _counts[i]))],
-            (double)Interlocked.Read(ref _sum) / Stopwatch.Frequency
-        );
+    public Histogram Read(string name, string labels)
+    {
+        ulong[] counts = [.. Enumerable.Range(0, _counts.Length).Select(i => (ulong)Interlocked.Read(ref _counts[i]))];
+        return new(name, labels, buckets.Seconds, counts, (double)Interlocked.Read(ref _sum) / Stopwatch.Frequency);
+    }
 }

@@ -9,8 +9,6 @@ public static class MetricsText
     /// <summary>
     /// Writes counters and histograms. Metrics with the same name are in one group after one HELP line and one TYPE line, as the format requires.
     /// </summary>
-    /// <param name="counters">The counters, in any order.</param>
-    /// <param name="histograms">The histograms, in any order.</param>
     /// <param name="help">Returns the explanation of a metric by its name.</param>
     public static string Render(IEnumerable<Counter> counters, IEnumerable<Histogram> histograms, Func<string, string> help)
     {
@@ -43,15 +41,16 @@ public static class MetricsText
     // Buckets in Prometheus are cumulative: each one counts all values up to its bound, and the last one counts all values.
     private static void Render(StringBuilder text, Histogram histogram)
     {
-        var below = 0UL;
-        var (labels, alone) = histogram.Labels.Length > 0 ? (histogram.Labels + ",", $"{{{histogram.Labels}}}") : ("", "");
+        var total = 0UL;
+        var labelsBeforeBound = histogram.Labels is "" ? "" : histogram.Labels + ",";
+        var labels = histogram.Labels is "" ? "" : $"{{{histogram.Labels}}}";
         for (var i = 0; i < histogram.Counts.Count; i++)
         {
-            below += histogram.Counts[i];
+            total += histogram.Counts[i];
             var bound = i < histogram.Bounds.Count ? histogram.Bounds[i].ToString("R", CultureInfo.InvariantCulture) : "+Inf";
-            text.Append(CultureInfo.InvariantCulture, $"{histogram.Name}_bucket{{{labels}le=\"{bound}\"}} {below}\n");
+            text.Append(CultureInfo.InvariantCulture, $"{histogram.Name}_bucket{{{labelsBeforeBound}le=\"{bound}\"}} {total}\n");
         }
 
-        text.Append(CultureInfo.InvariantCulture, $"{histogram.Name}_sum{alone} {histogram.Sum:R}\n{histogram.Name}_count{alone} {below}\n");
+        text.Append(CultureInfo.InvariantCulture, $"{histogram.Name}_sum{labels} {histogram.Sum:R}\n{histogram.Name}_count{labels} {total}\n");
     }
 }

@@ -11,7 +11,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private readonly SemaphoreSlim _hurry = new(0);
 
     // Ends the current stream. The loop replaces it for each stream, and any thread may cancel it.
-    private volatile CancellationTokenSource _late = new();
+    private volatile CancellationTokenSource _restart = new();
 
     // Only the loop uses this field.
     private RetryPause _pause = FirstPause;
@@ -26,7 +26,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     }
 
     /// <summary>Leaves the current stream, because it is late, and continues with a stream from another member.</summary>
-    public void Restart() => _late.Cancel();
+    public void Restart() => _restart.Cancel();
 
     /// <summary>Reads until etcd has compacted the next commits, or until the store must not be used any more.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -59,9 +59,9 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private async Task<bool> FollowAsync(CancellationToken stop)
     {
         MemberConnection? member = null;
-        var late = new CancellationTokenSource();
-        _late = late;
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        var restart = new CancellationTokenSource();
+        _restart = restart;
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, restart.Token);
         try
         {
             var start = await FindStartAsync(end.Token);
@@ -127,13 +127,13 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             {
                 if (commit.Count > 0 && commit[0].Kv.ModRevision != change.Kv.ModRevision)
                 {
-                    Add(commit);
+                    DeliverCommit(commit);
                 }
                 commit.Add(change);
             }
             if (!answer.Fragment && commit.Count > 0)
             {
-                Add(commit);
+                DeliverCommit(commit);
             }
             if (!answer.Fragment && answer.Events.Count > 0 && !store.Etcd.IsAsked(member))
             {
@@ -144,25 +144,16 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         return false;
     }
 
-    private void Add(List<Event> events)
+    private void DeliverCommit(List<Event> events)
     {
         var revision = new Revision(events[0].Kv.ModRevision);
         store.History.Count(revision, events.Sum(change => (long)change.Kv.Key.Length + change.Kv.Value.Length));
-        received.Add(
-            new(
-                revision,
-                [
-                    .. events
-                        .Where(change => change.Kv.Key != store.Keys.Newest)
-                        .Select(change => Change(change, revision))
-                        .Where(change => change.Path.StartsWith(prefix, StringComparison.Ordinal)),
-                ]
-            )
-        );
+        var recordChanges = events.Where(change => change.Kv.Key != store.Keys.Newest).Select(change => ToStoreChange(change, revision));
+        received.Add(new(revision, [.. recordChanges.Where(change => change.Path.StartsWith(prefix, StringComparison.Ordinal))]));
         events.Clear();
     }
 
-    private StoreChange Change(Event change, Revision revision)
+    private StoreChange ToStoreChange(Event change, Revision revision)
     {
         ReadOnlyMemory<byte>? value = change.Type == Event.Types.Type.Put ? change.Kv.Value.Memory : default(ReadOnlyMemory<byte>?);
         return new(store.Keys.Path(change.Kv), value, revision);

@@ -9,11 +9,11 @@ namespace Strongroom.Store.Etcd;
 internal sealed class CompactedRevision(EtcdStore store)
 {
     // The oldest readable revision that the last search found. It only grows, so any thread may store its result.
-    private long _known = 1;
+    private long _oldestReadable = 1;
 
     public async Task<Revision> FindAsync(CancellationToken cancel)
     {
-        var compacted = Volatile.Read(ref _known);
+        var compacted = Volatile.Read(ref _oldestReadable);
         if (await IsReadableAsync(compacted, cancel))
         {
             return new(compacted);
@@ -31,7 +31,7 @@ internal sealed class CompactedRevision(EtcdStore store)
                 compacted = middle;
             }
         }
-        Volatile.Write(ref _known, readable);
+        Volatile.Write(ref _oldestReadable, readable);
         return new(readable);
     }
 

@@ -75,11 +75,8 @@ internal static class EtcdErrors
         var unconnected = causes
             .OfType<HttpRequestException>()
             .Any(cause => cause.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError);
-        return new(
-            causes.Count > 0 ? causes[^1].Message : failed.Status.Detail,
-            DidNothing: unconnected || IsOfLearner(failed) || failed.Status.Detail == "etcdserver: no leader",
-            Lasts: false
-        );
+        var didNothing = unconnected || IsOfLearner(failed) || failed.Status.Detail == "etcdserver: no leader";
+        return new(causes.Count > 0 ? causes[^1].Message : failed.Status.Detail, didNothing, Lasts: false);
     }
 
     // The status code is Unavailable until etcd 3.5, and FailedPrecondition from 3.6.

@@ -35,6 +35,5 @@ internal sealed class EtcdKeys(string name)
 
     public ByteString Writer(Guid place) => ByteString.CopyFromUtf8($"{_writers}{place:n}");
 
-    /// <summary>Returns the path of a record.</summary>
     public string Path(KeyValue record) => Encoding.UTF8.GetString(record.Key.Span[_records.Length..]);
 }

@@ -25,11 +25,12 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
         {
             throw new StoreException($"etcd is used only over TLS with client certificates, never over plain HTTP. In place of {location}, write {Form}");
         }
-        var question = location.IndexOf('?', StringComparison.Ordinal);
-        var address = location[Scheme.Length..(question < 0 ? location.Length : question)];
+        var queryStart = location.IndexOf('?', StringComparison.Ordinal);
+        var address = location[Scheme.Length..(queryStart < 0 ? location.Length : queryStart)];
         var slash = address.IndexOf('/', StringComparison.Ordinal);
         var name = slash < 0 ? "" : address[(slash + 1)..];
-        if (name.Length is 0 or > MaxNameLength || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
+        var hasValidLetters = name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
+        if (name.Length is 0 or > MaxNameLength || !hasValidLetters)
         {
             throw Wrong($"the name behind the addresses takes 1 to {MaxNameLength} letters, digits, '-', '_' and '.'");
         }
@@ -38,7 +39,7 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
         {
             throw Wrong($"'{wrong}' is not HOST:PORT");
         }
-        var files = question < 0 ? [] : location[(question + 1)..].Split('&').Select(part => part.Split('=', 2)).ToList();
+        var files = queryStart < 0 ? [] : location[(queryStart + 1)..].Split('&').Select(part => part.Split('=', 2)).ToList();
         if (files.FirstOrDefault(file => file[0] is not ("ca" or "cert" or "key")) is { } unknown)
         {
             throw Wrong($"'{unknown[0]}' is not known; there are ca, cert and key");

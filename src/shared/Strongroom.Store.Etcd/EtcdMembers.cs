@@ -5,7 +5,6 @@ namespace Strongroom.Store.Etcd;
 
 /// <summary>Sends requests to the members of etcd, one after another until one answers. The next request goes to that member first.</summary>
 /// <param name="location">Names the first members to ask.</param>
-/// <param name="clock">Measures waiting times.</param>
 /// <param name="file">The file that stores the current members. Null: no file.</param>
 internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, string? file = null) : IDisposable
 {
@@ -26,7 +25,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     internal static readonly Metadata RequireLeader = new() { { "hasleader", "true" } };
 
     private readonly MemberRing _ring = new(location, FollowedAddresses.Read(file, location.Members));
-    private readonly LastSeen _seen = new(location);
+    private readonly LastSeen _lastSeen = new(location);
 
     // Set once, by Follow.
     private MemberList? _list;
@@ -78,7 +77,6 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     /// <summary>The smoothed time of the last writes.</summary>
     public TimeSpan WriteTakes => new(Volatile.Read(ref _writeTakes));
 
-    /// <summary>Whether requests go to this member.</summary>
     public bool IsAsked(MemberConnection member) => _ring.First == member;
 
     /// <summary>Opens a stream for watches. If the stream fails, call <see cref="Leave"/> with the member.</summary>
@@ -95,7 +93,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     public IReadOnlyList<StoreMember> States => _list?.States ?? [];
 
     /// <summary>Begins to follow etcd's own list of members, so that the store still finds etcd after members were replaced.</summary>
-    public void Follow() => _list = new(_ring, _seen, location, clock, file);
+    public void Follow() => _list = new(_ring, _lastSeen, location, clock, file);
 
     public void Dispose()
     {
@@ -113,8 +111,8 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         for (var attempt = 1; ; attempt++)
         {
             var member = _ring.First;
-            var count = _ring.Count;
-            var before = _seen.Revision;
+            var memberCount = _ring.Count;
+            var knownRevision = _lastSeen.Revision;
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(within);
             try
@@ -122,14 +120,16 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                 var answer = await call(member.Records, new CallOptions(RequireLeader, cancellationToken: deadline.Token)).ResponseAsync;
 
                 // A member that was paused can answer with old data once (etcd-io/etcd#20418). After a rollback, every answer is old.
-                if (mayRepeat && answer.Header.Revision < before && ++staleAnswers <= MaxStaleAnswers)
+                var isStale = answer.Header.Revision < knownRevision;
+                if (mayRepeat && isStale && staleAnswers < MaxStaleAnswers)
                 {
+                    staleAnswers++;
                     Leave(member);
                     await Task.Delay(Pause, clock, cancel);
                     continue;
                 }
 
-                _seen.Check(before, answer.Header);
+                _lastSeen.Check(knownRevision, answer.Header);
                 return answer;
             }
             catch (RpcException failed) when (!EtcdErrors.IsOutsideHistory(failed) && !EtcdErrors.IsTooLong(failed))
@@ -155,9 +155,10 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                     return null;
                 }
             }
-            if (attempt % count == 0)
+            if (attempt % memberCount == 0)
             {
-                var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The files may have been replaced during the first round.
+                // The files may have been replaced during the first round.
+                var lasts = attempt > memberCount && failures.Values.All(failure => failure.Lasts);
                 if (lasts || wait.IsOver || clock.GetElapsedTime(began) > MaxWaitWhenBusy)
                 {
                     var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Grpc.Core;
 
 namespace Strongroom.Store.Etcd;
@@ -19,7 +18,7 @@ internal sealed class EtcdStore : IStore
     private readonly SemaphoreSlim _writeLock = new(1);
 
     // The writer that gets the write lock replaces it, and completes it when it releases the lock.
-    private volatile TaskCompletionSource _lockReleased = Ended();
+    private volatile TaskCompletionSource? _lockReleased;
 
     private EtcdStore(EtcdLocation location, EtcdStoreOptions options)
     {
@@ -47,25 +46,23 @@ internal sealed class EtcdStore : IStore
     public TimeProvider Clock => _options.Clock;
 
     /// <summary>Completes when this process releases the write lock. It is already completed if the process does not have the lock.</summary>
-    public Task LockReleased => _lockReleased.Task;
+    public Task LockReleased => _lockReleased?.Task ?? Task.CompletedTask;
 
-    /// <summary>Whether a store exists at the location.</summary>
     public static async Task<bool> ExistsAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
         return (await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(new() { Key = store.Keys.Newest }, call), cancel)).Kvs.Count > 0;
     }
 
-    /// <summary>Creates an empty store.</summary>
     /// <exception cref="IOException">A store already exists there.</exception>
     public static async Task CreateAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        var made = await store.Etcd.WriteAsync((records, call) => records.TxnAsync(Transactions.Create(store.Keys), call), cancel)
+        var created = await store.Etcd.WriteAsync((records, call) => records.TxnAsync(Transactions.Create(store.Keys), call), cancel)
             ?? throw new StoreAwayException(
                 $"{location}: etcd gave no answer, so the store may have been made or not. Try again; if it then exists already, it is this one."
             );
-        if (!made.Succeeded)
+        if (!created.Succeeded)
         {
             throw new IOException($"There is a store at {location} already.");
         }
@@ -102,12 +99,8 @@ internal sealed class EtcdStore : IStore
     {
         if (!await _writeLock.WaitAsync(_options.LockDeadline, cancel))
         {
-            throw new StoreBusyException(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{Location}: another writer of this HSM has kept its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written."
-                )
-            );
+            var seconds = _options.LockDeadline.TotalSeconds;
+            throw new StoreBusyException($"{Location}: another writer of this HSM has kept its turn for {seconds:0.#} s; the change was not written.");
         }
         _lockReleased = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
@@ -132,7 +125,7 @@ internal sealed class EtcdStore : IStore
         {
             await Etcd.ReadAsync((records, options) => records.CompactAsync(request, options), cancel);
         }
-        catch (RpcException known) when (EtcdErrors.IsOutsideHistory(known))
+        catch (RpcException compacted) when (EtcdErrors.IsOutsideHistory(compacted))
         {
             // The history was already compacted up to this revision or further.
         }
@@ -142,7 +135,7 @@ internal sealed class EtcdStore : IStore
     /// <exception cref="StoreDamagedException">The store does not exist, or etcd was restored to an older state.</exception>
     public async Task<NewestCommit> ReadNewestAsync(CancellationToken cancel)
     {
-        var answer = await ReadNewestKeyAsync(cancel);
+        var answer = await Etcd.ReadShortAsync((records, options) => records.RangeAsync(new() { Key = Keys.Newest }, options), cancel);
         return answer.Kvs is [var newest]
             ? new(new(newest.ModRevision), new(answer.Header.Revision))
             : throw new StoreDamagedException(Location.ToString(), "there is no store of this name in etcd");
@@ -158,19 +151,9 @@ internal sealed class EtcdStore : IStore
 
     internal void ReleaseLock()
     {
-        _lockReleased.SetResult();
+        _lockReleased!.SetResult();
         _writeLock.Release();
     }
-
-    private static TaskCompletionSource Ended()
-    {
-        var ended = new TaskCompletionSource();
-        ended.SetResult();
-        return ended;
-    }
-
-    private Task<RangeResponse> ReadNewestKeyAsync(CancellationToken cancel) =>
-        Etcd.ReadShortAsync((records, options) => records.RangeAsync(new() { Key = Keys.Newest }, options), cancel);
 
     /// <returns>Null if the revision was compacted.</returns>
     private async Task<RangeResponse?> ReadPageAsync(ReadRequest request, CancellationToken cancel)
@@ -181,7 +164,8 @@ internal sealed class EtcdStore : IStore
             RangeEnd = Keys.End(request.Prefix),
             Revision = request.At?.Value ?? 0,
         };
-        for (range.Limit = Math.Min(request.Limit, _recordsOfPage); ; range.Limit = _recordsOfPage)
+        range.Limit = Math.Min(request.Limit, _recordsOfPage);
+        while (true)
         {
             try
             {
@@ -194,6 +178,7 @@ internal sealed class EtcdStore : IStore
             catch (RpcException failed) when (EtcdErrors.IsTooLong(failed) && range.Limit > 1)
             {
                 _recordsOfPage = Math.Max(1, (int)range.Limit / 8);
+                range.Limit = _recordsOfPage;
             }
         }
     }

@@ -3,7 +3,7 @@ namespace Strongroom.Store.Etcd;
 internal sealed class EtcdWatch : IStoreWatch
 {
     private static readonly TimeSpan DeliveryDeadline = TimeSpan.FromSeconds(1);
-    private const int Streams = 5;
+    private const int MaxRestarts = 5;
 
     private readonly EtcdStore _store;
     private readonly ReceivedCommits _received;
@@ -25,15 +25,16 @@ internal sealed class EtcdWatch : IStoreWatch
     /// </summary>
     public async ValueTask WaitAsync(CancellationToken cancel)
     {
-        for (var seen = Revision.None; ; )
+        var awaited = Revision.None;
+        while (true)
         {
-            var first = await _received.ForNewsAsync(cancel);
+            var firstUnreported = await _received.ForNewsAsync(cancel);
             var released = _store.LockReleased;
-            if (first == seen || released.IsCompleted)
+            if (firstUnreported == awaited || released.IsCompleted)
             {
                 return;
             }
-            seen = first;
+            awaited = firstUnreported;
             await released.WaitAsync(cancel);
         }
     }
@@ -42,7 +43,7 @@ internal sealed class EtcdWatch : IStoreWatch
     public async ValueTask<WatchResult> CatchUpAsync(CancellationToken cancel)
     {
         var newest = await _store.ReadNewestAsync(cancel);
-        for (var late = 0; ; late++)
+        for (var restarts = 0; ; restarts++)
         {
             _stream.Hurry();
             try
@@ -50,7 +51,7 @@ internal sealed class EtcdWatch : IStoreWatch
                 await _received.ForAllAsync(newest.Commit, cancel).WaitAsync(DeliveryDeadline, _store.Clock, cancel);
                 return _received.Take(newest);
             }
-            catch (TimeoutException) when (late < Streams)
+            catch (TimeoutException) when (restarts < MaxRestarts)
             {
                 _stream.Restart();
             }

@@ -24,9 +24,9 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         }
         _queued = true;
         OthersWrote = true;
-        if (await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is { } taken)
+        if (await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is { } queued)
         {
-            await store.Queue.WaitAsync(_place, taken.Responses[1].ResponseRange, cancel);
+            await store.Queue.WaitAsync(_place, queued.Responses[1].ResponseRange, cancel);
         }
     }
 
@@ -35,20 +35,18 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         transaction.Validate();
         if (!_queued)
         {
-            var first = await store.Etcd.WriteAsync(
-                (records, options) => records.TxnAsync(Transactions.CommitOrQueue(store.Keys, transaction, _place), options),
-                cancel
-            );
-            if (first is { Succeeded: true })
+            var request = Transactions.CommitOrQueue(store.Keys, transaction, _place);
+            var firstTry = await store.Etcd.WriteAsync((records, options) => records.TxnAsync(request, options), cancel);
+            if (firstTry is { Succeeded: true })
             {
-                return CommitOutcome.Committed(new(first.Header.Revision));
+                return CommitOutcome.Committed(new(firstTry.Header.Revision));
             }
             _queued = true;
-            if (first is null)
+            if (firstTry is null)
             {
                 return CommitOutcome.Unknown;
             }
-            await store.Queue.WaitAsync(_place, first.Responses[1].ResponseRange, cancel);
+            await store.Queue.WaitAsync(_place, firstTry.Responses[1].ResponseRange, cancel);
 
             // The transaction may have failed only because there were other writers. That is not a conflict.
             var compared = await store.Etcd.ReadAsync((records, options) => records.TxnAsync(Transactions.Compares(store.Keys, transaction), options), cancel);

@@ -12,8 +12,8 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
     private readonly Lock _lock = new();
 
     // All fields below are protected by _lock.
-    private readonly Queue<Revision> _ends = [];
-    private Revision _last;
+    private readonly Queue<Revision> _chapterEnds = [];
+    private Revision _lastCounted;
     private int _commits;
     private long _bytes;
 
@@ -22,16 +22,16 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
     {
         lock (_lock)
         {
-            if (revision <= _last)
+            if (revision <= _lastCounted)
             {
                 return;
             }
-            _last = revision;
+            _lastCounted = revision;
             _commits++;
             _bytes += bytes;
             if (_commits >= options.HistoryCommits / Chapters || _bytes >= options.HistoryBytes / Chapters)
             {
-                _ends.Enqueue(revision);
+                _chapterEnds.Enqueue(revision);
                 _commits = 0;
                 _bytes = 0;
             }
@@ -44,9 +44,9 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
         lock (_lock)
         {
             Revision? due = null;
-            while (_ends.Count > Chapters)
+            while (_chapterEnds.Count > Chapters)
             {
-                due = _ends.Dequeue();
+                due = _chapterEnds.Dequeue();
             }
             return due;
         }

@@ -83,22 +83,21 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
     {
         var policy = Read(location.Ca, path =>
         {
-            var found = PrivateCa.Policy(File.ReadAllText(path));
-            return found.CustomTrustStore.Count > 0 ? found : throw new CryptographicException("there is no certificate in it");
+            var loaded = PrivateCa.Policy(File.ReadAllText(path));
+            return loaded.CustomTrustStore.Count > 0 ? loaded : throw new CryptographicException("there is no certificate in it");
         });
         var chain = Read(location.Certificate, path =>
         {
-            var found = new X509Certificate2Collection();
-            found.ImportFromPemFile(path);
-            return found;
+            var loaded = new X509Certificate2Collection();
+            loaded.ImportFromPemFile(path);
+            return loaded;
         });
         var own = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
+        var isIssuedByRoot = policy.CustomTrustStore.Any(ca => ca.Subject == own.Issuer && ca.Issuer == ca.Subject);
         return new()
         {
             CertificateChainPolicy = policy,
-            ClientCertificateContext = policy.CustomTrustStore.Any(ca => ca.Subject == own.Issuer && ca.Issuer == ca.Subject)
-                ? SslStreamCertificateContext.Create(own, chain, offline: true)
-                : CertificateContext.Create(own, chain),
+            ClientCertificateContext = isIssuedByRoot ? SslStreamCertificateContext.Create(own, chain, offline: true) : CertificateContext.Create(own, chain),
             ApplicationProtocols = [SslApplicationProtocol.Http2],
         };
     }

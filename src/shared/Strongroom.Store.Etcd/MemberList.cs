@@ -10,13 +10,13 @@ namespace Strongroom.Store.Etcd;
 /// </summary>
 internal sealed class MemberList : IDisposable
 {
-    private const string Tls = "https://";
+    private const string Https = "https://";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Noise = TimeSpan.FromMilliseconds(10);
 
     private readonly MemberRing _ring;
-    private readonly LastSeen _seen;
+    private readonly LastSeen _lastSeen;
     private readonly EtcdLocation _location;
     private readonly EtcdKeys _keys;
     private readonly string? _file;
@@ -24,12 +24,12 @@ internal sealed class MemberList : IDisposable
 
     // Only the loop uses this field and the next one.
     private IReadOnlyList<Member> _listed = [];
-    private bool _isKept;
+    private bool _isSaved;
 
-    public MemberList(MemberRing ring, LastSeen seen, EtcdLocation location, TimeProvider clock, string? file)
+    public MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocation location, TimeProvider clock, string? file)
     {
         _ring = ring;
-        _seen = seen;
+        _lastSeen = lastSeen;
         _location = location;
         _keys = new(location.Name);
         _file = file;
@@ -46,15 +46,21 @@ internal sealed class MemberList : IDisposable
     {
         await FollowAsync(stop);
         States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop)));
-        await ReturnAsync(stop);
+        await ReturnToOwnMemberAsync(stop);
     }
 
     // The first address is that of this machine's own member. After one failure, requests would otherwise stay with a distant or slow one.
-    private async Task ReturnAsync(CancellationToken stop)
+    private async Task ReturnToOwnMemberAsync(CancellationToken stop)
     {
         var own = _ring.All[0];
-        var present = _ring.First;
-        if (own != present && await TimeAsync(own) is { } ofOwn && !(ofOwn > (2 * await TimeAsync(present)) + Noise))
+        var inUse = _ring.First;
+        if (own == inUse || await TimeAsync(own) is not { } ownTime)
+        {
+            return;
+        }
+
+        var isOwnSlower = ownTime > (2 * await TimeAsync(inUse)) + Noise; // False if the other member does not answer.
+        if (!isOwnSlower)
         {
             _ring.Choose(own);
         }
@@ -64,7 +70,7 @@ internal sealed class MemberList : IDisposable
             var began = TimeProvider.System.GetTimestamp();
             RangeResponse? answer = null;
             await AskAsync(member, async options => answer = await member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop);
-            return answer is not null && _seen.IsSameEtcd(answer.Header) ? TimeProvider.System.GetElapsedTime(began) : null;
+            return answer is not null && _lastSeen.IsSameEtcd(answer.Header) ? TimeProvider.System.GetElapsedTime(began) : null;
         }
     }
 
@@ -75,19 +81,19 @@ internal sealed class MemberList : IDisposable
         {
             MemberListResponse? answer = null;
             await AskAsync(member, async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync, stop);
-            if (answer is not null && _seen.IsSameEtcd(answer.Header))
+            if (answer is not null && _lastSeen.IsSameEtcd(answer.Header))
             {
                 _listed = answer.Members;
-                Change([.. _listed.Where(listed => !listed.IsLearner).Select(AddressOf).OfType<string>()]);
+                UpdateRing([.. _listed.Where(listed => !listed.IsLearner).Select(AddressOf).OfType<string>()]);
                 return;
             }
         }
     }
 
-    private void Change(string[] listed)
+    private void UpdateRing(string[] listed)
     {
         var changed = _ring.Addresses.Follow(listed);
-        if (listed.Length == 0 || (_isKept && changed.Listed.SequenceEqual(_ring.Addresses.Listed)))
+        if (listed.Length == 0 || (_isSaved && changed.Listed.SequenceEqual(_ring.Addresses.Listed)))
         {
             return;
         }
@@ -100,11 +106,11 @@ internal sealed class MemberList : IDisposable
                 changed.Write(_file);
             }
 
-            _isKept = true;
+            _isSaved = true;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            _isKept = false; // for example because the disk is full; the next check tries again
+            _isSaved = false; // for example because the disk is full; the next check tries again
         }
     }
 
@@ -113,24 +119,18 @@ internal sealed class MemberList : IDisposable
         var name = listed.Name.Length > 0 ? listed.Name : string.Join(',', listed.PeerUrls);
         if (AddressOf(listed) is not { } address)
         {
-            return new(
-                name,
-                "",
-                listed.ClientUrls.Count == 0 ? "it was added, but has not started yet" : $"it advertises {listed.ClientUrls[0]}, which other machines can't use"
-            );
+            var advertised = listed.ClientUrls.FirstOrDefault();
+            return new(name, "", advertised is null ? "it was added, but has not started yet" : $"it advertises {advertised}, which other machines can't use");
         }
 
         if (listed.IsLearner)
         {
             using var learner = new MemberConnection(address, _location);
-            return new(
-                name + StoreMember.LearnerEnding,
-                address,
-                await AskAsync(learner, options => learner.Maintenance.StatusAsync(new(), options).ResponseAsync, stop)
-            );
+            var trouble = await AskAsync(learner, options => learner.Maintenance.StatusAsync(new(), options).ResponseAsync, stop);
+            return new(name + StoreMember.LearnerEnding, address, trouble);
         }
 
-        var member = _ring.All.First(known => known.Address == address);
+        var member = _ring.All.First(connection => connection.Address == address);
         return new(name, address, await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop));
     }
 
@@ -157,15 +157,13 @@ internal sealed class MemberList : IDisposable
     // Returns HOST:PORT, or null if the member has no address that can be used from here. A member that advertises "localhost" means its own machine.
     private string? AddressOf(Member member)
     {
-        string[] usable =
-        [
-            .. member
-                .ClientUrls.Where(url => url.StartsWith(Tls, StringComparison.Ordinal))
-                .Select(url => url[Tls.Length..].TrimEnd('/'))
-                .Where(address => EtcdLocation.IsAddress(address) && (!IsLoopback(address) || _location.Members.Any(IsLoopback))),
-        ];
+        var usable = member
+            .ClientUrls.Where(url => url.StartsWith(Https, StringComparison.Ordinal))
+            .Select(url => url[Https.Length..].TrimEnd('/'))
+            .Where(address => EtcdLocation.IsAddress(address) && (!IsLoopback(address) || _location.Members.Any(IsLoopback)))
+            .ToArray();
         return Array.Find(usable, address => _ring.Addresses.Current.Contains(address)) ?? usable.FirstOrDefault();
     }
 
-    private static bool IsLoopback(string address) => new Uri(Tls + address).IsLoopback;
+    private static bool IsLoopback(string address) => new Uri(Https + address).IsLoopback;
 }

@@ -33,7 +33,6 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
-    /// <summary>Makes a member the first one.</summary>
     public void Choose(MemberConnection member)
     {
         lock (_lock)
@@ -48,11 +47,11 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         lock (_lock)
         {
             var (members, first) = _order;
-            MemberConnection[] now =
+            MemberConnection[] newMembers =
             [
                 .. changed.Current.Select(address => Array.Find(members, member => member.Address == address) ?? new MemberConnection(address, location)),
             ];
-            _order = new(now, Math.Max(0, Array.IndexOf(now, members[first])));
+            _order = new(newMembers, Math.Max(0, Array.IndexOf(newMembers, members[first])));
             Addresses = changed;
         }
     }

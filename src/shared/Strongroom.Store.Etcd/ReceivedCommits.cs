@@ -24,7 +24,7 @@ internal sealed class ReceivedCommits(Revision after)
     private Revision _reported = after;
     private bool _compacted;
     private StoreException? _fault;
-    private TaskCompletionSource _changed = NewChange();
+    private TaskCompletionSource _changed = NewSignal();
 
     /// <summary>All commits up to this revision have arrived, or are not needed.</summary>
     public Revision Received
@@ -39,7 +39,7 @@ internal sealed class ReceivedCommits(Revision after)
     }
 
     public void Add(ReceivedCommit commit) =>
-        Change(() =>
+        ChangeAndNotify(() =>
         {
             if (commit.Revision <= _received)
             {
@@ -54,17 +54,16 @@ internal sealed class ReceivedCommits(Revision after)
         });
 
     /// <summary>Notes that all commits up to a revision have arrived.</summary>
-    public void Reach(Revision revision) => Change(() => _received = Later(_received, revision));
+    public void Reach(Revision revision) => ChangeAndNotify(() => _received = Later(_received, revision));
 
-    /// <summary>Notes that etcd has compacted the next commits.</summary>
-    public void Compacted() => Change(() => _compacted = true);
+    public void Compacted() => ChangeAndNotify(() => _compacted = true);
 
     /// <summary>Notes that no more commits will arrive, because the store must not be used any more.</summary>
-    public void Fail(StoreException fault) => Change(() => _fault = fault);
+    public void Fail(StoreException fault) => ChangeAndNotify(() => _fault = fault);
 
     /// <summary>Notes that changes up to a revision need not be reported.</summary>
     public void Skip(Revision revision) =>
-        Change(() =>
+        ChangeAndNotify(() =>
         {
             _reported = Later(_reported, revision);
             _received = Later(_received, revision);
@@ -74,7 +73,6 @@ internal sealed class ReceivedCommits(Revision after)
             }
         });
 
-    /// <summary>Waits until there is room for more commits.</summary>
     public Task ForRoomAsync(CancellationToken cancel) => UntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
 
     /// <summary>Waits until there is something to report.</summary>
@@ -90,7 +88,7 @@ internal sealed class ReceivedCommits(Revision after)
     public WatchResult Take(NewestCommit newest)
     {
         WatchResult? result = null;
-        Change(() =>
+        ChangeAndNotify(() =>
         {
             if (_compacted && _commits.Count == 0)
             {
@@ -119,7 +117,7 @@ internal sealed class ReceivedCommits(Revision after)
     }
 
     // Waits until a function of the fields returns a result.
-    private async Task<T> UntilAsync<T>(Func<T?> result, CancellationToken cancel)
+    private async Task<T> UntilAsync<T>(Func<T?> findResult, CancellationToken cancel)
         where T : struct
     {
         while (true)
@@ -131,7 +129,7 @@ internal sealed class ReceivedCommits(Revision after)
                 {
                     throw fault;
                 }
-                if (result() is { } found)
+                if (findResult() is { } found)
                 {
                     return found;
                 }
@@ -141,21 +139,21 @@ internal sealed class ReceivedCommits(Revision after)
         }
     }
 
-    private void Change(Action change)
+    private void ChangeAndNotify(Action change)
     {
         TaskCompletionSource changed;
         lock (_lock)
         {
             change();
             changed = _changed;
-            _changed = NewChange();
+            _changed = NewSignal();
         }
         changed.TrySetResult();
     }
 
     private static Revision Later(Revision one, Revision other) => one > other ? one : other;
 
-    private static TaskCompletionSource NewChange() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Revision? FindNews()
     {

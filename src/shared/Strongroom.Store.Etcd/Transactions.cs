@@ -6,22 +6,8 @@ namespace Strongroom.Store.Etcd;
 internal static class Transactions
 {
     /// <summary>Creates an empty store if there is none.</summary>
-    public static TxnRequest Create(EtcdKeys keys) =>
-        new()
-        {
-            Compare =
-            {
-                new Compare
-                {
-                    Target = Compare.Types.Target.Create,
-                    Key = keys.Newest,
-                    CreateRevision = 0,
-                },
-            },
-            Success = { Put(keys.Newest, ByteString.Empty) },
-        };
+    public static TxnRequest Create(EtcdKeys keys) => new() { Compare = { IsAbsent(keys.Newest) }, Success = { Put(keys.Newest, ByteString.Empty) } };
 
-    /// <summary>Reads the writers' queue.</summary>
     public static RangeRequest Queue(EtcdKeys keys) => new() { Key = keys.Writers, RangeEnd = keys.WritersEnd };
 
     /// <summary>Enters the queue, and reads it.</summary>
@@ -39,15 +25,7 @@ internal static class Transactions
     public static TxnRequest CommitOrQueue(EtcdKeys keys, StoreTransaction transaction, ByteString place)
     {
         var request = Compares(keys, transaction);
-        request.Compare.Add(
-            new Compare
-            {
-                Target = Compare.Types.Target.Create,
-                Key = keys.Writers,
-                RangeEnd = keys.WritersEnd,
-                CreateRevision = 0,
-            }
-        );
+        request.Compare.Add(IsAbsent(keys.Writers, keys.WritersEnd));
         AddOperations(request, keys, transaction);
         request.Failure.Add(Queue(keys, place).Success);
         return request;
@@ -88,6 +66,15 @@ internal static class Transactions
             request.Success.Add(operation.Value is { } value ? Put(key, UnsafeByteOperations.UnsafeWrap(value)) : Delete(key));
         }
     }
+
+    private static Compare IsAbsent(ByteString key, ByteString? rangeEnd = null) =>
+        new()
+        {
+            Target = Compare.Types.Target.Create,
+            Key = key,
+            RangeEnd = rangeEnd ?? ByteString.Empty,
+            CreateRevision = 0,
+        };
 
     private static RequestOp Put(ByteString key, ByteString value) =>
         new()

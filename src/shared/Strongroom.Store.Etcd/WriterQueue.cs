@@ -15,10 +15,10 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     // A watch of the queue. It stays open from one write to the next as long as other processes write. A new watch that
     // starts at an earlier revision would have to wait, because etcd serves such watches only every 100 ms.
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? _stream;
-    private Task<bool> _next = Task.FromResult(false);
+    private Task<bool> _nextAnswer = Task.FromResult(false);
 
     // The last time at which another writer was ahead of this process.
-    private long _met;
+    private long _lastWaitedAt;
 
     /// <summary>Whether other processes have written recently.</summary>
     public bool IsFollowed => _stream is not null;
@@ -27,35 +27,35 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.WriteTakes);
 
     /// <summary>Waits until all places before this writer's own place are gone.</summary>
-    /// <param name="own">The key of this writer's own place.</param>
+    /// <param name="ownPlace">The key of this writer's own place.</param>
     /// <param name="queue">The queue, as it was read when this writer entered it.</param>
-    public async Task WaitAsync(ByteString own, RangeResponse queue, CancellationToken cancel)
+    public async Task WaitAsync(ByteString ownPlace, RangeResponse queue, CancellationToken cancel)
     {
-        var before = Before(own, queue);
-        if (before.Count == 0)
+        var ahead = PlacesAhead(ownPlace, queue);
+        if (ahead.Count == 0)
         {
-            if (store.Clock.GetElapsedTime(_met) > MaxLockTime)
+            if (store.Clock.GetElapsedTime(_lastWaitedAt) > MaxLockTime)
             {
-                Leave();
+                CloseWatch();
             }
             return;
         }
-        _met = store.Clock.GetTimestamp();
+        _lastWaitedAt = store.Clock.GetTimestamp();
         try
         {
-            var at = queue.Kvs.First(place => place.Key == own).CreateRevision;
+            var readAt = queue.Kvs.First(place => place.Key == ownPlace).CreateRevision;
             if (_stream is null)
             {
                 await FollowAsync(cancel);
                 queue = await store.Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel);
-                before = Before(own, queue);
-                at = queue.Header.Revision;
+                ahead = PlacesAhead(ownPlace, queue);
+                readAt = queue.Header.Revision;
             }
-            await WaitAsync(before, at, cancel);
+            await WaitAsync(ahead, readAt, cancel);
         }
         catch (Exception broken) when (broken is RpcException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            Leave(); // Without the watch, nothing shows when the lock is free. So the commit is tried now.
+            CloseWatch(); // Without the watch, nothing shows when the lock is free. So the commit is tried now.
         }
     }
 
@@ -72,9 +72,9 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         }
     }
 
-    public void Dispose() => Leave();
+    public void Dispose() => CloseWatch();
 
-    private void Leave()
+    private void CloseWatch()
     {
         _stream?.Dispose();
         _stream = null;
@@ -82,10 +82,10 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
 
     // Returns the places before this writer's own place, the first one first. If its own place is gone, other writers have
     // skipped it. Then there is nothing to wait for.
-    private static List<ByteString> Before(ByteString own, RangeResponse queue)
+    private static List<ByteString> PlacesAhead(ByteString ownPlace, RangeResponse queue)
     {
-        var taken = queue.Kvs.FirstOrDefault(place => place.Key == own)?.CreateRevision ?? 0;
-        return [.. queue.Kvs.Where(place => place.CreateRevision < taken).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
+        var entered = queue.Kvs.FirstOrDefault(place => place.Key == ownPlace)?.CreateRevision ?? 0;
+        return [.. queue.Kvs.Where(place => place.CreateRevision < entered).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
     }
 
     private async Task FollowAsync(CancellationToken cancel)
@@ -93,44 +93,39 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(MaxLockTime);
         _stream = store.Etcd.Watch(CancellationToken.None).Stream;
-        await _stream.RequestStream.SendAsync(
-            new()
-            {
-                CreateRequest = new() { Key = store.Keys.Writers, RangeEnd = store.Keys.WritersEnd },
-            },
-            deadline.Token
-        );
+        var range = new WatchCreateRequest { Key = store.Keys.Writers, RangeEnd = store.Keys.WritersEnd };
+        await _stream.RequestStream.SendAsync(new() { CreateRequest = range }, deadline.Token);
         await _stream.ResponseStream.MoveNext(deadline.Token); // etcd confirms that it watches
-        _next = _stream.ResponseStream.MoveNext(CancellationToken.None);
+        _nextAnswer = _stream.ResponseStream.MoveNext(CancellationToken.None);
     }
 
-    private async Task WaitAsync(List<ByteString> before, long at, CancellationToken cancel)
+    private async Task WaitAsync(List<ByteString> ahead, long readAt, CancellationToken cancel)
     {
         var timeout = Task.Delay(MaxLockTime, cancel);
-        while (before.Count > 0)
+        while (ahead.Count > 0)
         {
-            var first = before[0];
-            if (await Task.WhenAny(_next, timeout) == timeout)
+            var first = ahead[0];
+            if (await Task.WhenAny(_nextAnswer, timeout) == timeout)
             {
                 await timeout; // throws if it was cancelled
-                before.RemoveAt(0);
+                ahead.RemoveAt(0);
                 await RemoveAsync(first);
             }
-            else if (await _next)
+            else if (await _nextAnswer)
             {
-                var gone = _stream!
-                    .ResponseStream.Current.Events.Where(change => change.Type == Event.Types.Type.Delete && change.Kv.ModRevision > at)
+                var removed = _stream!
+                    .ResponseStream.Current.Events.Where(change => change.Type == Event.Types.Type.Delete && change.Kv.ModRevision > readAt)
                     .Select(change => change.Kv.Key)
                     .ToHashSet();
-                before.RemoveAll(gone.Contains);
-                _next = _stream.ResponseStream.MoveNext(CancellationToken.None);
+                ahead.RemoveAll(removed.Contains);
+                _nextAnswer = _stream.ResponseStream.MoveNext(CancellationToken.None);
             }
             else
             {
-                Leave();
+                CloseWatch();
                 return;
             }
-            if (before.Count > 0 && before[0] != first)
+            if (ahead.Count > 0 && ahead[0] != first)
             {
                 timeout = Task.Delay(MaxLockTime, cancel);
             }

@@ -53,7 +53,7 @@ public sealed class Freshness
 
         if (age > RenewalAge(limit) && age < limit)
         {
-            ReadBeside(limit);
+            ReadInBackground(limit);
         }
 
         return age < limit;
@@ -67,14 +67,14 @@ public sealed class Freshness
     {
         var now = _clock.Now.Ticks;
         var since = Interlocked.CompareExchange(ref _waitingSince, now, 0);
-        var left = patience - new TimeSpan(since == 0 ? 0 : now - since);
+        var patienceLeft = patience - new TimeSpan(since == 0 ? 0 : now - since);
 
         // A caller waits for the read that has begun, and then for its own.
-        var brief = new TimeSpan(Math.Clamp(4 * ReadTakes.Ticks, MinWait.Ticks, MaxWait.Ticks));
-        using var deadline = left > brief ? new AnswerDeadline(left, cancel) : null;
+        var briefWait = new TimeSpan(Math.Clamp(4 * ReadTakes.Ticks, MinWait.Ticks, MaxWait.Ticks));
+        using var deadline = patienceLeft > briefWait ? new AnswerDeadline(patienceLeft, cancel) : null;
         try
         {
-            await (deadline is null ? ReadAsync().WaitAsync(brief, cancel) : ReadAsync().WaitAsync(deadline.Token));
+            await (deadline is null ? ReadAsync().WaitAsync(briefWait, cancel) : ReadAsync().WaitAsync(deadline.Token));
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
@@ -83,7 +83,7 @@ public sealed class Freshness
 
         if (ReadTakes > DistantRead)
         {
-            ReadBeside(limit);
+            ReadInBackground(limit);
         }
 
         return true;
@@ -109,7 +109,7 @@ public sealed class Freshness
 
     private TimeSpan RenewalAge(TimeSpan limit) => new(Math.Max(limit.Ticks / 4, (limit.Ticks / 2) - ReadTakes.Ticks));
 
-    private void ReadBeside(TimeSpan limit)
+    private void ReadInBackground(TimeSpan limit)
     {
         if (Interlocked.Exchange(ref _isReading, 1) == 0)
         {

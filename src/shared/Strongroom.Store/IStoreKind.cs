@@ -6,7 +6,6 @@ public interface IStoreKind
     /// <summary>Whether a location in <c>hsm.json</c> refers to a store of this kind.</summary>
     bool Takes(string location);
 
-    /// <summary>Whether a store exists at the location.</summary>
     ValueTask<bool> ExistsAsync(string location, CancellationToken cancel);
 
     /// <summary>The folder on this machine whose disk the store uses; null if the store is on other machines.</summary>

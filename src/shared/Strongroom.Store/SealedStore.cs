@@ -174,7 +174,8 @@ public sealed class SealedStore : IAsyncDisposable
     {
         using var vault = new RecordVault(keys);
         var found = new List<RecordChange>();
-        for (string? after = null; ; )
+        string? after = null;
+        do
         {
             var page = await store.ReadAsync(new(prefix, After: after), cancel);
             foreach (var record in (page.Records ?? []).Where(record => record.Path != Head.Path))
@@ -189,12 +190,9 @@ public sealed class SealedStore : IAsyncDisposable
                     // This record is encrypted under a cluster key that this HSM does not have yet. Another record may contain that key.
                 }
             }
-            if (page.Next is null)
-            {
-                return found;
-            }
             after = page.Next;
-        }
+        } while (after is not null);
+        return found;
     }
 
     /// <summary>Reads a store's head without a key. The result is not authenticated, and has no term. Returns the default value if there is no head.</summary>

@@ -18,10 +18,9 @@ public static class StoreCopy
         var at = page.At;
         while (true)
         {
-            await take(
-                page.Records
-                    ?? throw new StoreException("The store's history was compacted while it was being copied: the store must keep its history for longer.")
-            );
+            var records = page.Records
+                ?? throw new StoreException("The store's history was compacted while it was being copied: the store must keep its history for longer.");
+            await take(records);
             if (page.Next is null)
             {
                 return;
@@ -40,7 +39,7 @@ public static class StoreCopy
         CancellationToken cancel
     )
     {
-        await using var wanted = pages.SelectMany(page => page).GetAsyncEnumerator(cancel);
+        await using var expected = pages.SelectMany(page => page).GetAsyncEnumerator(cancel);
         int? count = 0;
         await ReadAsync(
             store,
@@ -48,15 +47,15 @@ public static class StoreCopy
             {
                 foreach (var record in page.Where(record => record.Path != ignored))
                 {
-                    count =
-                        await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.Span.SequenceEqual(record.Value.Span)
-                            ? count + 1
-                            : null;
+                    var isExpected = await expected.MoveNextAsync() && IsSame(expected.Current, record);
+                    count = isExpected ? count + 1 : null;
                 }
             },
             cancel
         );
         return count;
+
+        static bool IsSame(StoredRecord left, StoredRecord right) => left.Path == right.Path && left.Value.Span.SequenceEqual(right.Value.Span);
     }
 
     /// <summary>Writes records that the store does not have yet.</summary>
@@ -65,10 +64,11 @@ public static class StoreCopy
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(pages);
-        var last = Revision.None;
+        var lastRevision = Revision.None;
         await foreach (var page in pages.WithCancellation(cancel))
         {
-            for (var taken = 0; taken < page.Count; )
+            var taken = 0;
+            while (taken < page.Count)
             {
                 var operations = new List<StoreOperation>();
                 for (long bytes = 0; taken < page.Count && operations.Count < StoreLimits.Operations; taken++)
@@ -84,16 +84,18 @@ public static class StoreCopy
 
                 // Requiring that the paths don't exist keeps another cluster's records from being overwritten.
                 var outcome = await store.CommitAsync(new([.. operations.Select(put => new StoreCompare(put.Path, Revision.None))], operations), cancel);
-                last =
-                    outcome.Status == CommitStatus.Committed
-                        ? outcome.Revision
-                        : throw new StoreException("The target store already has records, or did not answer.");
+                if (outcome.Status != CommitStatus.Committed)
+                {
+                    throw new StoreException("The target store already has records, or did not answer.");
+                }
+
+                lastRevision = outcome.Revision;
             }
         }
 
-        if (last != Revision.None)
+        if (lastRevision != Revision.None)
         {
-            await store.CompactAsync(last, cancel);
+            await store.CompactAsync(lastRevision, cancel);
         }
     }
 

@@ -4,6 +4,5 @@ namespace Strongroom.Store;
 /// <param name="what">The damaged file, record or head.</param>
 public sealed class StoreDamagedException(string what, string found, Exception? inner = null) : StoreException($"{what}: {found}", inner)
 {
-    /// <summary>The damaged file, record or head.</summary>
     public string What { get; } = what;
 }

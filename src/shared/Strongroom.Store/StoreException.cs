@@ -1,14 +1,8 @@
 namespace Strongroom.Store;
 
 /// <summary>The store failed. The message says why.</summary>
-public class StoreException : Exception
+public class StoreException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    public StoreException(string message)
-        : base(message) { }
-
-    public StoreException(string message, Exception? inner)
-        : base(message, inner) { }
-
     /// <summary>True if the store must not be used any more. False for a temporary failure, such as a full disk.</summary>
     public virtual bool Fatal => true;
 }

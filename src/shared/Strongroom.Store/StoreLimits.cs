@@ -18,6 +18,5 @@ public static class StoreLimits
     /// <summary>Maximum number of characters of a path. All must be printable ASCII, so that every store sorts paths in the same order.</summary>
     public const int PathLength = 512;
 
-    /// <summary>Maximum number of records of one page.</summary>
     public const int PageRecords = 10_000;
 }

@@ -59,10 +59,8 @@ public sealed unsafe class TlsContext : SafeHandle
         }
 
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
-        _ = SSL_CTX_set_options(
-            this,
-            CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | (options.AllowsResumption ? 0 : NoTicket)
-        );
+        var tickets = options.AllowsResumption ? 0 : NoTicket;
+        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | tickets);
         _ = SSL_CTX_set_num_tickets(this, options.AllowsResumption ? 1u : 0);
         _ = SSL_CTX_ctrl(this, SetReadAhead, 1, 0);
         if (options.Protocol is not null)
@@ -72,8 +70,7 @@ public sealed unsafe class TlsContext : SafeHandle
 
         SSL_CTX_set_verify(this, options.RefuseClient is null ? 0 : VerifyPeer | FailWithoutCertificate, 0);
         SSL_CTX_set_cert_verify_callback(this, &Verify, GCHandle<TlsOptions>.ToIntPtr(_options));
-        UseCertificates(certificate, intermediates);
-        UseKey(certificate);
+        UseCertificatesAndKey(certificate, intermediates);
     }
 
     public override bool IsInvalid => handle == 0;
@@ -81,11 +78,7 @@ public sealed unsafe class TlsContext : SafeHandle
     internal TlsOptions Options => _options.Target;
 
     /// <summary>Adds a certificate with another type of key, before the first session. libssl chooses one that the client supports.</summary>
-    public void AddCertificate(X509Certificate2 certificate)
-    {
-        UseCertificates(certificate, []);
-        UseKey(certificate);
-    }
+    public void AddCertificate(X509Certificate2 certificate) => UseCertificatesAndKey(certificate, []);
 
     /// <summary>Returns why <see cref="TlsOptions.RefuseClient"/> has just refused a client on this thread, or null.</summary>
     internal static string? TakeRefusal() => Interlocked.Exchange(ref _refusal, null);
@@ -175,12 +168,12 @@ public sealed unsafe class TlsContext : SafeHandle
         return string.Join(':', names.Where(name => name.Split('-') is ["ECDHE", "ECDSA" or "RSA", "AES128" or "AES256", .., "SHA256" or "SHA384"]));
     }
 
-    private void UseCertificates(X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates)
+    private void UseCertificatesAndKey(X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates)
     {
-        var own = certificate.RawDataMemory.Span;
-        fixed (byte* start = own)
+        var der = certificate.RawDataMemory.Span;
+        fixed (byte* start = der)
         {
-            Must(SSL_CTX_use_certificate_ASN1(this, own.Length, start) == 1, "the server's certificate");
+            Must(SSL_CTX_use_certificate_ASN1(this, der.Length, start) == 1, "the server's certificate");
         }
 
         foreach (var intermediate in intermediates)
@@ -188,16 +181,13 @@ public sealed unsafe class TlsContext : SafeHandle
             fixed (byte* start = intermediate.RawDataMemory.Span)
             {
                 var next = start;
-                var read = d2i_X509(0, &next, intermediate.RawDataMemory.Length);
-                var isAdded = read != 0 && SSL_CTX_ctrl(this, AddChainCertificate, 1, read) == 1;
-                X509_free(read);
+                var parsed = d2i_X509(0, &next, intermediate.RawDataMemory.Length);
+                var isAdded = parsed != 0 && SSL_CTX_ctrl(this, AddChainCertificate, 1, parsed) == 1;
+                X509_free(parsed);
                 Must(isAdded, "an intermediate certificate");
             }
         }
-    }
 
-    private void UseKey(X509Certificate2 certificate)
-    {
         using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
 
         // The key stays in libcrypto.

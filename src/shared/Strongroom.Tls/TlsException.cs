@@ -1,13 +1,4 @@
 namespace Strongroom.Tls;
 
 /// <summary>libssl or the check of the client's certificate has refused the connection. A client that only disconnects does not cause this.</summary>
-public sealed class TlsException : IOException
-{
-    public TlsException() { }
-
-    public TlsException(string message)
-        : base(message) { }
-
-    public TlsException(string message, Exception innerException)
-        : base(message, innerException) { }
-}
+public sealed class TlsException(string message) : IOException(message);

@@ -20,7 +20,7 @@ public sealed unsafe class TlsSession : IDisposable
     private static int _stepsOfCall;
 
     // Guards all calls of libssl and _ssl, because one thread may read while another one writes.
-    private readonly Lock _using = new();
+    private readonly Lock _lock = new();
 
     // The check of the client's certificate needs the context until the connection ends.
     private readonly TlsContext _context;
@@ -29,7 +29,7 @@ public sealed unsafe class TlsSession : IDisposable
     private nint _ssl;
 
     // At least the number of records since the keys were last renewed.
-    private long _records;
+    private long _recordsOfKey;
     private bool _isWriteUnfinished;
 
     /// <summary>A session that reads and writes only memory. Its owner moves the records with <see cref="Receive"/> and <see cref="Send"/>.</summary>
@@ -74,10 +74,10 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>In DER. The client has proved that it has the key of the first one, and nothing else.</summary>
     public byte[][] UncheckedClientCertificates()
     {
-        lock (_using)
+        lock (_lock)
         {
-            var own = SSL_get0_peer_certificate(Begin());
-            return own != 0 ? TlsContext.Encode(own, SSL_get_peer_cert_chain(_ssl)) : [];
+            var leaf = SSL_get0_peer_certificate(BeginCall());
+            return leaf != 0 ? TlsContext.Encode(leaf, SSL_get_peer_cert_chain(_ssl)) : [];
         }
     }
 
@@ -87,25 +87,22 @@ public sealed unsafe class TlsSession : IDisposable
     /// <exception cref="IOException">The client has disconnected.</exception>
     public bool Accept()
     {
-        lock (_using)
+        lock (_lock)
         {
-            return (Result(SSL_accept(Begin())) ?? -1) switch
-            {
-                0 => throw new IOException("The client has closed the connection."),
-                var result => result > 0,
-            };
+            var result = InterpretResult(SSL_accept(BeginCall()));
+            return result == 0 ? throw new IOException("The client has closed the connection.") : result > 0;
         }
     }
 
     /// <returns>the number of bytes; 0 at the end of the connection; null if more records are needed</returns>
     public int? Read(Span<byte> data)
     {
-        lock (_using)
+        lock (_lock)
         {
             fixed (byte* start = data)
             {
-                var length = Result(SSL_read(Begin(), start, data.Length));
-                _records += length > 0 ? 1 : 0;
+                var length = InterpretResult(SSL_read(BeginCall(), start, data.Length));
+                _recordsOfKey += length > 0 ? 1 : 0;
                 return length;
             }
         }
@@ -114,7 +111,7 @@ public sealed unsafe class TlsSession : IDisposable
     /// <returns>false if the socket is full. Then the call must be repeated with the same pinned memory.</returns>
     public bool Write(ReadOnlySpan<byte> data)
     {
-        lock (_using)
+        lock (_lock)
         {
             if (!data.IsEmpty && !_isWriteUnfinished)
             {
@@ -123,7 +120,7 @@ public sealed unsafe class TlsSession : IDisposable
 
             fixed (byte* start = data)
             {
-                var result = data.IsEmpty ? 0 : SSL_write(Begin(), start, data.Length);
+                var result = data.IsEmpty ? 0 : SSL_write(BeginCall(), start, data.Length);
                 if (result != data.Length && TakeError(result) != ErrorWantWrite)
                 {
                     throw new IOException("The TLS connection is closed.");
@@ -138,9 +135,9 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>Prepares the alert close_notify.</summary>
     public void Close()
     {
-        lock (_using)
+        lock (_lock)
         {
-            _ = SSL_shutdown(Begin());
+            _ = SSL_shutdown(BeginCall());
             ERR_clear_error();
         }
     }
@@ -148,7 +145,7 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>Takes bytes from the network.</summary>
     public void Receive(ReadOnlySequence<byte> records)
     {
-        lock (_using)
+        lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_ssl == 0, this);
             if (BIO_ctrl_pending(_toSend) > MaxUnsent)
@@ -173,7 +170,7 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>Returns the bytes for the network.</summary>
     public void Send(IBufferWriter<byte> records)
     {
-        lock (_using)
+        lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_ssl == 0, this);
             while (BIO_ctrl_pending(_toSend) > 0)
@@ -189,7 +186,7 @@ public sealed unsafe class TlsSession : IDisposable
 
     public void Dispose()
     {
-        lock (_using)
+        lock (_lock)
         {
             SSL_free(_ssl);
             _ssl = 0;
@@ -211,17 +208,17 @@ public sealed unsafe class TlsSession : IDisposable
     // The following SSL_write sends the KeyUpdate. TLS 1.2 has none, so libssl refuses the call there.
     private void CountWrite(int length)
     {
-        if (_records >= _context.Options.RecordsPerKey)
+        if (_recordsOfKey >= _context.Options.RecordsPerKey)
         {
-            _ = SSL_key_update(Begin(), UpdateRequested);
-            _records = 0;
+            _ = SSL_key_update(BeginCall(), UpdateRequested);
+            _recordsOfKey = 0;
         }
 
-        _records += 1 + (length / MaxRecord);
+        _recordsOfKey += 1 + (length / MaxRecord);
     }
 
     // SSL_get_error reads the thread's error queue, which must be empty before each call.
-    private nint Begin()
+    private nint BeginCall()
     {
         ObjectDisposedException.ThrowIf(_ssl == 0, this);
         _stepsOfCall = 0;
@@ -246,7 +243,7 @@ public sealed unsafe class TlsSession : IDisposable
         return error;
     }
 
-    private int? Result(int result)
+    private int? InterpretResult(int result)
     {
         var error = result > 0 ? 0 : TakeError(result);
         NeedsRoom = error == ErrorWantWrite;

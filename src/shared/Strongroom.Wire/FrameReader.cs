@@ -13,7 +13,7 @@ public sealed class FrameReader
 
     // Canonical mode refuses indefinite lengths and integers that are not in their shortest form.
     private readonly CborReader _cbor = new(ReadOnlyMemory<byte>.Empty, CborConformanceMode.Canonical);
-    private int _fields;
+    private int _fieldCount;
 
     /// <summary>Starts to read a request. Call <see cref="Fields{T}"/> next.</summary>
     /// <exception cref="WireFormatException">the frame is not a request</exception>
@@ -24,7 +24,7 @@ public sealed class FrameReader
             Start(frame);
             return new RequestHead(_cbor.ReadUInt64(), (Function)_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
         }
-        catch (Exception e) when (IsFormat(e))
+        catch (Exception e) when (IsMalformed(e))
         {
             throw new WireFormatException("request: " + e.Message, e);
         }
@@ -39,7 +39,7 @@ public sealed class FrameReader
             Start(frame);
             return new ReplyHead(_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
         }
-        catch (Exception e) when (IsFormat(e))
+        catch (Exception e) when (IsMalformed(e))
         {
             throw new WireFormatException("reply: " + e.Message, e);
         }
@@ -50,9 +50,9 @@ public sealed class FrameReader
     public T Fields<T>()
         where T : IWireFields<T>
     {
-        if (_fields != T.Count)
+        if (_fieldCount != T.Count)
         {
-            throw new WireFormatException($"{typeof(T).Name}: {_fields} fields, not {T.Count}");
+            throw new WireFormatException($"{typeof(T).Name}: {_fieldCount} fields, not {T.Count}");
         }
 
         try
@@ -61,7 +61,7 @@ public sealed class FrameReader
             End();
             return fields;
         }
-        catch (Exception e) when (IsFormat(e))
+        catch (Exception e) when (IsMalformed(e))
         {
             throw new WireFormatException($"{typeof(T).Name}: {e.Message}", e);
         }
@@ -71,9 +71,9 @@ public sealed class FrameReader
     /// <exception cref="WireFormatException">the text is missing or longer than 1024 bytes</exception>
     public string Cause()
     {
-        if (_fields != 1)
+        if (_fieldCount != 1)
         {
-            throw new WireFormatException($"refusal: {_fields} fields, not 1");
+            throw new WireFormatException($"refusal: {_fieldCount} fields, not 1");
         }
 
         try
@@ -82,7 +82,7 @@ public sealed class FrameReader
             End();
             return cause;
         }
-        catch (Exception e) when (IsFormat(e))
+        catch (Exception e) when (IsMalformed(e))
         {
             throw new WireFormatException("refusal: " + e.Message, e);
         }
@@ -100,7 +100,7 @@ public sealed class FrameReader
             throw new WireFormatException("not an array of at least 4 items");
         }
 
-        _fields = count - HeadCount;
+        _fieldCount = count - HeadCount;
     }
 
     private void End()
@@ -113,5 +113,5 @@ public sealed class FrameReader
     }
 
     // The exceptions that CborReader throws if the bytes are not CBOR, an item has the wrong type or a number is too large.
-    private static bool IsFormat(Exception e) => e is CborContentException or InvalidOperationException or OverflowException;
+    private static bool IsMalformed(Exception e) => e is CborContentException or InvalidOperationException or OverflowException;
 }

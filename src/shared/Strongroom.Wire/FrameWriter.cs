@@ -14,12 +14,7 @@ public sealed class FrameWriter
 
     // The encoder does not clear its old buffer when it grows. So it starts with room for keys, passwords and the KMS's plaintexts.
     private const int FirstCapacity = 32 * 1024;
-    private readonly CborWriter _cbor = new(
-        CborConformanceMode.Canonical,
-        convertIndefiniteLengthEncodings: false,
-        allowMultipleRootLevelValues: false,
-        FirstCapacity
-    );
+    private readonly CborWriter _cbor = new(CborConformanceMode.Canonical, initialCapacity: FirstCapacity);
 
     /// <summary>Writes a request.</summary>
     /// <exception cref="WireFormatException">the frame would be longer than the protocol allows</exception>
@@ -62,12 +57,12 @@ public sealed class FrameWriter
         Finish(output);
     }
 
-    private void Head(int fields, ulong id, ulong second, ulong epoch, ulong sequence)
+    private void Head(int fieldCount, ulong id, ulong functionOrRv, ulong epoch, ulong sequence)
     {
         _cbor.Reset();
-        _cbor.WriteStartArray(HeadCount + fields);
+        _cbor.WriteStartArray(HeadCount + fieldCount);
         _cbor.WriteUInt64(id);
-        _cbor.WriteUInt64(second);
+        _cbor.WriteUInt64(functionOrRv);
         _cbor.WriteUInt64(epoch);
         _cbor.WriteUInt64(sequence);
     }

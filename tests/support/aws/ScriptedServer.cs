@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Tests;
 
@@ -11,9 +12,9 @@ internal sealed class ScriptedServer(WebApplication application) : IAsyncDisposa
 {
     public Uri Url => new(application.Urls.Single());
 
-    public static async Task<ScriptedServer> StartAsync(RequestDelegate answer)
+    public static async Task<ScriptedServer> StartAsync(RequestDelegate answer, TlsServer? tls = null)
     {
-        var application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls: null, answer, NullLoggerFactory.Instance);
+        var application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, NullLoggerFactory.Instance);
         await application.StartAsync(TestContext.Current.CancellationToken);
         return new ScriptedServer(application);
     }

@@ -1,7 +1,7 @@
 """MongoDB's client-side field level encryption, without MongoDB: libmongocrypt hands out requests for the key server, and this sends them.
 
     mongocrypt.py HOST:PORT REGION KEY-ARN       the access key is in AWS's variables. With $MONGOCRYPT_CA, it uses TLS
-    mongocrypt.py HOST:PORT kmip FOLDER          the folder of `strongroom kmip create-client`
+    mongocrypt.py HOST:PORT kmip FOLDER          the folder of `strongroom kmip client create`
 """
 import ctypes
 import os

@@ -22,6 +22,8 @@ Console.SetError(Transcript.Commands);
 PasswordParameters.AreCheap = true;
 Disk.Watch(Path.Combine(folder, "disk"));
 
+var shared = store is null ? SharedStores.ReplaceEtcd(scripts: Path.Combine(AppContext.BaseDirectory, "etcd")) : null;
+
 // The deployment library looks for the programs beside itself. In one process, it only creates links to them.
 var programs = Directory.CreateDirectory(Path.Combine(folder, "programs")).FullName;
 AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", programs);
@@ -32,8 +34,6 @@ if (store is null)
 }
 
 var etcd = store == "etcd" ? new EtcdServer(folder) : null;
-var shared = store is null ? new SharedStores(new EtcdServer(folder).Access) : null;
-Strongroom.Store.Etcd.EtcdStoreKind.Simulated = shared;
 var runner = new StoryRunner(layout => store is null ? new OneProcess(layout) : new RealProcesses(layout, etcd), shared);
 var failures = 0;
 foreach (var story in stories)

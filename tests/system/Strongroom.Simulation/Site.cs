@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
@@ -58,8 +57,10 @@ internal sealed class Site
 
     public bool HasSharedStores => _shared is not null;
 
-    /// <summary>Null if the stores are in DIR.</summary>
-    public EtcdAccess? Etcd => _shared?.AccessOf(Here) ?? Machine.Etcd?.Access;
+    /// <summary>Null unless the stores are in a real etcd.</summary>
+    public EtcdAccess? Etcd => Machine.Etcd?.Access;
+
+    public bool HasLocalStores => !HasSharedStores && Etcd is null;
 
     public Layout Layout => Here.Layout;
 
@@ -101,7 +102,9 @@ internal sealed class Site
     public Host NewHost()
     {
         var root = Path.Combine(Disk.Root, $"m{++_hostNames}");
-        return new(this, root, _newMachine(new(root)));
+        var host = new Host(this, root, _newMachine(new(root)));
+        _shared?.Add(host);
+        return host;
     }
 
     /// <summary>Runs something on each of the machines, one after the other.</summary>
@@ -131,13 +134,14 @@ internal sealed class Site
         Disk.Reset();
         Folders.Delete(Disk.Root);
         Folders.Delete(Scratch);
+        Clock.WaitsForScripts = HasSharedStores;
         Clock.Jump(Start - DateTimeOffset.UtcNow);
         Directory.CreateDirectory(BackupRepository);
         Directory.CreateDirectory(Scratch);
 
         // Without passphrases, which would take a second to check.
         new CeremonyRoots(Safe).Create("Example", [], DateTimeOffset.UtcNow);
-        CreateAuthority(new CustomerAuthority(Safe));
+        Tests.QuickAuthority.Create(new CustomerAuthority(Safe));
         Admins.CreateKeys();
         var answers = new InitAnswers
         {
@@ -146,10 +150,11 @@ internal sealed class Site
             AdminKeys = Safe,
             Mode = "NON_FIPS",
             RootOfTrust = RootsOfTrust.InFile,
-            Hsms = HasSharedStores ? [InitAnswers.Local] : [InitAnswers.Local, InitAnswers.Local],
+            Machine = HasSharedStores ? Here.Name : null,
+            Hsms = HasSharedStores ? [$"{Here.Address}"] : [InitAnswers.Local, InitAnswers.Local],
             Admins = Admins.Names,
             Applications = [],
-            Kms = InitAnswers.Local,
+            Kms = HasSharedStores ? $"{Here.Address}" : InitAnswers.Local,
             Backups = BackupRepository,
             Etcd = Etcd,
         };
@@ -188,17 +193,5 @@ internal sealed class Site
     {
         await ReconnectAsync();
         await Task.WhenAll(Hosts.Select(host => host.Machine.StopAsync()));
-    }
-
-    // Every connection checks this CA's signature, which is ten times faster on P-256 than on the default curve. It expires early, so that stories see that.
-    private static void CreateAuthority(CustomerAuthority files)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=Example CA", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddYears(1));
-        PrivateFile.Write(files.KeyFile, key.ExportPkcs8PrivateKeyPem());
-        PrivateFile.Write(files.CertificateFile, certificate.ExportCertificatePem());
     }
 }

@@ -15,8 +15,9 @@ stop-machine 0 @0
 rotate-cluster-key 0 @0
 machine-returns 0 @0
 
-# The machine that has added the secret is lost, and another one replaces it.
+# The machine that has added the secret is lost, and another one replaces it. The removal ends all sessions.
 lose-machine 0 @1
+begin-session 0 @0
 switch-mtls 0 @0
 add-machine 0 @1
 

@@ -29,7 +29,7 @@ create_own_cluster() {
     OWN=$(jq -r .cluster own.json)
     export OWN
     jq -r .activation_code own.json >own.code
-    strongroom cluster csr --cluster "$OWN" --out own.csr >said
+    strongroom cluster csr show --cluster "$OWN" --out own.csr >said
     openssl req -x509 -key db/client.key -subj /CN=own -days 999 -out own-ca.crt
     openssl x509 -req -in own.csr -CA own-ca.crt -CAkey db/client.key -days 99 -out own.crt 2>said
 }
@@ -71,13 +71,13 @@ set -a
     for name in ENDPOINT_URL REGION ACCESS_KEY_ID SECRET_ACCESS_KEY CA_BUNDLE; do declare "OTHER_AWS_$name=$(printenv "AWS_$name")"; done
     KEY=$(call kms TrentService.CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
     WEB=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
-    strongroom kmip serve >said
+    strongroom kmip enable >said
     approved iam role create --role job --trust trust.json
     approved kmip create-client --user admin --name db --out db
-    OBJECT=$(strongroom kmip create-key --client db --name first | grep -oE -m 1 '[0-9a-f-]{32,}')
+    OBJECT=$(strongroom kmip object create first --client db | grep -oE -m 1 '[0-9a-f-]{32,}')
 }
 set +a
-strongroom user create --name own --password-file hsm.secret --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
+strongroom user create own --password-file hsm.secret --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
 CLOUDHSM_PIN="own:$(cat hsm.secret)"
 export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN
 cloudhsm-cli key generate-symmetric aes --label outer --key-length-bytes 32 --attributes encrypt=true decrypt=true >said
@@ -102,7 +102,7 @@ run_part own-cluster
 create_own_cluster
 eventually call cloudhsm BaldrApiService.InitializeCluster \
     "$(jq -n --rawfile SignedCert own.crt --rawfile TrustAnchor own-ca.crt '{ClusterId: env.OWN, $SignedCert, $TrustAnchor}')"
-strongroom cluster delete --cluster "$OWN" --yes >said
+strongroom cluster delete "$OWN" --yes >said
 run_part ending
 
 strongroom stop >said

@@ -5,31 +5,31 @@ here=$(dirname "$(realpath "$0")")
 # shellcheck source=/dev/null
 . "$here/site.sh"
 {
-    strongroom vault serve
-    strongroom kmip serve
+    strongroom vault enable
+    strongroom kmip enable
     strongroom console enable
-    strongroom iam user create --user mallory
-    strongroom iam policy put --user web --name stop --file Deny.json
-    strongroom iam group create --group all
-    strongroom iam policy put --group all --name all --file Allow.json
+    strongroom iam user create mallory
+    strongroom iam policy create stop --user web --policy-file Deny.json
+    strongroom iam group create all
+    strongroom iam policy create all --group all --policy-file Allow.json
 } >said
 web=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
 
 echo "an operator gives out no right, but can withdraw each"
-strongroom iam key disable --access-key-id "$web"
+strongroom iam key disable "$web"
 while read -ra words; do
     refused 'Admins must approve new credentials' strongroom "${words[@]}" </dev/null
 done <<END
 iam key create --user web
-iam key enable --access-key-id $web
-iam policy put --user mallory --name all --file Allow.json
-iam policy delete --user web --name stop
-iam group add --group all --user mallory
-iam role create --role open --trust trust.json
-vault create-token --user web --name mine
-kmip create-client --user web --name mine --out mine
-endpoint proxies --allow 10.0.0.1
-console --user admin
+iam key enable $web
+iam policy create all --user mallory --policy-file Allow.json
+iam policy delete stop --user web
+iam group add all --user mallory
+iam role create open --trust trust.json
+vault token create mine --user web
+kmip client create mine --user web --out mine
+endpoint proxies set --allow 10.0.0.1
+console login --user admin
 END
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret >said 2>&1 || true
 for act in 'Vault token mine for arn:.*/web' 'logs arn:.*/admin in to the console' 'proxies name: 10.0.0.1'; do grep -q "$act" said; done
@@ -38,9 +38,9 @@ echo "one admin changes neither users nor protections"
 while read -ra words; do
     refused 'approv|--as once for each admin' strongroom "${words[@]}" --as alice --as-password-file alice.secret </dev/null
 done <<END
-user create --name mine --password-file hsm.secret
-user change-password --name web --password-file hsm.secret
-user delete --name bob --role admin
+user create mine --password-file hsm.secret
+user change-password web --password-file hsm.secret
+user delete bob --role admin
 cluster rotate-key --end-logins
 kms rotate-key
 app create mine --out mine.bundle
@@ -61,7 +61,7 @@ echo "an approval permits one act, once"
 approve bob
 refused 'waits for 2' strongroom iam key create --user mallory
 strongroom iam key create --user web --json >access
-strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
+strongroom iam key delete "$(jq -r .access_key_id access)"
 refused 'waits for 2' strongroom iam key create --user web
 
 echo "only the requester gets an approved right"
@@ -73,29 +73,29 @@ refused 'waits for 2' strongroom iam key create --user mallory --as bob --as-pas
 strongroom iam key create --user mallory "${alice[@]}" >said 2>&1
 
 echo "the evidence shows a request as its approvers saw it, and not as a refusal"
-refused 'must approve' strongroom user create --name shown --password-file hsm.secret "${alice[@]}"
-strongroom evidence --out requests "${alice[@]}" >said 2>&1 || [ $? = 2 ]
+refused 'must approve' strongroom user create shown --password-file hsm.secret "${alice[@]}"
+strongroom evidence create --out requests "${alice[@]}" >said 2>&1 || [ $? = 2 ]
 jq -e '[.sections[][]] | any(.text | test("alice may create the crypto-user shown")) and any((.text | test("lacked approvals")) and (.attention | not))' requests/evidence.json
 
 echo "the passwords of two admins approve a right too"
 refused 'waits for 2' strongroom iam key create --user web --as alice --as-password-file alice.secret
 strongroom iam key create --user web --json --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >access 2>said
-strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
+strongroom iam key delete "$(jq -r .access_key_id access)"
 
 echo "a repeated command that changes nothing needs no approval"
-strongroom kmip create-client --user web --name twice --out twice --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
-strongroom kmip create-client --user web --name twice --out twice >said
+strongroom kmip client create twice --user web --out twice --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
+strongroom kmip client create twice --user web --out twice >said
 
 echo "an admin rejects a long policy with the printed codes"
 jq '.Statement[0].Sid = "a" * 5000' Allow.json >long.json
-refused 'has 2 requests' strongroom iam policy put --user mallory --name long --file long.json
+refused 'has 2 requests' strongroom iam policy create long --user mallory --policy-file long.json
 mapfile -t options < <(grep -oP '\d{4}-\d{4}-\d{4}' said | sed 's/^/--reject=/')
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret "${options[@]}" >said
 
 echo "the console's proxies and single sign-on need approvals"
-refused 'waits for 2' strongroom iam role create --role open --trust trust.json
+refused 'waits for 2' strongroom iam role create open --trust trust.json
 approve alice bob
-strongroom iam role create --role open --trust trust.json >said
+strongroom iam role create open --trust trust.json >said
 for change in 'enable --proxy 127.0.0.1' "oidc --issuer $AWS_ENDPOINT_URL --client-id console --role staff=open"; do
     read -ra words <<<"$change"
     refused 'waits for 2' strongroom console "${words[@]}"
@@ -118,14 +118,14 @@ boto3.client("iam", endpoint_url=os.environ["AWS_ENDPOINT_URL"]).create_access_k
 echo "a stopped machine queues only withdrawals"
 strongroom stop >said
 refused 'approve' strongroom iam key create --user mallory
-strongroom iam key delete --access-key-id "$web"
+strongroom iam key delete "$web"
 strongroom up >said 2>&1 || true
 strongroom unseal <hsm.secret >said
 eventually strongroom ready
 
 echo "each operation and each command is in the log"
-refused . strongroom user create --name mine --as "alice:$(cat alice.secret)"
-refused . strongroom iam key disable --access-key-id "$(jq -r .secret_access_key access)"
+refused . strongroom user create mine --as "alice:$(cat alice.secret)"
+refused . strongroom iam key disable "$(jq -r .secret_access_key access)"
 jq -nc '{eventTime: "2020-01-01T00:00:00.000Z", eventName: "Backdated"}' >backdated.event
 mv backdated.event "$1/commands/"
 eventually sh -c 'strongroom trail list --since 1h --json | grep Backdated'
@@ -153,14 +153,14 @@ eventually grep -q 'DeleteAccessKey' received
 eventually grep -q 'head.*trail-' received
 
 echo "the log is signed, has reached the store encrypted, and can't be cut"
-strongroom iam user delete --user mallory >said
+strongroom iam user delete mallory >said
 eventually logged '.eventName == "DeleteUser"'
 eventually sh -c 'strongroom trail verify --json | jq -e ".intact and .anchored and .unsigned_calls == 0"'
 strongroom trail verify --json | jq '.heads[0]' >head.json
 eventually sh -c 'ls offsite/logs/*/trail-*/*.marks/* offsite/logs/*/hsm-*/segment*'
 if grep -r -e eventName -e mallory offsite/logs; then false; fi
 cp -r "$1/trail" copy
-verify=(strongroom trail verify --path copy --root vault/roots/owner-root.crt --head head.json)
+verify=(strongroom trail verify --folder copy --root vault/roots/owner-root.crt --head head.json)
 "${verify[@]}"
 sed -i '$d' "$(printf '%s\n' copy/*.jsonl | tail -1)"
 refused shortened "${verify[@]}"
@@ -173,5 +173,5 @@ eventually sh -c 'strongroom trail list --operation DeleteUser | grep DeleteUser
 echo "the log outlives the site, and one line of a pipe is enough for two equal passphrases"
 strongroom stop >said
 trap 'kill $!; strongroom stop --dir new' EXIT
-cat roots.secret hsm.secret | strongroom restore --dir new --from offsite --ceremony vault/roots --as alice --as bob --as-password-file alice.secret --as-password-file bob.secret >said 2>&1
+cat roots.secret hsm.secret | strongroom restore --dir new --repository offsite --ceremony vault/roots --as alice --as bob --as-password-file alice.secret --as-password-file bob.secret >said 2>&1
 eventually sh -c 'strongroom trail list --dir new --operation DeleteUser | grep DeleteUser'

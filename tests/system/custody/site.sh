@@ -1,18 +1,12 @@
 # shellcheck shell=bash
 # Sourced with the arguments DIR SCRATCH. Creates a deployment with a quorum and all protections.
 set -Eeuo pipefail
-export STRONGROOM_DIR=$1 AWS_EC2_METADATA_DISABLED=true
+export STRONGROOM_DIR=$1 STORY_OUTPUT=said AWS_EC2_METADATA_DISABLED=true
+# shellcheck source=tests/system/expect.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../expect.sh"
 cd "$2"
 trap 'echo "line $LINENO failed: $BASH_COMMAND"; cat said' ERR
 
-refused() { # PATTERN COMMAND…
-    if "${@:2}" >said 2>&1; then return 1; fi
-    grep -Eq -- "$1" said
-}
-eventually() {
-    for _ in {1..300}; do "$@" >said 2>&1 && return || sleep 0.2; done
-    false
-}
 approve() { # ADMIN…
     local code admin
     code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' said)

@@ -30,7 +30,7 @@ encrypt() { kms Encrypt "{\"KeyId\": \"$1\", \"Plaintext\": \"c2VjcmV0\"}"; }
 certify() { as $owner bash -c "umask 077 && mkdir -p private && cd private &&
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$2 -keyout $1.key -out $1.crt"; }
 shows() { { openssl s_client -connect "$address:$1" </dev/null 2>&1 || true; } | has "CN *= *$2"; }
-proxy() { strongroom xks serve --listen "$address:8443" --certificate "private/$1.crt" --certificate-key "private/$1.key" --user crypto_user --password-file d/customer/crypto_user.password; }
+proxy() { strongroom xks enable --listen "$address:8443" --certificate "private/$1.crt" --certificate-key "private/$1.key" --user crypto_user --password-file d/customer/crypto_user.password; }
 pid_of() { pgrep -u "$1" -f "strongroom $2 --dir $dir\$"; }
 console() { curl -sSk --noproxy '*' --fail-with-body -b cookies -c cookies -H "Origin: https://$address:2280" "https://$address:2280/$1" "${@:2}"; }
 launch() {
@@ -48,7 +48,7 @@ with socket.socket(socket.AF_UNIX) as control:
 with_one_user() {
     install -d -o $owner d && strongroom quickstart </dev/null >/dev/null && load && certify xks first && certify console console || return
     cluster=$(cloudhsm DescribeClusters '{}' | jq -r '.Clusters[0].ClusterId')
-    key=$(kms CreateKey '{}' | jq -r .KeyMetadata.KeyId) && encrypt "$key" >first.json && proxy xks && strongroom vault serve && strongroom kmip serve &&
+    key=$(kms CreateKey '{}' | jq -r .KeyMetadata.KeyId) && encrypt "$key" >first.json && proxy xks && strongroom vault enable && strongroom kmip enable &&
         strongroom console enable --listen "$address:2280" --certificate private/console.crt --certificate-key private/console.key
 }
 
@@ -73,7 +73,7 @@ clusters() {
 key_store() {
     local store
     as $owner bash -c 'echo password1 >kmsuser' &&
-        strongroom cluster create-user --name kmsuser --role crypto-user --password-file kmsuser --as admin --as-password-file d/customer/admin.password || return
+        strongroom user create kmsuser --role crypto-user --password-file kmsuser --as admin --as-password-file d/customer/admin.password || return
     store=$(kms CreateCustomKeyStore "$(jq -n --arg id "$cluster" --rawfile ca d/customer/customerCA.crt \
         '{CustomKeyStoreName: "own", CloudHsmClusterId: $id, TrustAnchorCertificate: $ca, KeyStorePassword: "password1"}')") && kms ConnectCustomKeyStore "$store" &&
         eventually kms CreateKey "$(jq '.Origin = "AWS_CLOUDHSM"' <<<"$store")" && encrypt "$(jq -r .KeyMetadata.KeyId attempt)" >second.json && decrypts second.json
@@ -91,15 +91,15 @@ certificates() {
 
 identities() {
     local old=$AWS_ACCESS_KEY_ID
-    strongroom iam key create --user admin >/dev/null && strongroom iam key delete --access-key-id "$old" && load && [ "$old" != "$AWS_ACCESS_KEY_ID" ] && decrypts first.json &&
-        curl -sS --noproxy '*' --fail-with-body --cacert "$AWS_CA_BUNDLE" -H "X-Vault-Token: $(strongroom vault create-token --user admin --name test)" \
-            "https://$address:8200/v1/auth/token/lookup-self" && strongroom kmip create-client --user admin --name node --out node
+    strongroom iam key create --user admin >/dev/null && strongroom iam key delete "$old" && load && [ "$old" != "$AWS_ACCESS_KEY_ID" ] && decrypts first.json &&
+        curl -sS --noproxy '*' --fail-with-body --cacert "$AWS_CA_BUNDLE" -H "X-Vault-Token: $(strongroom vault token create test --user admin)" \
+            "https://$address:8200/v1/auth/token/lookup-self" && strongroom kmip client create node --user admin --out node
 }
 
 every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the other APIs
     local path token sent
     cloudhsm-cli key generate-symmetric aes --label a --key-length-bytes 32 --attributes encrypt=true decrypt=true &&
-        strongroom xks add-store --prefix team --key a >xks.json && token=$(strongroom vault create-token --user admin --name walk) || return
+        strongroom xks store create team --hsm-key a >xks.json && token=$(strongroom vault token create walk --user admin) || return
     for path in health keys/a/{metadata,encrypt,decrypt}; do
         curl -sSk --noproxy '*' --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy -H 'Content-Type: application/json' -d '{}' -o /dev/null \
             --user "$(jq -r '.. | objects | select(.RawSecretAccessKey) | "\(.AccessKeyId):\(.RawSecretAccessKey)"' xks.json)" "https://$address:8443/team/kms/xks/v1/$path" || return
@@ -114,7 +114,7 @@ every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the ot
 
 pages() {
     local code
-    code=$(strongroom console --json | jq -r .url | sed 's/.*code=//') && console login/once --data-urlencode "code=$code" >/dev/null || return
+    code=$(strongroom console login --json | jq -r .url | sed 's/.*code=//') && console login/once --data-urlencode "code=$code" >/dev/null || return
     console health | has "$cluster" && console use/ca | cmp - d/client/endpoint-ca.crt && console "activity?operation=CreateHsm" | has "$cluster" || return
     as $owner bash -c "umask 077 && echo '{\"accounts\": {\"*\": {\"rotate_within_days\": 77}}}' >d/key-rules.json" && console rules | has '77 days' || return
     console cluster/login -d "id=$cluster&role=admin&user=admin" --data-urlencode "password=$(cat d/customer/admin.password)" >/dev/null &&
@@ -124,7 +124,7 @@ pages() {
 monitoring() {
     curl -sS --noproxy '*' "http://$address:9224/metrics" >metrics && grep -q ^strongroom_backup_failing metrics && grep -q ^strongroom_certificate_expiry metrics &&
         grep -q '^strongroom_limit_max{limit="console-connections"} [1-9]' metrics && strongroom status --limits | has console-connections &&
-        strongroom doctor && strongroom kms access "$key" --json | jq -e '.access[0] | (.principal | endswith("/admin")) and (.permissions | index("Decrypt"))' &&
+        strongroom doctor && strongroom kms access show "$key" --json | jq -e '.access[0] | (.principal | endswith("/admin")) and (.permissions | index("Decrypt"))' &&
         eventually eval 'strongroom trail list --operation CreateHsm | grep CreateHsm' && eventually strongroom trail verify
 }
 
@@ -150,7 +150,7 @@ ended_login() { # a search must not succeed with only the public keys
 }
 
 restored() {
-    strongroom backup --out whole.backup >made 2>&1 && chown $owner whole.backup && cp -a d/ceremony d/customer/admin.password . &&
+    strongroom backup create --out whole.backup >made 2>&1 && chown $owner whole.backup && cp -a d/ceremony d/customer/admin.password . &&
         cp -a "$(grep -oP -- '--root-key \K\S+' made)" root.key && strongroom stop || return
     rm -rf d && install -d -o $owner d && strongroom restore --ceremony ceremony --backup whole.backup --root-key root.key </dev/null &&
         strongroom store accept --as admin --as-password-file admin.password && eventually test -s d/endpoint-env && load && eventually decrypts first.json && pid_of $servers "serve --part servers" && "$here/as-servers.sh" "$dir" $servers
@@ -163,7 +163,7 @@ in_etcd() {
     strongroom stop && export STRONGROOM_ETCD_USER=$member && strongroom up || return
 
     # The move refuses a loopback address. The suite has a network of its own.
-    ip address add 192.0.2.1/32 dev lo && strongroom hsm set-address --hsm "$(basename d/hsms/hsm-*)" --address 192.0.2.1 || return
+    ip address add 192.0.2.1/32 dev lo && strongroom hsm set-address "$(basename d/hsms/hsm-*)" --address 192.0.2.1 || return
     strongroom store move --machine a </dev/null && load && eventually decrypts first.json &&
         kms CreateKey '{}' && eventually "$here/as-etcd.sh" "$dir" $member && "$here/as-servers.sh" "$dir" $servers
 }

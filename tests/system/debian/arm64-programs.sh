@@ -11,6 +11,6 @@ check "the packages are installed" dpkg -i "$1"/artifacts/packages/arm64/strongr
 check "quickstart: two HSMs, a verified signature, a KMS that starts" as_owner "strongroom quickstart --hsms 2 --dir $dir"
 check "a key is made and signs" as_owner "$token --keypairgen --key-type EC:prime256v1 --label demo && $sign"
 check "cloudhsm-cli finds it" as_owner "cloudhsm-cli key list --filter attr.label=demo | grep '\"total_key_count\": 2'"
-check "a backup is written and read back" as_owner "strongroom backup --out backup"
+check "a backup is written and read back" as_owner "strongroom backup create --out backup"
 check "the key signs after a restart" as_owner "strongroom stop && strongroom up && $sign && strongroom trail verify && strongroom stop"
 finish

@@ -3,6 +3,8 @@
 set -uo pipefail
 repository=$1
 . "$repository/tests/system/debian/check.sh"
+. "$repository/tests/system/expect.sh"
+export STORY_OUTPUT=/tmp/said
 PATH=$repository/artifacts/strongroom:$PATH
 dir=/tmp/deployment module=/tmp/fips.so config=/tmp/fipsmodule.cnf
 fips=(--fips-module "$module" --fips-config "$config")
@@ -12,13 +14,12 @@ says() { # says TEXT COMMAND…: the command's output contains the text
     output=$("${@:2}" 2>&1)
     [[ $output == *"$1"* ]] || { echo "$output"; return 1; }
 }
-eventually() { local end=$((SECONDS + 120)); until "$@"; do [ "$SECONDS" -lt "$end" ] || return 1; sleep 0.5; done; }
 token() { pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin "$STRONGROOM_PIN" "$@"; }
 install_module() { cp /usr/lib/*/ossl-modules/fips.so "$module" && openssl fipsinstall -quiet -pedantic -module "$module" -out "$config"; }
 
 use_module() {
     sed -i "1s|{|{ \"fips\": { \"module\": \"$module\", \"config\": \"$config\", \"certificate\": 1234 },|" "$dir/hsms/$hsm/hsm.json" &&
-        strongroom hsm restart --dir "$dir" --hsm "$hsm"
+        strongroom hsm restart --dir "$dir" "$hsm"
 }
 
 signs() { # signs ID TYPE MECHANISM: OpenSSL verifies the signature of a new key
@@ -30,7 +31,7 @@ signs() { # signs ID TYPE MECHANISM: OpenSSL verifies the signature of a new key
 both_use_the_module() { [ "$(cloudhsm-cli cluster hsm-info | grep -c '"name": "OpenSSL FIPS Provider"')" = 2 ]; }
 
 second_hsm_inherits_the_module() {
-    strongroom hsm add --dir "$dir" --as-password-file "$dir/customer/admin.password" &&
+    strongroom hsm create --dir "$dir" --as-password-file "$dir/customer/admin.password" &&
         eventually both_use_the_module &&
         for certificate in "$dir"/hsms/*/owner-hardware.crt; do openssl x509 -in "$certificate" -noout -subject; done | grep 'FIPS module OpenSSL FIPS Provider 3.*certificate 1234'
 }
@@ -76,7 +77,7 @@ check "all tests of mechanisms pass with the module" mechanisms
 check "the servers use the module" eventually servers_use_the_module
 check "the KMS serves with it" eventually strongroom ready --dir "$dir"
 check "a second HSM uses the module from its creation, and its hardware certificate names it" second_hsm_inherits_the_module
-check "a backup is written and verified" strongroom backup --dir "$dir"
+check "a backup is written and verified" strongroom backup create --dir "$dir"
 check "a cluster that is not in FIPS mode is refused" says "only for clusters in FIPS mode" strongroom cluster create --dir /tmp/other --ceremony "$dir/ceremony" "${fips[@]}"
 strongroom stop --dir /tmp/other
 check "a damaged module is refused" damaged_module_is_refused

@@ -1,10 +1,12 @@
 # Sourced by boot.sh: installs the packages, follows docs/start/installing.md, and tries what happens to a service.
 . "$root/tests/system/debian/check.sh"
+. "$root/tests/system/expect.sh"
 made=$root/artifacts/packages
 dir=/var/lib/strongroom
 secret="correct horse battery staple"
 other="another passphrase"
 scratch=$(mktemp -d) # This script uses the /tmp of the host, which other test runs share.
+export STORY_OUTPUT=$scratch/said STORY_PATIENCE=300
 
 typing() { # typing SECRET COMMANDS: as root on a terminal, in the folder of the packages
     "$root/tests/system/debian/typed" "$1" bash -c 'inside bash -euxc "cd /srv/packages; $1"' bash "$2"
@@ -16,9 +18,7 @@ put() { # put FOLDER: has its packages in /srv/packages of the system
 
 as_owner() { inside runuser -u strongroom -- "$@"; }
 strongroom() { inside strongroom "$@" --dir "$dir"; }
-until_true() { local ends=$((SECONDS + 300)); until "$@"; do [ "$SECONDS" -lt "$ends" ] || return 1; sleep 0.5; done; }
 says() { local said; said=$("${@:2}" 2>&1); echo "$said"; grep -qE -- "$1" <<<"$said"; }
-refuses() { ! "${@:2}" >"$scratch/refusal" 2>&1 && { cat "$scratch/refusal"; grep -qE -- "$1" "$scratch/refusal"; }; }
 property() { inside systemctl show --value --property "$1" strongroom; }
 is_active() { inside systemctl is-active strongroom; }
 state() { property StatusText; }
@@ -29,9 +29,9 @@ sign() { inside /usr/local/bin/sign; }
 
 closed() { # closed DIR USER FILE…: the servers run as USER, which can open no secret of DIR, no FILE, and no HSM's memory
     local hsm
-    until_true inside pgrep -u "$2" -f "serve --part servers --dir $1\$" && hsm=$(inside pgrep -n -x strongroom-hsm) && inside ls "${@:3}" &&
+    eventually inside pgrep -u "$2" -f "serve --part servers --dir $1\$" && hsm=$(inside pgrep -n -x strongroom-hsm) && inside ls "${@:3}" &&
         inside bash -s -- "$@" "/proc/$hsm/"{mem,environ} <"$root/tests/system/custody/as-servers.sh" &&
-        until_true says "servers run as another user" inside strongroom doctor --dir "$1"
+        eventually says "servers run as another user" inside strongroom doctor --dir "$1"
 }
 
 activate() { # what docs/start/production.md describes
@@ -66,70 +66,70 @@ second_hsm() { # with a passphrase of its own, which the service's credential do
 
 start() {
     typing "$secret" "$(commands reference/packages "Run it as a service" 2)" && is_active &&
-        until_true says "$first is active" state && sign
+        eventually says "$first is active" state && sign
 }
 
 credential() {
-    typing "$secret" "$(commands start/installing "Start without a person" 1)" && until_true sign
+    typing "$secret" "$(commands start/installing "Start without a person" 1)" && eventually sign
 }
 
 one_refuses() { # $first is unsealed although $second refuses the service's passphrase, and systemctl status says so
-    until_true says "$first is active" state && until_true says "$second is sealed and refused" state && sign &&
+    eventually says "$first is active" state && eventually says "$second is sealed and refused" state && sign &&
         says "can't unseal $second with its credential" strongroom status
 }
 
 broken() {
-    inside mv "$dir/hsms/$second/hsm.json" "$dir/hsms/$second/away" && inside systemctl restart strongroom && until_true says "$second is down" state && until_true sign || return
-    inside mv "$dir/hsms/$second/away" "$dir/hsms/$second/hsm.json" && until_true says "$second is sealed" state && is_active
+    inside mv "$dir/hsms/$second/hsm.json" "$dir/hsms/$second/away" && inside systemctl restart strongroom && eventually says "$second is down" state && eventually sign || return
+    inside mv "$dir/hsms/$second/away" "$dir/hsms/$second/hsm.json" && eventually says "$second is sealed" state && is_active
 }
 
 one_user() { # the unit and the folder as earlier releases had them
     inside systemctl stop strongroom && inside sed -i -E '/_USER=|prepare-service/d; s/ strongroom-(servers|etcd).service//g' /usr/lib/systemd/system/strongroom.service &&
         inside sed -i 's|^Environment=STRONGROOM_DECRYPTED=.*|LoadCredentialEncrypted=passphrase:/etc/strongroom.cred|' /usr/lib/systemd/system/strongroom.service &&
-        inside rm -r "$dir"/{servers,lent,commands} && inside chown -R strongroom: "$dir" && inside systemctl daemon-reload && inside systemctl start strongroom && until_true sign || return
-    strongroom endpoint create && strongroom kms create --as admin --as-password-file /media/vault/secret && until_true says "run as one user" strongroom doctor
+        inside rm -r "$dir"/{servers,lent,commands} && inside chown -R strongroom: "$dir" && inside systemctl daemon-reload && inside systemctl start strongroom && eventually sign || return
+    strongroom endpoint create && strongroom kms create --as admin --as-password-file /media/vault/secret && eventually says "run as one user" strongroom doctor
 }
 
 new_units() { # `up` moves the servers to their own user. The lab upgrades from a release's packages
     local before
     before=$(pids)
     inside bash -c "apt-get install -y --reinstall /srv/packages/strongroom*.deb" && says "update has replaced" strongroom status && strongroom up &&
-        [ "$before" = "$(pids)" ] && until_true sign
+        [ "$before" = "$(pids)" ] && eventually sign
 }
 
 undecryptable() { # with the drop-in that the manual of 0.10.0 had
     inside install -D -m 644 /dev/stdin /etc/systemd/system/strongroom.service.d/passphrase.conf <<<$'[Service]\nLoadCredentialEncrypted=passphrase:/etc/strongroom.cred' &&
         inside mv /var/lib/systemd/credential.secret /root && inside systemctl daemon-reload && inside systemctl restart strongroom || return
-    until_true says "can't unseal $first with its credential: systemd can't decrypt /etc/strongroom.cred" strongroom status &&
-        says "can't decrypt" inside journalctl --priority warning --unit strongroom && typing "$secret" "strongroom unseal" && until_true sign || return
+    eventually says "can't unseal $first with its credential: systemd can't decrypt /etc/strongroom.cred" strongroom status &&
+        says "can't decrypt" inside journalctl --priority warning --unit strongroom && typing "$secret" "strongroom unseal" && eventually sign || return
     inside rm /etc/systemd/system/strongroom.service.d/passphrase.conf && inside systemctl daemon-reload || return
-    inside mv /root/credential.secret /var/lib/systemd && inside systemctl restart strongroom && until_true sign && ! says credential strongroom status &&
+    inside mv /root/credential.secret /var/lib/systemd && inside systemctl restart strongroom && eventually sign && ! says credential strongroom status &&
         says ramfs inside stat --file-system --format %T /run/strongroom.secrets/strongroom
 }
 
 by_hand() { # commands leave the HSMs to the service
     says "systemctl start strongroom" strongroom stop || return
     # systemd now runs the unit's ExecStop, which would also stop a deployment that is started meanwhile.
-    until_true says '^(inactive|failed)$' property ActiveState || return
-    refuses "systemctl start strongroom" strongroom up && [ -z "$(pids)" ] && says "systemctl start strongroom" strongroom status
+    eventually says '^(inactive|failed)$' property ActiveState || return
+    refused "systemctl start strongroom" strongroom up && [ -z "$(pids)" ] && says "systemctl start strongroom" strongroom status
 }
 
 taken_over() { # a service that starts beside a deployment that was started by hand
     local before
     inside systemctl disable strongroom && strongroom up || return
-    ! typing "$secret" "strongroom unseal --dir $dir" && until_true sign && before=$(pids) || return # $second refuses it
-    inside systemctl enable --now strongroom && until_true says "^$before\$" pids && until_true says "supervisor $(property MainPID)\$" strongroom status &&
+    ! typing "$secret" "strongroom unseal --dir $dir" && eventually sign && before=$(pids) || return # $second refuses it
+    inside systemctl enable --now strongroom && eventually says "^$before\$" pids && eventually says "supervisor $(property MainPID)\$" strongroom status &&
         is_active && sign
 }
 
 backups() {
     inside install -d -m 700 /root/own && strongroom backup --out /root/own/backup && says '^strongroom-backup' inside head -n 1 /root/own/backup &&
-        refuses "already exists" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
+        refused "already exists" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
     # A region's backups are written by the service.
     inside install -d -o strongroom /mnt/backups /etc/backups &&
-        refuses "can't write to /etc/backups" strongroom region store --region xx-central-1 --store /etc/backups --key "$dir/region.key" || return
+        refused "can't write to /etc/backups" strongroom region store --region xx-central-1 --store /etc/backups --key "$dir/region.key" || return
     strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" && sign || return
-    strongroom backup --region xx-central-1 && until_true says '^backup-' inside ls /mnt/backups
+    strongroom backup --region xx-central-1 && eventually says '^backup-' inside ls /mnt/backups
 }
 
 init_hands_over() { # in a second service, whose folder is an empty disk of root
@@ -143,10 +143,10 @@ init_hands_over() { # in a second service, whose folder is an empty disk of root
   "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/b backups" }
 END_OF_FILE
     inside $init </dev/null && inside systemctl is-enabled strongroom@b && inside systemctl is-active strongroom@b || return
-    inside strongroom ready --dir "$home" && inside grep -rl '^strongroom-backup 3 ' "/mnt/b backups" && until_true inside strongroom status --dir "$home" || return
+    inside strongroom ready --dir "$home" && inside grep -rl '^strongroom-backup 3 ' "/mnt/b backups" && eventually inside strongroom status --dir "$home" || return
     # A service that is turned off is reported, and init repairs it.
-    inside systemctl disable strongroom@b && refuses "no-start-at-boot" inside strongroom status --dir "$home" && inside $init </dev/null &&
-        until_true inside strongroom status --dir "$home"
+    inside systemctl disable strongroom@b && refused "no-start-at-boot" inside strongroom status --dir "$home" && inside $init </dev/null &&
+        eventually inside strongroom status --dir "$home"
 }
 
 makes_no_links() { # in the servers' sandbox of the second service
@@ -156,12 +156,12 @@ makes_no_links() { # in the servers' sandbox of the second service
 ExecStartPre=/bin/sh -c 'touch $folder/file; ln -s /etc $folder/soft; ln $folder/file $folder/hard; mkfifo $folder/pipe; true'
 END_OF_FILE
     inside systemctl daemon-reload && inside systemctl restart $unit && inside test -f $folder/file && ! inside ls $folder | grep -E 'soft|hard|pipe' &&
-        until_true inside strongroom status --dir /var/lib/strongroom-b
+        eventually inside strongroom status --dir /var/lib/strongroom-b
 }
 
 hidden_certificate() { # the service has its own /tmp
     inside runuser -u strongroom-b -- openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=b -keyout /tmp/b.key -out /tmp/b.crt &&
-        refuses "service can't read /tmp/b.crt" inside strongroom console enable --dir /var/lib/strongroom-b --certificate /tmp/b.crt --certificate-key /tmp/b.key
+        refused "service can't read /tmp/b.crt" inside strongroom console enable --dir /var/lib/strongroom-b --certificate /tmp/b.crt --certificate-key /tmp/b.key
 }
 
 restored_service() { # which is still enabled
@@ -188,62 +188,62 @@ END_OF_FILE
     inside strongroom join 127.0.0.11 "${second[@]}" --machine n --zone b --address 127.0.0.12 --token "$(grep -o 'SR1-.*' "$scratch/invited" | tail -n 1)" \
         <<<"$secret" >"$scratch/joined" 2>&1 &
     waiting=$!
-    until_true grep -qE '\(code |error' "$scratch/joined" && code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' "$scratch/joined") &&
+    eventually grep -qE '\(code |error' "$scratch/joined" && code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' "$scratch/joined") &&
         inside strongroom approve --key /media/m/admins/alice.key --key-passphrase-file $v --ceremony /media/m/roots --ceremony-passphrase-file $v --request "$code" &&
         inside strongroom approve --key /media/m/admins/bob.key --key-passphrase-file $v --request "$code" && wait $waiting
     code=$?
     cat "$scratch/joined"
-    [ $code = 0 ] && inside systemctl is-enabled strongroom@m strongroom@n && until_true inside strongroom status "${second[@]}" || return
+    [ $code = 0 ] && inside systemctl is-enabled strongroom@m strongroom@n && eventually inside strongroom status "${second[@]}" || return
     reboot_it || return
     for name in m n; do
-        until_true inside bash -c "strongroom unseal --dir /var/lib/strongroom-$name <$v" || return
+        eventually inside bash -c "strongroom unseal --dir /var/lib/strongroom-$name <$v" || return
         inside bash -c "grep -l strongroom-etcd@$name.service /proc/\$(pgrep -u sr-etcd-$name -x etcd)/cgroup" || return
     done
-    until_true says "Two machines don't survive the loss of m" inside strongroom status "${second[@]}" && until_true inside strongroom status "${first[@]}" &&
+    eventually says "Two machines don't survive the loss of m" inside strongroom status "${second[@]}" && eventually inside strongroom status "${first[@]}" &&
         inside strongroom backup "${second[@]}" --region xx-central-1
 }
 
 member_of() { inside pgrep -u "sr-etcd-$1" -x etcd; }
-works() { until_true inside strongroom status --dir "$dir-$1"; }
+works() { eventually inside strongroom status --dir "$dir-$1"; }
 as_etcd() { inside bash -s -- "$dir-$1" "sr-etcd-$1" <"$root/tests/system/custody/as-etcd.sh"; }
 
 separate() { # separate NAME: neither etcd nor the servers of that machine have more than their own files
-    works "$1" && until_true as_etcd "$1" && closed "$dir-$1" "sr-servers-$1" /media/m/secret && says "etcd runs as another user" inside strongroom doctor --dir "$dir-$1"
+    works "$1" && eventually as_etcd "$1" && closed "$dir-$1" "sr-servers-$1" /media/m/secret && says "etcd runs as another user" inside strongroom doctor --dir "$dir-$1"
 }
 
 etcd_continues() {
     local before servers
     before=$(member_of m) && servers=$(inside pgrep -u sr-servers-m -f 'part servers') && inside systemctl kill --kill-whom=main --signal=KILL strongroom@m || return
-    until_true inside test ! -e "/proc/$servers" && works m && inside kill -9 "$(inside pgrep -u sr-etcd-m -f 'part machine-port')" && until_true as_etcd m &&
+    eventually inside test ! -e "/proc/$servers" && works m && inside kill -9 "$(inside pgrep -u sr-etcd-m -f 'part machine-port')" && eventually as_etcd m &&
         [ "$(member_of m)" = "$before" ]
 }
 
 etcd_waits() { # it must never fall back to the owner
-    inside systemctl stop strongroom-etcd@n && until_true says "systemctl start strongroom-etcd@n" inside strongroom logs --dir $dir-n --hsm etcd &&
+    inside systemctl stop strongroom-etcd@n && eventually says "systemctl start strongroom-etcd@n" inside strongroom logs --dir $dir-n --hsm etcd &&
         says "systemctl start strongroom-etcd@n" inside strongroom doctor --dir $dir-n && ! inside pgrep -u strongroom-n -x etcd &&
-        inside systemctl start strongroom-etcd@n && until_true as_etcd n && works n
+        inside systemctl start strongroom-etcd@n && eventually as_etcd n && works n
 }
 
 etcd_moves() { # from the unit of 0.9.0. An upgrade replaces the unit and the supervisor while etcd runs
     local unit=/etc/systemd/system/strongroom@n.service # an edit of the template would also stop the etcd of m
     inside systemctl stop strongroom@n strongroom-etcd@n && inside cp /usr/lib/systemd/system/strongroom@.service $unit &&
         inside sed -i '/_ETCD_USER=/d; s/ strongroom-etcd@%i.service//' $unit || return
-    inside systemctl daemon-reload && inside systemctl start strongroom@n && until_true inside bash -c "strongroom unseal --dir $dir-n </media/m/secret" && works n
+    inside systemctl daemon-reload && inside systemctl start strongroom@n && eventually inside bash -c "strongroom unseal --dir $dir-n </media/m/secret" && works n
     inside rm $unit && inside systemctl daemon-reload && inside pgrep -u strongroom-n -x etcd || return
-    inside systemctl kill --kill-whom=main --signal=KILL strongroom@n && until_true as_etcd n && works n && ! inside pgrep -u strongroom-n -x etcd
+    inside systemctl kill --kill-whom=main --signal=KILL strongroom@n && eventually as_etcd n && works n && ! inside pgrep -u strongroom-n -x etcd
 }
 
 member_repaired() {
     local before
     before=$(member_of n) && inside bash -c "kill -STOP $before; yes damaged | head -c 70000 >\$(echo $dir-n/clusters/*/machine/data-*/member/snap/db); kill -9 $before" &&
-        until_true inside bash -c "ls -d $dir-n/clusters/*/machine/old-data-*" && works n && until_true as_etcd n
+        eventually inside bash -c "ls -d $dir-n/clusters/*/machine/old-data-*" && works n && eventually as_etcd n
 }
 
 recovered() {
     local password=(--as-password-file /media/n/secret)
     inside systemctl stop strongroom@m && ! member_of m && inside install -o strongroom-n -m 600 /media/m/secret /media/n/secret &&
         inside install -m 755 /dev/stdin /usr/bin/etcdctl <"$(command -v etcdctl)" || return
-    inside chmod -R a+rwX /mnt/offsite && until_true says 'majority' inside strongroom status --dir $dir-n &&
+    inside chmod -R a+rwX /mnt/offsite && eventually says 'majority' inside strongroom status --dir $dir-n &&
         inside strongroom machine recover --dir $dir-n --off m --as alice --as bob "${password[@]}" "${password[@]}" <<<"$secret" && separate n
 }
 
@@ -257,7 +257,7 @@ check "installing.md: the service unseals HSMs" credential
 check "a passphrase that systemd can't decrypt leaves the HSM sealed, and status says why" undecryptable
 check "a second HSM joins" second_hsm
 second=$(hsms | grep -v "$first")
-check "the service starts with the machine, and one HSM that refuses the passphrase does not delay the other" eval 'reboot_it && until_true sign && one_refuses'
+check "the service starts with the machine, and one HSM that refuses the passphrase does not delay the other" eval 'reboot_it && eventually sign && one_refuses'
 check "one HSM that can't start does no harm to the other" broken
 check "logs shows the supervisor's messages" says "supervisor $(property MainPID) .*started" strongroom logs --lines 10000
 check "backups are written where the caller wants them" backups
@@ -282,7 +282,7 @@ check "doctor warns if the servers run as the HSMs' user" one_user
 check "new units take over while the HSMs continue" new_units
 check "after an upgrade, the servers' user can read no secret" closed $dir sr-servers /media/vault/secret /run/strongroom.secrets/strongroom/passphrase
 check "removal ends the HSMs" eval 'inside apt-get remove -y strongroom && ended'
-check "reinstallation finds the keys" eval 'inside bash -c "apt-get install -y /srv/packages/strongroom*.deb" && inside systemctl enable --now strongroom && until_true sign'
+check "reinstallation finds the keys" eval 'inside bash -c "apt-get install -y /srv/packages/strongroom*.deb" && inside systemctl enable --now strongroom && eventually sign'
 check "purging keeps the keys" eval 'inside apt-get purge -y strongroom && ended && inside test -s $dir/strongroom.json'
 rm -rf "$scratch"
 finish

@@ -26,7 +26,7 @@ says() { "${@:2}" >said 2>&1; grep -qE -- "$1" said || { cat said && false; }; }
 token() { pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin "$STRONGROOM_PIN" "$@"; }
 as_admin() { CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat d/customer/admin.password) cloudhsm-cli "$@"; }
 setting() { as_admin cluster setting set "$@"; }
-restart() { strongroom hsm restart --hsm "$hsm"; }
+restart() { strongroom hsm restart "$hsm"; }
 in_dir() { (STRONGROOM_DIR=$work/$1 && . "$1/env" && "${@:2}"); } # DIR COMMAND…
 
 sign() { /usr/bin/python3 -B "$here/clients.py" sign "$@"; } # LABEL MECHANISM FILE
@@ -43,8 +43,8 @@ prepare() {
     token --keypairgen --key-type EC:prime256v1 --label older --id 11 && token --keypairgen --key-type RSA:2048 --label signer --id 12 &&
         cloudhsm-cli key generate-file --encoding cloudhsm-reference-pem --path signer.key --filter attr.label=signer attr.class=private-key &&
         edwards=$(aws kms create-key --key-spec ECC_NIST_EDWARDS25519 --key-usage SIGN_VERIFY --query KeyMetadata.KeyId --output text) &&
-        strongroom vault serve && strongroom kmip serve && strongroom kmip create-client --user admin --name db --out kmip --json >kmip.json &&
-        vault_token=$(strongroom vault create-token --user admin --name test --json | jq -r .token)
+        strongroom vault enable && strongroom kmip enable && strongroom kmip client create db --user admin --out kmip --json >kmip.json &&
+        vault_token=$(strongroom vault token create test --user admin --json | jq -r .token)
 }
 
 only_approved_hashes_sign() {
@@ -55,7 +55,7 @@ only_approved_hashes_sign() {
 
 earlier_rules_apply_without_the_setting() {
     setting --strict-fips off && sign_rsa sha1 && sign_ec sha1 && kms_sign ED25519_PH_SHA_512 DIGEST &&
-        says 'strict-fips is off' strongroom doctor && strongroom evidence --out lenient "${admin[@]}" >/dev/null
+        says 'strict-fips is off' strongroom doctor && strongroom evidence create --out lenient "${admin[@]}" >/dev/null
     grep -rq 'strict-fips is off. So the cluster signs SHA-1' lenient && setting --strict-fips on && refused CKR_DATA_INVALID sign_rsa sha1
 }
 
@@ -81,7 +81,7 @@ servers_work() {
     host=$(jq -r .host kmip.json)
     eventually aws kms generate-random --number-of-bytes 8 && /usr/bin/python3 -B "$here/clients.py" aws &&
         /usr/bin/python3 -B "$here/clients.py" vault "https://$host:8200" "$vault_token" && /usr/bin/python3 -B "$here/clients.py" kmip "$host" 5696 kmip &&
-        curl -sSfL -b cookies -c cookies -o /dev/null "$(strongroom console | grep -o 'http.*')"
+        curl -sSfL -b cookies -c cookies -o /dev/null "$(strongroom console login | grep -o 'http.*')"
 }
 
 in_s3() { AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=root-secret aws --endpoint-url https://127.0.0.9:9000 --ca-bundle s3/certs/public.crt s3 "$@"; }
@@ -90,8 +90,8 @@ servers_write_to_s3() {
         openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=s3 -addext subjectAltName=IP:127.0.0.9 -keyout s3/certs/private.key -out s3/certs/public.crt 2>/dev/null || return
     MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret MINIO_UPDATE=off MINIO_BROWSER=off minio server --address 127.0.0.9:9000 --certs-dir s3/certs s3/data >s3/log 2>&1 &
     minio=$!
-    eventually in_s3 mb s3://vault && strongroom backup region store --store s3://vault/site --s3-endpoint https://127.0.0.9:9000 --s3-ca s3/certs/public.crt \
-        --s3-credentials s3/credentials --key s3/region.key && eventually in_s3 ls --recursive s3://vault/site/logs
+    eventually in_s3 mb s3://vault && strongroom backup region set --repository s3://vault/site --s3-endpoint https://127.0.0.9:9000 --s3-ca s3/certs/public.crt \
+        --s3-credentials s3/credentials --region-key s3/region.key && eventually in_s3 ls --recursive s3://vault/site/logs
 }
 
 larger_curves_are_migrated() {
@@ -110,7 +110,7 @@ attestation_of_ml_dsa_is_true() {
 }
 
 evidence_names_each_run() {
-    strongroom evidence --out evidence "${admin[@]}" >/dev/null
+    strongroom evidence create --out evidence "${admin[@]}" >/dev/null
     grep -rq "$hsm ran without a FIPS provider" evidence && grep -rq "$hsm ran with OpenSSL FIPS Provider 3" evidence
 }
 
@@ -138,10 +138,10 @@ hsm_without_module_is_refused() {
 }
 
 repeated_addition_keeps_to_its_options() {
-    refused 'password' strongroom hsm add --as admin --as-password-file data &&
-        refused 'waits to be admitted' strongroom hsm add &&
-        refused 'already exists without this FIPS provider' strongroom hsm add "${admin[@]}" "${fips[@]}" --fips-certificate 5000 &&
-        strongroom hsm add "${admin[@]}" "${fips[@]}"
+    refused 'password' strongroom hsm create --as admin --as-password-file data &&
+        refused 'waits to be admitted' strongroom hsm create &&
+        refused 'already exists without this FIPS provider' strongroom hsm create "${admin[@]}" "${fips[@]}" --fips-certificate 5000 &&
+        strongroom hsm create "${admin[@]}" "${fips[@]}"
 }
 
 api_creates_a_cluster_that_requires_it() {
@@ -155,7 +155,7 @@ restore() { strongroom restore --dir "$work/$1" --backup backup --root-key "d/hs
 restore_keeps_the_requirement() {
     refused 'requires a FIPS provider.*--waive-fips-provider' restore restored &&
         refused 'already exists without this FIPS provider' restore restored "${fips[@]}" && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
-        strongroom hsm restart --dir "$work/restored" --hsm "$(basename restored/hsms/hsm-*)"
+        strongroom hsm restart --dir "$work/restored" "$(basename restored/hsms/hsm-*)"
     grep -q 'already exists' refusal && strongroom store accept --dir "$work/restored" "${admin[@]}" && eventually says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
         says '"require-fips-provider": "on"' in_dir restored as_admin cluster setting list
 }
@@ -195,7 +195,7 @@ check "the evidence names the module of each run" evidence_names_each_run
 check "doctor and restart try a changed module" changed_module_is_noticed
 check "an update of the module reaches all processes" update_reaches_all_processes
 check "an HSM without the module is refused" hsm_without_module_is_refused
-check "a backup is written" strongroom backup --out "$work/backup"
+check "a backup is written" strongroom backup create --out "$work/backup"
 check "a restore keeps the requirement" restore_keeps_the_requirement
 check "admins can waive it" admins_waive_it
 check "a repeated addition of an HSM does not drop its options" repeated_addition_keeps_to_its_options

@@ -5,7 +5,8 @@
 . "$here/clients.sh"
 release=${RELEASE:-$repository/artifacts/release-0.9.0}
 
-# That ceremony pipes one `kubectl exec` into another, which can lose the data on a busy machine. So this collects the input first.
+# On a busy machine, `kubectl exec -i` can lose its input and still succeed. The ceremony of 0.9.0 sends the passphrase and files that way, and does not
+# check that they have arrived. A later step then fails. The loss is likelier when one `kubectl exec` is piped into another, so this collects the input first.
 old_ceremony() (
     kubectl() {
         local input
@@ -21,7 +22,8 @@ old_installation() {
     "$here/load-image" "$release/artifacts/packages/strongroom-0.9.0.oci.tar"
     echo 'the same password' >passphrase
     follow "Install for production" 1
-    old_ceremony || old_ceremony # it does not check its copies, and asks for a repetition if one was lost
+    # Input can still be lost, and the released script can't be fixed. Its users must repeat it in the same folder, as this does.
+    old_ceremony || old_ceremony
     await_ready "${hsms[@]}"
     encrypt "${hsms[0]}"
     kms_of "${hsms[0]}" CreateAlias "$(jq '{AliasName: "alias/app", TargetKeyId: .KeyId}' encrypted.json)"

@@ -9,7 +9,7 @@ from machines.lab import at_once
 from probe.signers import hsm_at
 from snapshots import Scene
 
-FALSE_ALARM = re.compile(r"stopped|\bdown\b|not running|not started|machine remove|machine recover")
+FALSE_ALARM = re.compile(r"stopped|\bdown\b|not running|not started|machine delete|machine recover")
 
 
 def test_idle_and_busy_machines_raise_no_alert_and_checks_log_nothing(scene: Scene) -> None:

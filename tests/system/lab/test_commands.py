@@ -6,6 +6,7 @@ import pytest
 
 from checks import traces
 from checks.findings import Findings
+from commands.cloudhsm_cli import HSM_KEYS
 from commands.clusters import BACKUPS, DISASTERS, HSMS, MACHINES, RETIREMENT, TRUST
 from commands.examples import PAGES, read_blocks, read_examples, shown_status
 from commands.identities import CONTROL, IAM, USERS
@@ -20,20 +21,24 @@ from machines.lab import Lab
 from machines.machine import ROOT
 from snapshots import Snapshots
 
-CHAINS = [IAM, USERS, CONTROL, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, ROUTINE, ADDRESS, BY_HAND, SETUPS]
-ROWS = [row for chain in CHAINS for row in chain.rows]
+CHAINS = [
+    *(IAM, USERS, CONTROL, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, HSM_KEYS),
+    *(MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, ROUTINE, ADDRESS, BY_HAND, SETUPS),
+]
+ROWS = [row for chain in CHAINS for row in chain.rows if row.program == "strongroom"]
 EXAMPLES = [(example, example.find_row(ROWS)) for page in PAGES for example in read_examples(page)]
 INPUT = re.compile(r"(strongroom|cloudhsm-cli|login|quorum|user) |quit$|etcd://|[A-Z_]+=")
 LEFT_TO_THE_LAB = re.findall(r"^lab-(\w+): .*? \| (.*)", (ROOT / "tests/system/custody/commands.txt").read_text(), re.MULTILINE)
 ONLY_READING = re.compile(
-    r"status|ready|doctor|logs|usage|help|version|config (haproxy|prometheus)|completion \w+|trail (follow|verify)"
-    r"|cluster (csr|certificates)|kms (access|servers|domain-keys)|.* (list(-\w+)?|describe|show)"
+    r"status|ready|doctor|logs|help|version|config show \w+|completion \w+|trail (follow|verify)|cluster certificate export|.* (list|show)"
 )
+# These need an etcd that Strongroom does not run. stories/site.py runs them.
+WITH_OWN_ETCD = {"hsm host enroll", "hsm host admit", "hsm host join"}
 
 
 @pytest.mark.always
 def test_each_command_has_a_row() -> None:
-    assert {row.command for row in ROWS} == {name for name in read_commands() if not ONLY_READING.fullmatch(name)}
+    assert {row.command for row in ROWS} | WITH_OWN_ETCD == {name for name in read_commands() if not ONLY_READING.fullmatch(name)}
 
 
 @pytest.mark.always

@@ -111,7 +111,7 @@ def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
     with findings.rule("all is ok afterwards"):
         assert within(AGREES_WITHIN, lambda: all(read_claims(lab).values())), [claim for claim, is_ok in read_claims(lab).items() if not is_ok]
         assert_kept(lab, scene.promises, starting=AGREES_WITHIN)
-        lab.client.run("strongroom backup list --from /media/offsite")
+        lab.client.run("strongroom backup list --repository /media/offsite")
     if harmed.name not in lab.members:
         prometheus.follow_machines()
     compare_lists(scene, prometheus, fault, findings, is_over=True)

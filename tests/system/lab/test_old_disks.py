@@ -71,7 +71,7 @@ def assert_in_backup(lab: Lab, backup: str, promises: Promises) -> None:
     copy(lab["a"].files(f"backups/{backup}")[0], lab["c"].disk)
     lab["c"].run("strongroom stop")
     lab["c"].dir = "/srv/rescue"
-    lab["c"].run(f"strongroom restore --backup {backup} --address {lab['c'].address} --without-region-store {ROOTS} {ADMINS}", lab.shares * 2)
+    lab["c"].run(f"strongroom restore --backup {backup} --address {lab['c'].address} --drill {ROOTS} {ADMINS}", lab.shares * 2)
     assert_kept(lab, promises, "c", starting=STARTING)
 
 
@@ -162,7 +162,7 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
 
     lab.start("bc")
     wait_for("the later backup", lambda: "its disks went back" in lab["b"].attempt("strongroom status").text)
-    assert "machine remove" not in lab["b"].attempt("strongroom status").text
+    assert "machine delete" not in lab["b"].attempt("strongroom status").text
     lab.start("a")
     assert_kept(lab, promises, follow(lab, read_status(lab, "b"), "b"), starting=STARTING)
     assert json.loads(lab["a"].attempt("strongroom status --json").text)["hsms"][0]["epoch"] == 103, "the recovery skips 100 epochs after epoch 2"

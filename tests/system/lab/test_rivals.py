@@ -31,7 +31,7 @@ def test_two_machines_join(lab: Lab, snapshots: Snapshots) -> None:
 def test_two_machines_remove_each_other(scene: Scene) -> None:
     lab = scene.lab
 
-    printed = "".join(result.text for result in approve_and_race(lab, {"b": "strongroom machine remove c", "c": "strongroom machine remove b"}))
+    printed = "".join(result.text for result in approve_and_race(lab, {"b": "strongroom machine delete c", "c": "strongroom machine delete b"}))
 
     assert printed.count("has destroyed its keys") == 1
     removed = lab[find(r"^ok +([bc]) is removed", printed)]
@@ -50,7 +50,7 @@ def test_each_request_gets_its_own_number(scene: Scene) -> None:
     lab = scene.lab
 
     def open_request(job: tuple[int, str]) -> str:
-        line = f"strongroom user create --name rival{job[0]} --password-file {VAULT}/new.password {ALICE}"
+        line = f"strongroom user create rival{job[0]} --password-file {VAULT}/new.password {ALICE}"
         return lab[job[1]].assert_refuses(line, REQUEST.pattern)
 
     numbers = [number for refusal in at_once(open_request, enumerate("aaabbc")) for number in re.findall(r"request (\d+) \(code", refusal)]
@@ -60,6 +60,6 @@ def test_each_request_gets_its_own_number(scene: Scene) -> None:
 
 def test_abandoned_token_file_does_not_block_the_next(scene: Scene) -> None:
     """Each HSM has its own tokens, so one of four attempts meets an earlier one."""
-    for command in (f"user create --name k --password-file {VAULT}/new.password", "app create k --out k.bundle", "cluster rotate-key", "kms rotate-key"):
+    for command in (f"user create k --password-file {VAULT}/new.password", "app create k --out k.bundle", "cluster rotate-key", "kms rotate-key"):
         for _ in range(4):
             scene.lab["a"].assert_refuses(f"strongroom {command} {ALICE} --approval token", "the input ended")

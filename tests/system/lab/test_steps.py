@@ -181,14 +181,14 @@ def test_restore_of_a_file_names_wrong_identity_cas(lab: Lab, snapshots: Snapsho
     x, file = lab["x"], next(lab.media.glob("offsite/*.backup")).name
     x.boot()
     x.run("strongroom ceremony create --out other --no-passphrase")
-    line = f"strongroom restore --backup /media/offsite/{file} --without-region-store"
+    line = f"strongroom restore --backup /media/offsite/{file} --drill"
     assert "has other identity CAs" in x.run(f"{line} --ceremony other", lab.shares)
     x.assert_refuses(f"{line} {ROOTS}", "--ceremony", lab.shares)
 
 
 @pytest.mark.parametrize("omitted", ["", " --stolen"], ids=["printed", "plain"])
 def test_interrupted_removal_remembers_the_theft(scene: Scene, omitted: str) -> None:
-    lab, line = scene.lab, "strongroom machine remove a --stolen --no-wait"
+    lab, line = scene.lab, "strongroom machine delete a --stolen --no-wait"
     b, c = lab["b"], lab["c"]
     assert lab.admins.approve(b.attempt(line).text, b)
     b.assert_refuses(line.replace(" --stolen", ""), "already asks to remove a as stolen")
@@ -205,7 +205,7 @@ def test_interrupted_removal_remembers_the_theft(scene: Scene, omitted: str) -> 
 
 @pytest.mark.parametrize("printed", ["has destroyed its keys", "refuses its certificate"], ids=["erased", "leaving"])
 def test_removal_fails_when_the_theft_is_reported_too_late(scene: Scene, printed: str) -> None:
-    lab, b, line = scene.lab, scene.lab["b"], "strongroom machine remove a --no-wait"
+    lab, b, line = scene.lab, scene.lab["b"], "strongroom machine delete a --no-wait"
     assert lab.admins.approve(b.attempt(line).text, b)
     running = b.begin(f"echo $$ >pid; exec {line}")
     while printed not in running.text and not running.has_ended:

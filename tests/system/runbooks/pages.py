@@ -15,11 +15,13 @@ sys.path.insert(0, str(repository / "tests/system/lab"))
 from machines.transcript import first_missing
 
 BLOCK = re.compile(r"^ *```\w*\n(.*?)^ *```$(?:\n *```text\n(.*?)^ *```$)?", re.M | re.S)
+WHOLE_PAGES = ("routine.md", "cluster-key.md", "incidents.md")
+MARKED_PAGES = ("certificates.md", "etcd.md", "repair.md")  # Only the entries whose mark names this suite.
 entries = {
     entry.partition("\n")[0]: BLOCK.findall(entry)
-    for page in ("routine.md", "cluster-key.md", "incidents.md", "repair.md")
+    for page in WHOLE_PAGES + MARKED_PAGES
     for entry in (repository / "docs/operate" / page).read_text("utf-8").split("\n## ")[1:]
-    if page != "repair.md" or "tests/system/runbooks" in entry
+    if page in WHOLE_PAGES or "tests/system/runbooks" in entry
 }
 if sys.argv[1:]:
     commands, shown = map(dedent, entries[sys.argv[1]][int(sys.argv[2]) - 1])

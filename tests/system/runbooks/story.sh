@@ -88,7 +88,7 @@ keys_work() { signs web && eventually decrypts; }
 set_up() { # ROOT-OF-TRUST [OPTION-OF-INIT…]
     local name key
     for name in admin alice bob; do openssl genpkey -algorithm ed25519 -out "vault/admins/$name.key"; done
-    strongroom ceremony shares --out secrets/shares --threshold 2 --holders ana,ben,cem
+    strongroom shares create --out secrets/shares --threshold 2 --holders ana,ben,cem
     cp secrets/shares/share-set.json .
     jq -n --arg root "$1" --argjson more "${ANSWERS:-null}" '{organisation: "Example", ceremony: "vault/roots", ceremony_passphrase_file: "secrets/roots", ca: "vault/ca", mode: "NON_FIPS",
         root_of_trust: $root, hsms: ["local"], admins: ["admin", "alice", "bob"], admin_keys: "vault/admins", applications: ["web"], kms: "local",

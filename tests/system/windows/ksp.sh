@@ -91,7 +91,7 @@ check "the provider exports one function" test "$(exports)" = GetKeyStorageInter
 
 # The tests under Wine count themselves.
 CLOUDHSM_PIN=windows:first-password "$root/tests/system/windows/wine" "$root/tests/system/windows/ksp-in-wine.sh" || check "the tools and the table" false
-check "a second HSM joins" strongroom hsm add --dir "$dir" --as admin --as-password-file "$password" </dev/null
+check "a second HSM joins" strongroom hsm create --dir "$dir" --as admin --as-password-file "$password" </dev/null
 run_program || check "the .NET program" false
 check "the PKCS#11 DLL has changed to the other HSM" grep "changing from" client.log
 

@@ -4,7 +4,7 @@ namespace Strongroom.Architecture.Tests;
 public sealed class ApprovalEntryTests
 {
     [Theory]
-    [InlineData("AdminCredentialsInput.Read(", "CommandApprovals.cs")]
+    [InlineData("AdminCredentialsInput.Read(", "TypedCredentials.cs")]
     [InlineData("AdminCredentialsInput.Options", "CommandApprovals.cs")]
     [InlineData("\"--approval\"", "CommandApprovals.cs")]
     [InlineData("new WireAdminWord(", "AdminCredentialsInput.cs")]

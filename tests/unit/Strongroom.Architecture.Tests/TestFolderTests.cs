@@ -6,7 +6,7 @@ public sealed class TestFolderTests
     // The tests in these folders cover several folders of the source.
     private static readonly Dictionary<string, string[]> CrossCutting = new()
     {
-        ["AdminCli"] = ["CommandOptions"],
+        ["AdminCli"] = ["CommandOptions", "Stories"],
         ["Audit"] = ["Crashes"],
         ["Hsm"] = ["KeyTheft", "Timing"],
         ["HsmHost"] = ["Attacks", "BrokenConnections", "Consistency", "Tampering"],

@@ -32,7 +32,7 @@ internal sealed class Connection : IAsyncDisposable
     // When the last data arrived. From Environment.TickCount64.
     private long _heardAt = Environment.TickCount64;
     private volatile bool _isRetired;
-    private volatile Exception? _broken;
+    private volatile Exception? _breakCause;
 
     /// <param name="stream">The connection owns it from now on.</param>
     /// <param name="peer">The peer's address, for messages.</param>
@@ -59,7 +59,7 @@ internal sealed class Connection : IAsyncDisposable
         _reading = hasOwnThread ? OwnThreads.Enter(() => OwnThreads.Start(ReadAsync)) : Task.Run(ReadAsync);
     }
 
-    public bool IsOpen => _broken is null;
+    public bool IsOpen => _breakCause is null;
 
     /// <summary>Whether the connection may get further calls.</summary>
     public bool IsUsable => IsOpen && !_isRetired && Visit is { IsCurrent: true };
@@ -67,7 +67,6 @@ internal sealed class Connection : IAsyncDisposable
     /// <summary>Cancelled when the connection ends.</summary>
     public CancellationToken Closed => _closed.Token;
 
-    /// <summary>The HSM at the other end.</summary>
     public KnownHsm? Hsm { get; init; }
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
@@ -106,7 +105,6 @@ internal sealed class Connection : IAsyncDisposable
     /// <summary>Sends a request and waits for its reply.</summary>
     /// <param name="id">Not used by any other pending call of this connection. A repeated request keeps its id, so that the HSM recognises
     /// it.</param>
-    /// <param name="request">The request.</param>
     /// <param name="within">How long to wait for the reply.</param>
     /// <exception cref="HsmRefusedException">The HSM refused the request, or it is too long to be sent.</exception>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
@@ -130,11 +128,11 @@ internal sealed class Connection : IAsyncDisposable
             Calling?.Invoke();
         }
 
-        var load = kind == CallKind.Upkeep ? 0 : 1;
-        Interlocked.Add(ref _load, load);
+        var addedLoad = kind == CallKind.Upkeep ? 0 : 1;
+        Interlocked.Add(ref _load, addedLoad);
         try
         {
-            if (_broken is { } broken)
+            if (_breakCause is { } broken)
             {
                 throw new HsmUnreachableException($"{_peer}: {broken.Message}", mayHaveTakenEffect: false, broken);
             }
@@ -145,7 +143,8 @@ internal sealed class Connection : IAsyncDisposable
                 throw new HsmUnreachableException($"{_peer}: the connection was replaced", mayHaveTakenEffect: false);
             }
 
-            var (sentAt, inFlight) = kind == CallKind.Anywhere ? (Stopwatch.GetTimestamp(), Hsm!.Connections.Load) : default;
+            var sentAt = kind == CallKind.Anywhere ? Stopwatch.GetTimestamp() : 0;
+            var inFlight = kind == CallKind.Anywhere ? Hsm!.Connections.Load : 0;
             _outbox.Send<TRequest, TReply>(id, _seen.Newest, request);
             _deadlines.Watch(call);
             using var cancelling = call.CancelWith(cancel);
@@ -164,7 +163,7 @@ internal sealed class Connection : IAsyncDisposable
         finally
         {
             _pending.TryRemove(id, out _);
-            Interlocked.Add(ref _load, -load);
+            Interlocked.Add(ref _load, -addedLoad);
             if (Interlocked.Decrement(ref _calls) == 0 && _isRetired)
             {
                 Close();
@@ -261,28 +260,27 @@ internal sealed class Connection : IAsyncDisposable
         _seen.Advance(head.Epoch, head.Sequence);
 
         // If the id is unknown, the caller has stopped waiting.
-        if (_pending.TryRemove(head.Id, out var call))
-        {
-            try
-            {
-                call.Complete(reader, head);
-            }
-            catch (WireFormatException e)
-            {
-                call.Fail(e);
-                throw;
-            }
-        }
-        else
+        if (!_pending.TryRemove(head.Id, out var call))
         {
             CryptographicOperations.ZeroMemory(frame);
+            return;
+        }
+
+        try
+        {
+            call.Complete(reader, head);
+        }
+        catch (WireFormatException e)
+        {
+            call.Fail(e);
+            throw;
         }
     }
 
     private void Break(Exception cause)
     {
         // Closing also ends the reader. Its "cancelled" must not reach the calls in place of the first cause.
-        if (Interlocked.CompareExchange(ref _broken, cause, null) is not null)
+        if (Interlocked.CompareExchange(ref _breakCause, cause, null) is not null)
         {
             return;
         }
@@ -293,21 +291,21 @@ internal sealed class Connection : IAsyncDisposable
             (_stream as TlsSocketStream)?.Reset();
         }
 
-        var lost = Load;
+        var lostCalls = Load;
         _closed.Cancel();
         Fail(_ => true, cause);
-        if (lost > 0 && cause is not ObjectDisposedException)
+        if (lostCalls > 0 && cause is not ObjectDisposedException)
         {
             Telemetry.LostConnections.Add(1);
-            Logger.ConnectionLost(_peer, lost, cause.Message);
+            Logger.ConnectionLost(_peer, lostCalls, cause.Message);
         }
     }
 
-    private void Fail(Func<PendingCall, bool> isFailed, Exception cause)
+    private void Fail(Func<PendingCall, bool> shouldFail, Exception cause)
     {
         foreach (var entry in _pending.ToArray())
         {
-            if (isFailed(entry.Value) && _pending.TryRemove(entry))
+            if (shouldFail(entry.Value) && _pending.TryRemove(entry))
             {
                 entry.Value.Fail(new HsmUnreachableException($"{_peer}: {cause.Message}", mayHaveTakenEffect: true, cause));
             }

@@ -15,8 +15,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private readonly KnownHsms _hsms;
     private readonly HomeState _state = new();
     private readonly SilenceWatch _watch;
-    private readonly SilenceCheck _check;
-    private readonly LagCheck _lag;
+    private readonly SilenceCheck _silenceCheck;
+    private readonly LagCheck _lagCheck;
     private readonly Scouts _scouts;
     private readonly Home _home;
     private readonly HomeSearch _search;
@@ -27,7 +27,6 @@ internal sealed class ConnectionPool : IAsyncDisposable
     // Ends the search for an HSM and all background work when the pool is disposed.
     private readonly CancellationTokenSource _disposed = new();
 
-    /// <param name="options">How to reach the cluster.</param>
     /// <param name="sibling">A pool of the same instance. This pool uses its key and login, and must be disposed first.</param>
     public ConnectionPool(HsmClientOptions options, ConnectionPool? sibling = null)
     {
@@ -35,21 +34,13 @@ internal sealed class ConnectionPool : IAsyncDisposable
         Connector = sibling?.Connector ?? new Connector(options);
         _ownsConnector = sibling is null;
         _hsms = new KnownHsms(options.Hsms, options.Zone ?? "", options.FollowCluster, TimeProvider.System);
-        _watch = new SilenceWatch(connection => _check!.ExamineAsync(connection), options.HasOwnThreads ? OwnTimers.Shared : TimeProvider.System);
+        _watch = new SilenceWatch(connection => _silenceCheck!.ExamineAsync(connection), options.HasOwnThreads ? OwnTimers.Shared : TimeProvider.System);
         _scouts = new Scouts(options, Connector, _hsms, _watch, _disposed.Token);
 
         // The synchronous calls of a key store can't be cancelled, so they must end in time.
-        _check = new SilenceCheck(
-            options.Patience,
-            options.HasOwnThreads ? options.ReachWithin : null,
-            Connector,
-            _hsms,
-            _state,
-            _watch,
-            _scouts,
-            _disposed.Token
-        );
-        _lag = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
+        var outageAfter = options.HasOwnThreads ? options.ReachWithin : (TimeSpan?)null;
+        _silenceCheck = new(options.Patience, outageAfter, Connector, _hsms, _state, _watch, _scouts, _disposed.Token);
+        _lagCheck = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
         _home = new Home(options.ListInterval, Connector, _hsms, _state, _scouts, _ownsConnector);
         _search = new HomeSearch(options, Connector, _hsms, _state, _home, _watch);
         _awaySession = (Connector.NextId() * 2) + 1;
@@ -67,7 +58,6 @@ internal sealed class ConnectionPool : IAsyncDisposable
     /// <summary>The open connections to all HSMs.</summary>
     public IEnumerable<Connection> Connections => _watch.Connections;
 
-    /// <summary>Sends a request and waits for its reply.</summary>
     /// <exception cref="HsmBehindException">The home must first read newer changes of the cluster.</exception>
     public Task<TReply> CallAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
@@ -94,7 +84,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         if (_state.Exists && _hsms.Home is { } home)
         {
-            _lag.Begin(home);
+            _lagCheck.Begin(home);
         }
         else
         {
@@ -206,7 +196,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         while (true)
         {
-            var connection = await GetAsync(LaneOf(request), _options.TriesAgain, giveUp, cancel).InContext();
+            var connection = await GetHomeConnectionAsync(LaneOf(request), _options.TriesAgain, giveUp, cancel).InContext();
             try
             {
                 return await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Anywhere).InContext();
@@ -232,7 +222,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         try
         {
             var mayRepeat = _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function);
-            connection = await GetAsync(LaneOf(request), mayRepeat, giveUp, cancel).InContext();
+            connection = await GetHomeConnectionAsync(LaneOf(request), mayRepeat, giveUp, cancel).InContext();
             if (request is LogoutRequest or CloseAllSessionsRequest)
             {
                 // A new connection must not present the ticket to this HSM meanwhile, because that would restore the login.
@@ -240,13 +230,14 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 attaching = connection.Visit.Attaching;
             }
 
-            var reply =
-                _options.TriesAgain && LostReplies.AreKept(TRequest.Function, connection)
-                    ? await new LostReplies(Connector, _options.AnswerWithin).CallAsync<TRequest, TReply>(connection, id, request, cancel).InContext()
-                    : await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).InContext();
+            var canFetchLostReply = _options.TriesAgain && LostReplies.AreKept(TRequest.Function, connection);
+            var call = canFetchLostReply
+                ? new LostReplies(Connector, _options.AnswerWithin).CallAsync<TRequest, TReply>(connection, id, request, cancel)
+                : connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home);
+            var reply = await call.InContext();
             LostReplies.RequireWhole(reply);
             _state.Note(request, reply);
-            NoteLogin(request, reply, connection);
+            TrackLogin(request, reply, connection);
             return reply;
         }
         catch (HsmRefusedException refusal) when (connection is not null)
@@ -271,7 +262,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    private void NoteLogin<TRequest, TReply>(TRequest request, TReply reply, Connection connection)
+    private void TrackLogin<TRequest, TReply>(TRequest request, TReply reply, Connection connection)
     {
         if (reply is LoginReply login && request is not LoginRequest { UserType: (ulong)UserType.ContextSpecific })
         {
@@ -294,36 +285,38 @@ internal sealed class ConnectionPool : IAsyncDisposable
         RetireAllBut(connection.Hsm);
     }
 
-    private void RetireAllBut(KnownHsm? kept)
+    private void RetireAllBut(KnownHsm? spared)
     {
         foreach (var hsm in _hsms.All)
         {
-            if (hsm != kept)
+            if (hsm != spared)
             {
                 hsm.Connections.Retire();
             }
         }
     }
 
-    // Returns a connection to the home.
-    private ValueTask<Connection> GetAsync(Lane lane, bool mayRepeat, Deadline giveUp, CancellationToken cancel)
+    private ValueTask<Connection> GetHomeConnectionAsync(Lane lane, bool mayRepeat, Deadline giveUp, CancellationToken cancel)
     {
-        var open = _hsms.Home is { } home ? _scouts.Pick(home, lane) : null;
-        return open is not null && (mayRepeat || !IsIdle(open)) ? new(open) : new(ConnectAsync(open, mayRepeat, giveUp, cancel));
+        var connection = _hsms.Home is { } home ? _scouts.Pick(home, lane) : null;
+        var isReady = connection is not null && (mayRepeat || !IsIdle(connection));
+        return isReady ? new(connection!) : new(ConnectAsync(connection, mayRepeat, giveUp, cancel));
     }
 
-    private async Task<Connection> ConnectAsync(Connection? open, bool mayRepeat, Deadline giveUp, CancellationToken cancel)
+    private async Task<Connection> ConnectAsync(Connection? connection, bool mayRepeat, Deadline giveUp, CancellationToken cancel)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
+        using var cancelOrDispose = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
         try
         {
-            for (; ; open = null)
+            while (true)
             {
-                open ??= await _search.ConnectAsync(giveUp, either.Token).InContext();
-                if (mayRepeat || !IsIdle(open) || await IsStillOpenAsync(open, either.Token).InContext())
+                connection ??= await _search.ConnectAsync(giveUp, cancelOrDispose.Token).InContext();
+                if (mayRepeat || !IsIdle(connection) || await IsStillOpenAsync(connection, cancelOrDispose.Token).InContext())
                 {
-                    return open;
+                    return connection;
                 }
+
+                connection = null;
             }
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested && _disposed.IsCancellationRequested)

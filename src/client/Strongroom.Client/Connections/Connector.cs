@@ -44,7 +44,6 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     public static bool IsPortClosed(Exception failure) => failure.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
 
     /// <summary>Returns an attached connection that has presented the ticket.</summary>
-    /// <param name="hsm">The HSM.</param>
     /// <param name="within">Time limit for TCP and TLS together, and the same again for each reply.</param>
     /// <param name="isTimed">Whether the time counts for <see cref="Hellos"/>. Background attempts wait long, so their time can include an outage.</param>
     public async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel, bool isTimed = false)
@@ -52,22 +51,20 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         while (true)
         {
             var (connection, hello) = await GreetAsync(hsm, within, isTimed, cancel).InContext();
-            var isReady = false;
             try
             {
-                isReady = await PresentLoginAsync(connection, hello, within, cancel).InContext();
-                if (isReady)
+                if (await PresentLoginAsync(connection, hello, within, cancel).InContext())
                 {
                     return connection;
                 }
             }
-            finally
+            catch
             {
-                if (!isReady)
-                {
-                    connection.Retire();
-                }
+                connection.Retire();
+                throw;
             }
+
+            connection.Retire();
         }
     }
 
@@ -80,9 +77,16 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var (connection, hello) = await GreetAsync(hsm, within, isTimed: false, cancel).InContext();
         try
         {
-            return connection.Visit == visit && (await AttachAsync(connection, hello, null, within, cancel).InContext() || Login.Ticket is null)
-                ? connection
-                : throw new HsmUnreachableException($"{hsm.Location.Last} no longer has the login", mayHaveTakenEffect: false);
+            if (connection.Visit == visit)
+            {
+                var isLoggedIn = await AttachAsync(connection, hello, null, within, cancel).InContext();
+                if (isLoggedIn || Login.Ticket is null)
+                {
+                    return connection;
+                }
+            }
+
+            throw new HsmUnreachableException($"{hsm.Location.Last} no longer has the login", mayHaveTakenEffect: false);
         }
         catch
         {
@@ -153,18 +157,17 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         CancellationToken cancel
     )
     {
-        var at = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).InContext();
+        var address = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).InContext();
         var certificate = options.ReadClientCertificate is { } read ? read() : ClientCertificateFile.ReadAgain(options.ClientCertificate);
         trust = trust.ReadAgain();
         var begun = Stopwatch.GetTimestamp();
-        var wasAsked = false;
+        var wasAskedForCertificate = false;
         using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
-        var isNoted = options.StopsWhenCertificateIsRefused || certificate is not null;
-        var stream = await SecureStream
-            .OpenAsync(at, options.ClusterId, trust, certificate, cancel, deadline.Token, isNoted ? () => wasAsked = true : null)
-            .InContext();
-        var connection = new Connection(stream, at.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm, Logger = Logger };
+        var explainsRefusal = options.StopsWhenCertificateIsRefused || certificate is not null;
+        Action? noteAsked = explainsRefusal ? () => wasAskedForCertificate = true : null;
+        var stream = await SecureStream.OpenAsync(address, options.ClusterId, trust, certificate, cancel, deadline.Token, noteAsked).InContext();
+        var connection = new Connection(stream, address.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm, Logger = Logger };
         try
         {
             var hello = await connection
@@ -172,7 +175,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 .InContext();
             if (options.ClusterId is { } wanted && hello.Cluster != wanted)
             {
-                throw new HsmNotTrustedException($"{at} belongs to {hello.Cluster}, not to {wanted}");
+                throw new HsmNotTrustedException($"{address} belongs to {hello.Cluster}, not to {wanted}");
             }
 
             if (isTimed)
@@ -189,9 +192,9 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
             connection.Retire();
 
             // In TLS 1.3 the client's handshake ends before the server checks the certificate. So a refusal shows only here.
-            if (wasAsked && e is HsmUnreachableException { InnerException: not TimeoutException })
+            if (wasAskedForCertificate && e is HsmUnreachableException { InnerException: not TimeoutException })
             {
-                throw ExplainRefusal(at, certificate, e);
+                throw ExplainRefusal(address, certificate, e);
             }
 
             throw;
@@ -200,21 +203,19 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     private HsmUnreachableException ExplainRefusal(IPEndPoint hsm, SslStreamCertificateContext? client, Exception closed)
     {
-        var expired = client?.IntermediateCertificates.Prepend(client.TargetCertificate).FirstOrDefault(one => one.NotAfter < DateTime.Now);
-        var message = expired is null
-            ? $"{hsm} accepts only clients with a certificate under one of the cluster's trust anchors (mTLS)"
-            : $"{hsm} refuses the client's certificate (mTLS), because {expired.Subject} expired on {expired.NotAfter.ToUniversalTime():u}. Renew it";
-        return expired is null && !options.StopsWhenCertificateIsRefused
-            ? new(
-                $"{closed.Message} after the TLS handshake. Check that the client's certificate is under one of the cluster's trust anchors (mTLS)",
-                mayHaveTakenEffect: false,
-                closed
-            )
-            : new(message, mayHaveTakenEffect: false, closed)
-            {
-                IsCertificateRefused = options.StopsWhenCertificateIsRefused,
-                IsCertificateExpired = expired is not null,
-            };
+        var chain = client?.IntermediateCertificates.Prepend(client.TargetCertificate);
+        var expired = chain?.FirstOrDefault(certificate => certificate.NotAfter < DateTime.Now);
+        var message = expired switch
+        {
+            not null => $"{hsm} refuses the client's certificate (mTLS), because {expired.Subject} expired on {expired.NotAfter.ToUniversalTime():u}. Renew it",
+            null when options.StopsWhenCertificateIsRefused => $"{hsm} accepts only clients with a certificate under one of the cluster's trust anchors (mTLS)",
+            null => $"{closed.Message} after the TLS handshake. Check that the client's certificate is under one of the cluster's trust anchors (mTLS)",
+        };
+        return new(message, mayHaveTakenEffect: false, closed)
+        {
+            IsCertificateRefused = options.StopsWhenCertificateIsRefused,
+            IsCertificateExpired = expired is not null,
+        };
     }
 
     // Returns false if the HSM had old sessions or an old login. They are closed now, but a connection can present a ticket only once.

@@ -16,11 +16,11 @@ internal sealed class CurrentTrust(ClusterTrust first)
     public ClusterTrust Value => _value;
 
     /// <summary>Returns whether there is a newer trust than the one that has refused a server.</summary>
-    public async Task<bool> TryRenewAsync(ClusterTrust used, CancellationToken cancel)
+    public async Task<bool> TryRenewAsync(ClusterTrust refusing, CancellationToken cancel)
     {
-        if (_renew is not { } renew || _value != used)
+        if (_renew is not { } renew || _value != refusing)
         {
-            return _value != used;
+            return _value != refusing;
         }
 
         Task renewal;
@@ -35,7 +35,7 @@ internal sealed class CurrentTrust(ClusterTrust first)
         }
 
         await renewal.WaitAsync(cancel).InContext();
-        return _value != used;
+        return _value != refusing;
     }
 
     // Returns when the next renewal may begin.

@@ -6,32 +6,32 @@ internal static class Following
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
 
     /// <exception cref="HsmRefusedException">The HSM is older than 0.10.0, or can't read its store.</exception>
-    public static async Task LearnAsync(Connector connector, Connection open)
+    public static async Task LearnAsync(Connector connector, Connection openConnection)
     {
-        if (connector.Followed is not { } cluster || open.Hsm is not { Location.Last: { } address } hsm)
+        if (connector.Followed is not { } cluster || openConnection.Hsm is not { Location.Last: { } address } hsm)
         {
             return;
         }
 
-        var known = cluster.Read();
-        Connection? fresh = null;
+        var current = cluster.Read();
+        Connection? newConnection = null;
         try
         {
-            var announced = await AskAsync(open).InContext();
-            if (announced.IsSame(known))
+            var announced = await AskAsync(openConnection).InContext();
+            if (announced.IsSame(current))
             {
                 return;
             }
 
-            if (!known.Trusts(announced.Key))
+            if (!current.Trusts(announced.Key))
             {
                 connector.Logger.ChangeNotFollowed($"{address} names an unknown key. {ClusterTrust.Stale}");
                 return;
             }
 
             // The open connection may lead to the thief of a key that is no longer trusted. So only a new connection counts.
-            fresh = await connector.OpenWithoutTicketAsync(hsm, ClusterTrust.FromKeys(announced.Key, null), Within).InContext();
-            var confirmed = await AskAsync(fresh).InContext();
+            newConnection = await connector.OpenWithoutTicketAsync(hsm, ClusterTrust.FromKeys(announced.Key, null), Within).InContext();
+            var confirmed = await AskAsync(newConnection).InContext();
             if (confirmed.Key == announced.Key)
             {
                 cluster.Learn(confirmed, connector.Logger);
@@ -43,13 +43,14 @@ internal static class Following
         }
         finally
         {
-            fresh?.Retire();
+            newConnection?.Retire();
         }
 
-        async Task<ClusterFacts> AskAsync(Connection connection) =>
-            known.After(
-                await connection.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(connector.NextId(), new(), Within, CancellationToken.None).InContext(),
-                address
-            );
+        async Task<ClusterFacts> AskAsync(Connection connection)
+        {
+            var call = connection.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(connector.NextId(), new(), Within, CancellationToken.None);
+            var reply = await call.InContext();
+            return current.After(reply, address);
+        }
     }
 }

@@ -7,7 +7,7 @@ namespace Strongroom.Client.Connections;
 /// </summary>
 internal sealed class HelloTimes(TimeProvider clock)
 {
-    private const int Slower = 4;
+    private const int PatienceFactor = 4;
     private static readonly TimeSpan HalfLife = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(4);
 
@@ -21,7 +21,7 @@ internal sealed class HelloTimes(TimeProvider clock)
     {
         lock (_lock)
         {
-            var patience = Slower * Slowest;
+            var patience = PatienceFactor * Slowest;
             patience = patience < MaxTimeout ? patience : MaxTimeout;
             return patience > least ? patience : least;
         }

@@ -60,11 +60,12 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     {
         if (_better is { } better && Changing.TryEnter())
         {
-            TryReturn(better);
+            TryMoveAndLeaveGate(better);
         }
 
-        var due = Volatile.Read(ref _reviewAt);
-        if (Environment.TickCount64 >= due && hsms.Home is not null && Interlocked.CompareExchange(ref _reviewAt, long.MaxValue, due) == due)
+        var reviewAt = Volatile.Read(ref _reviewAt);
+        var isReviewDue = Environment.TickCount64 >= reviewAt && hsms.Home is not null;
+        if (isReviewDue && Interlocked.CompareExchange(ref _reviewAt, long.MaxValue, reviewAt) == reviewAt)
         {
             _ = OwnThreads.Start(ReviewAsync);
         }
@@ -108,11 +109,12 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
-    private void TryReturn(KnownHsm better)
+    private void TryMoveAndLeaveGate(KnownHsm better)
     {
         try
         {
-            if (!state.MayMove || better == hsms.Home || better.Connections.Pick() is not { } connection || state.TryMove(() => Settle(connection)))
+            var connection = state.MayMove && better != hsms.Home ? better.Connections.Pick() : null;
+            if (connection is null || state.TryMove(() => Settle(connection)))
             {
                 _better = null;
             }
@@ -132,7 +134,9 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
                 await ListAsync(connection, ListWithin).InContext();
             }
 
-            _better = state.MayMove && hsms.Better() is { IsListed: true } better && await scouts.ReachAsync(better).InContext() ? better : null;
+            var better = state.MayMove ? hsms.Better() : null;
+            var isReached = better is { IsListed: true } && await scouts.ReachAsync(better).InContext();
+            _better = isReached ? better : null;
         }
         finally
         {

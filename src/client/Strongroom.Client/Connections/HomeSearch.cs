@@ -20,7 +20,6 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     // Whether the home did not answer the last attempt to connect, but may still be running. Guarded by Home.Changing.
     private bool _isHomeUnreached;
 
-    /// <summary>Returns an attached connection to the home.</summary>
     public async Task<Connection> ConnectAsync(Deadline giveUp, CancellationToken cancel)
     {
         if (!await home.Changing.TryEnterAsync(Clamp(giveUp.Left, TimeSpan.FromDays(1)), cancel).InContext())
@@ -64,7 +63,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         var within = connector.Hellos.Timeout(FirstHandshakeWithin);
         for (var pause = FirstPause; ; pause = pause.Next)
         {
-            var (connection, failure) = await TryAllAsync(giveUp, within, isFirst: pause == FirstPause, cancel).InContext();
+            var (connection, failure) = await TryAllAsync(giveUp, within, isFirstRound: pause == FirstPause, cancel).InContext();
             _failure = failure;
             if (connection is not null)
             {
@@ -74,12 +73,17 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             // Waiting does not help if a server is not part of this cluster or refuses this client. An HSM that is just stopping looks like
             // one that refuses the certificate, but only once.
             var isRefused = failure is HsmUnreachableException { IsCertificateRefused: true };
-            if (failure is not HsmUnreachableException || (isRefused && wasRefused) || !options.TriesAgain || giveUp.Left < pause.Length)
+            var mayRecover = failure is HsmUnreachableException && !(isRefused && wasRefused);
+            if (!mayRecover || !options.TriesAgain || giveUp.Left < pause.Length)
             {
-                // Only a request of the handshake may have taken effect. The caller's request was not sent.
-                throw failure is HsmUnreachableException { MayHaveTakenEffect: true }
-                    ? new HsmUnreachableException(failure.Message, mayHaveTakenEffect: false, failure)
-                    : failure ?? new HsmUnreachableException($"{Cluster}: no HSM is configured", mayHaveTakenEffect: false);
+                throw failure switch
+                {
+                    null => new HsmUnreachableException($"{Cluster}: no HSM is configured", mayHaveTakenEffect: false),
+
+                    // Only a request of the handshake may have taken effect. The caller's request was not sent.
+                    HsmUnreachableException { MayHaveTakenEffect: true } => new HsmUnreachableException(failure.Message, mayHaveTakenEffect: false, failure),
+                    _ => failure,
+                };
             }
 
             wasRefused = isRefused;
@@ -88,20 +92,20 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
     }
 
-    private async Task<(Connection?, Exception?)> TryAllAsync(Deadline giveUp, TimeSpan within, bool isFirst, CancellationToken cancel)
+    private async Task<(Connection?, Exception?)> TryAllAsync(Deadline giveUp, TimeSpan within, bool isFirstRound, CancellationToken cancel)
     {
         List<KnownHsm> tried = [];
         Exception? failure = null;
         var hasListed = false;
 
         // If no HSM has answered, the network may have failed. Then the home still has its state.
-        var next = !isFirst && state.Exists ? hsms.Home : null;
-        for (next ??= hsms.Next(tried); next is { } hsm; next = hsms.Next(tried))
+        var homeWithState = !isFirstRound && state.Exists ? hsms.Home : null;
+        for (var hsm = homeWithState ?? hsms.Next(tried); hsm is not null; hsm = hsms.Next(tried))
         {
             try
             {
-                var time = Clamp(giveUp.Left, hsms.All.Length > 1 ? within : HandshakeWithin);
-                var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, time, giveUp, cancel).InContext();
+                var limit = Clamp(giveUp.Left, hsms.All.Length > 1 ? within : HandshakeWithin);
+                var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, limit, giveUp, cancel).InContext();
                 hsms.Reached(hsm, connection.Visit!.Hsm);
 
                 // A program that makes few calls may never have an open connection when the periodic request is due.
@@ -114,7 +118,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 if (hsm != hsms.Home && options.FollowCluster && !hasListed)
                 {
                     hasListed = true;
-                    await home.ListAsync(connection, time).InContext();
+                    await home.ListAsync(connection, limit).InContext();
                     if (hsms.Next(tried) != hsm)
                     {
                         connection.Retire();
@@ -122,11 +126,12 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     }
                 }
 
-                if (hsm != hsms.Home && _isHomeUnreached && state.Exists && await TryHomeAgainAsync(cancel).InContext() is { } kept)
+                var wouldLoseState = hsm != hsms.Home && _isHomeUnreached && state.Exists;
+                if (wouldLoseState && await TryHomeAgainAsync(cancel).InContext() is { } homeConnection)
                 {
                     connection.Retire();
-                    hsm = kept.Hsm!;
-                    connection = kept;
+                    hsm = homeConnection.Hsm!;
+                    connection = homeConnection;
                 }
 
                 _isHomeUnreached = false;
@@ -141,7 +146,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     connector.Logger.NotReached(e.Message);
                 }
 
-                failure = failure is null || Weight(e) > Weight(failure) ? e : failure;
+                failure = failure is null || Significance(e) > Significance(failure) ? e : failure;
                 _failure = failure;
                 if (hsm == hsms.Home)
                 {
@@ -175,13 +180,14 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     // A busy home may be slow to accept a connection. If it has state, it gets more time and several attempts.
     private async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, Deadline giveUp, CancellationToken cancel)
     {
-        var isKept = hsm == hsms.Home && !hsm.IsDown && state.Exists;
-        var patience = new Deadline(isKept ? Clamp(giveUp.Left, options.Patience) : TimeSpan.Zero);
+        var isHomeWithState = hsm == hsms.Home && !hsm.IsDown && state.Exists;
+        var patience = new Deadline(isHomeWithState ? Clamp(giveUp.Left, options.Patience) : TimeSpan.Zero);
         for (var pause = FirstPause; ; pause = pause.Next)
         {
             try
             {
-                var connection = await connector.OpenAsync(hsm, patience.Left > within ? patience.Left : within, cancel, isTimed: !isKept).InContext();
+                var limit = patience.Left > within ? patience.Left : within;
+                var connection = await connector.OpenAsync(hsm, limit, cancel, isTimed: !isHomeWithState).InContext();
                 watch.Add(connection);
                 return connection;
             }
@@ -193,7 +199,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     }
 
     // The call reports the failure that says most about the cause.
-    private static int Weight(Exception failure) =>
+    private static int Significance(Exception failure) =>
         failure switch
         {
             HsmUnreachableException { IsCertificateRefused: false } unreachable => unreachable.IsCertificateExpired ? 1 : 0,

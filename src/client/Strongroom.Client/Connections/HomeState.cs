@@ -89,41 +89,22 @@ internal sealed class HomeState
         lock (_lock)
         {
             NoteEnd(request);
+            var (session, handle) = CreatedObject(request, reply);
+            AddIfSessionObject(session, handle);
             switch (request, reply)
             {
-                case (CreateObjectRequest asked, CreateObjectReply made):
-                    Add(asked.Session, made.Handle);
+                case (GenerateKeyPairRequest call, GenerateKeyPairReply created):
+                    AddIfSessionObject(call.Session, created.PublicHandle);
+                    AddIfSessionObject(call.Session, created.PrivateHandle);
                     break;
-                case (CopyObjectRequest asked, CopyObjectReply made):
-                    Add(asked.Session, made.Handle);
+                case (DestroyObjectRequest call, _):
+                    _objects.Remove(call.Handle);
                     break;
-                case (GenerateKeyRequest asked, GenerateKeyReply made):
-                    Add(asked.Session, made.Handle);
+                case (BeginRequest call, _):
+                    _operations.Add((call.Session, call.Use));
                     break;
-                case (GenerateKeyPairRequest asked, GenerateKeyPairReply made):
-                    Add(asked.Session, made.PublicHandle);
-                    Add(asked.Session, made.PrivateHandle);
-                    break;
-                case (UnwrapKeyRequest asked, UnwrapKeyReply made):
-                    Add(asked.Session, made.Handle);
-                    break;
-                case (DeriveKeyRequest asked, DeriveKeyReply made):
-                    Add(asked.Session, made.Handle);
-                    break;
-                case (EncapsulateKeyRequest asked, EncapsulateKeyReply made):
-                    Add(asked.Session, made.Handle);
-                    break;
-                case (DecapsulateKeyRequest asked, DecapsulateKeyReply made):
-                    Add(asked.Session, made.Handle);
-                    break;
-                case (DestroyObjectRequest asked, _):
-                    _objects.Remove(asked.Handle);
-                    break;
-                case (BeginRequest asked, _):
-                    _operations.Add((asked.Session, asked.Use));
-                    break;
-                case (FinishRequest asked, FinishReply { Again: true }):
-                    _operations.Add((asked.Session, asked.Use));
+                case (FinishRequest call, FinishReply { Again: true }):
+                    _operations.Add((call.Session, call.Use));
                     break;
                 case (LoginForUseRequest or LoginRequest { UserType: (ulong)UserType.ContextSpecific }, _):
                 case (GenerateQuorumTokenRequest or GenerateOperationTokenRequest or GenerateEnrolmentTokenRequest or ApproveQuorumTokenRequest, _):
@@ -145,14 +126,14 @@ internal sealed class HomeState
         {
             switch (request)
             {
-                case FinishRequest asked:
-                    _operations.Remove((asked.Session, asked.Use));
+                case FinishRequest call:
+                    _operations.Remove((call.Session, call.Use));
                     break;
-                case CancelRequest asked:
-                    _operations.Remove((asked.Session, asked.Use));
+                case CancelRequest call:
+                    _operations.Remove((call.Session, call.Use));
                     break;
                 case CloseSessionRequest { Session: var session }:
-                    Close(session);
+                    CloseSession(session);
                     break;
                 case LoginWithMfaRequest:
                     _hasApprovals = false;
@@ -169,7 +150,21 @@ internal sealed class HomeState
         }
     }
 
-    private void Add(ulong session, ulong handle)
+    // Returns the handle 0 unless the call has created exactly one object.
+    private static (ulong Session, ulong Handle) CreatedObject<TRequest, TReply>(TRequest request, TReply reply) =>
+        (request, reply) switch
+        {
+            (CreateObjectRequest call, CreateObjectReply created) => (call.Session, created.Handle),
+            (CopyObjectRequest call, CopyObjectReply created) => (call.Session, created.Handle),
+            (GenerateKeyRequest call, GenerateKeyReply created) => (call.Session, created.Handle),
+            (UnwrapKeyRequest call, UnwrapKeyReply created) => (call.Session, created.Handle),
+            (DeriveKeyRequest call, DeriveKeyReply created) => (call.Session, created.Handle),
+            (EncapsulateKeyRequest call, EncapsulateKeyReply created) => (call.Session, created.Handle),
+            (DecapsulateKeyRequest call, DecapsulateKeyReply created) => (call.Session, created.Handle),
+            _ => default,
+        };
+
+    private void AddIfSessionObject(ulong session, ulong handle)
     {
         if (Spreading.IsSessionObject(handle))
         {
@@ -177,7 +172,7 @@ internal sealed class HomeState
         }
     }
 
-    private void Close(ulong session)
+    private void CloseSession(ulong session)
     {
         _operations.RemoveWhere(operation => operation.Session == session);
         foreach (var (handle, _) in _objects.Where(entry => entry.Value == session))

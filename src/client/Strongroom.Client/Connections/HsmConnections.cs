@@ -33,15 +33,16 @@ internal sealed class HsmConnections
     /// <summary>Returns the connection with the fewest calls, from this lane if possible. Null if none is usable.</summary>
     public Connection? Pick(Lane lane = Lane.General)
     {
-        var best = default(Connection);
-        var least = long.MaxValue;
+        Connection? best = null;
+        var leastCost = long.MaxValue;
         foreach (var connection in _all)
         {
-            var cost = connection.Load + (connection.Lane == lane ? 0L : int.MaxValue);
-            if (cost < least && connection.IsUsable)
+            var lanePenalty = connection.Lane == lane ? 0L : int.MaxValue;
+            var cost = connection.Load + lanePenalty;
+            if (cost < leastCost && connection.IsUsable)
             {
                 best = connection;
-                least = cost;
+                leastCost = cost;
             }
         }
 
@@ -62,7 +63,6 @@ internal sealed class HsmConnections
     /// <summary>Whether data has arrived recently on any connection.</summary>
     public bool IsHeardWithin(TimeSpan time) => _all.Any(connection => connection.SinceHeard < time);
 
-    /// <param name="added">An attached connection.</param>
     /// <param name="beside">If this connection was retired meanwhile, the new one is retired too. Null: no condition.</param>
     public void Add(Connection added, Connection? beside = null)
     {
@@ -70,7 +70,8 @@ internal sealed class HsmConnections
         lock (_lock)
         {
             Connection[] all = [.. _all.Union([added])];
-            _all = [.. all.Where(connection => connection.IsUsable && (connection != added || beside is null || _all.Contains(beside)))];
+            var outdated = beside is not null && !_all.Contains(beside) ? added : null;
+            _all = [.. all.Where(connection => connection.IsUsable && connection != outdated)];
             retired = [.. all.Except(_all)];
         }
 

@@ -30,7 +30,7 @@ internal sealed class HsmLocation(IPEndPoint first)
     {
         if (_named is { } named)
         {
-            TimeSpan left;
+            TimeSpan waitLeft;
             lock (_lock)
             {
                 if (_lookUp.IsCompleted)
@@ -39,10 +39,10 @@ internal sealed class HsmLocation(IPEndPoint first)
                     _shortWait = new Deadline(ShortWait);
                 }
 
-                left = _shortWait.Left;
+                waitLeft = _shortWait.Left;
             }
 
-            await _lookUp.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, OwnThreads.Time, cancel).InContextQuietly();
+            await _lookUp.WaitAsync(waitLeft > TimeSpan.Zero ? waitLeft : TimeSpan.Zero, OwnThreads.Time, cancel).InContextQuietly();
         }
 
         return _tried = _last;
@@ -62,13 +62,13 @@ internal sealed class HsmLocation(IPEndPoint first)
         try
         {
             // On Linux, the asynchronous look-up blocks a thread of the pool. A silent name server would then delay the calls on open connections.
-            var found = await Task
+            var addresses = await Task
                 .Factory.StartNew(() => named.LookUp(named.Host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                 .InContext();
-            var at = Array.IndexOf(found, _last.Address);
-            if (found.Length > 0 && (at < 0 || isDown))
+            var lastIndex = Array.IndexOf(addresses, _last.Address);
+            if (addresses.Length > 0 && (lastIndex < 0 || isDown))
             {
-                _last = new IPEndPoint(found[(at + 1) % found.Length], _last.Port);
+                _last = new IPEndPoint(addresses[(lastIndex + 1) % addresses.Length], _last.Port);
             }
         }
         catch (SocketException)

@@ -27,7 +27,8 @@ internal sealed class HsmPace
         _roundTrip = isKnown ? Math.Min(_roundTrip, time) : time;
 
         // The first reply shows no difference between distance and work. Assume work, so that a burst of calls does not pile up here.
-        _service = isKnown ? _service + ((((time - _roundTrip) / inFlight) - _service) / 8) : time / inFlight;
+        var measuredService = (time - _roundTrip) / inFlight;
+        _service = isKnown ? _service + ((measuredService - _service) / 8) : time / inFlight;
         Volatile.Write(ref _validUntil, Environment.TickCount64 + ValidMilliseconds);
     }
 }

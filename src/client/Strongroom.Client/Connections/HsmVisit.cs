@@ -8,7 +8,6 @@ internal sealed class HsmVisit(string hsm, InstanceLogin login)
 
     private volatile int _confirmed = Outdated;
 
-    /// <summary>The HSM's id.</summary>
     public string Hsm => hsm;
 
     /// <summary>Held while a new connection presents the ticket, or closes the old sessions before that. Also held during a logout.</summary>

@@ -67,7 +67,7 @@ internal sealed class InstanceLogin
     {
         lock (_lock)
         {
-            if (at.Presented is { } old && old != _number)
+            if (at.Presented is { } presentedNumber && presentedNumber != _number)
             {
                 return null;
             }

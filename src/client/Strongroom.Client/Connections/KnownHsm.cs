@@ -22,7 +22,6 @@ internal sealed class KnownHsm(IPEndPoint endPoint)
     /// <summary>Whether the client's options contain it.</summary>
     public bool IsConfigured { get; init; }
 
-    /// <summary>Whether the cluster's list contains it.</summary>
     public bool IsListed { get; set; }
 
     /// <summary>Whether it was lost and has not answered since.</summary>

@@ -22,7 +22,6 @@ internal sealed class KnownHsms
     private volatile KnownHsm? _home;
     private volatile int _moves;
 
-    /// <param name="configured">The HSMs in the client's options.</param>
     /// <param name="zone">HSMs in this zone are preferred. Empty: no preference.</param>
     /// <param name="isSpread">Whether the ranks are random. If false, the HSMs are tried in their order.</param>
     /// <param name="clock">Measures how long lost HSMs are avoided.</param>
@@ -54,11 +53,11 @@ internal sealed class KnownHsms
 
         lock (_lock)
         {
-            var listed = usable.ConvertAll(Take);
-            foreach (var gone in _all.Except(listed))
+            var listed = usable.ConvertAll(AddOrUpdate);
+            foreach (var unlisted in _all.Except(listed))
             {
-                gone.IsListed = false;
-                gone.Connections.Retire();
+                unlisted.IsListed = false;
+                unlisted.Connections.Retire();
             }
 
             _all = [.. _all.Where(hsm => hsm.IsConfigured || hsm.IsListed)];
@@ -88,7 +87,9 @@ internal sealed class KnownHsms
     {
         lock (_lock)
         {
-            return _home is { } home && _all.Where(hsm => !IsLost(hsm)).MinBy(OrderOf) is { } best && OrderOf(best).CompareTo(OrderOf(home)) < 0 ? best : null;
+            var best = _all.Where(hsm => !IsLost(hsm)).MinBy(OrderOf);
+            var isBetter = _home is { } home && best is not null && OrderOf(best).CompareTo(OrderOf(home)) < 0;
+            return isBetter ? best : null;
         }
     }
 
@@ -105,7 +106,8 @@ internal sealed class KnownHsms
             if (!IsLost(lost))
             {
                 // An answer does not reset the count, because an HSM can accept connections and still fail each call.
-                lost.Losses = Now - lost.LostAt > 2 * MaxAbsence ? 1 : lost.Losses + 1;
+                var isLastLossLongAgo = Now - lost.LostAt > 2 * MaxAbsence;
+                lost.Losses = isLastLossLongAgo ? 1 : lost.Losses + 1;
                 var absence = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, 5));
                 lost.LostAt = Now;
                 lost.LostUntil = Now + (absence < MaxAbsence ? absence : MaxAbsence);
@@ -128,7 +130,6 @@ internal sealed class KnownHsms
         }
     }
 
-    /// <summary>Records that an HSM has answered with this id.</summary>
     public void Reached(KnownHsm reached, string id)
     {
         lock (_lock)
@@ -157,24 +158,25 @@ internal sealed class KnownHsms
 
     private int NewRank() => _isSpread ? RandomNumberGenerator.GetInt32(int.MaxValue) : 0;
 
-    private (bool, bool, int) OrderOf(KnownHsm hsm) => (!hsm.IsListed, !IsNear(hsm), hsm.Rank);
+    private (bool IsUnlisted, bool IsFar, int Rank) OrderOf(KnownHsm hsm) => (!hsm.IsListed, !IsNear(hsm), hsm.Rank);
 
-    private KnownHsm Take(WireHsmPlace place)
+    private KnownHsm AddOrUpdate(WireHsmPlace place)
     {
-        var at = new IPEndPoint(IPAddress.Parse(place.Address), (int)place.Port);
+        var address = new IPEndPoint(IPAddress.Parse(place.Address), (int)place.Port);
 
         // If an HSM was reached at an address in the options, keep this address while the HSM answers there. The address that the HSM
         // reports may not be reachable from here.
-        var hsm = (_home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home) ? home : null)
-            ?? Array.Find(_all, known => at.Equals(known.Location.Last))
+        var isWorkingHome = _home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home);
+        var hsm = (isWorkingHome ? _home : null)
+            ?? Array.Find(_all, known => address.Equals(known.Location.Last))
             ?? Array.Find(_all, known => known.Id == place.Hsm && !(known.IsConfigured && known.IsDown));
         if (hsm is null)
         {
-            hsm = new KnownHsm(at) { Rank = Array.Find(_all, known => known.Id == place.Hsm)?.Rank ?? NewRank() };
+            hsm = new KnownHsm(address) { Rank = Array.Find(_all, known => known.Id == place.Hsm)?.Rank ?? NewRank() };
             _all = [.. _all, hsm];
         }
 
-        hsm.Location = hsm.IsConfigured ? hsm.Location : new HsmLocation(at);
+        hsm.Location = hsm.IsConfigured ? hsm.Location : new HsmLocation(address);
         hsm.Id = place.Hsm;
         hsm.Zone = place.Zone;
         hsm.IsListed = true;

@@ -49,9 +49,10 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     {
         for (List<KnownHsm> asked = [home]; hsms.Next(asked) is { } other; asked.Add(other))
         {
-            if (await PingAsync(other).InContext() is null)
+            if (await FindPingFailureAsync(other).InContext() is null)
             {
-                return await PingAsync(home).InContext() is HsmBehindException or { InnerException: HsmBehindException };
+                var homeFailure = await FindPingFailureAsync(home).InContext();
+                return homeFailure is HsmBehindException or { InnerException: HsmBehindException };
             }
         }
 
@@ -59,7 +60,7 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     }
 
     // Returns null if the HSM serves, and else the failure. An HSM that refuses the ticket also serves, because the program can log in again.
-    private async Task<Exception?> PingAsync(KnownHsm hsm)
+    private async Task<Exception?> FindPingFailureAsync(KnownHsm hsm)
     {
         Connection? opened = null;
         try

@@ -42,7 +42,8 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
         }
         catch (HsmUnreachableException lost) when (lost is { MayHaveTakenEffect: true, InnerException: IOException and not OutageException })
         {
-            if (await FetchAsync(connection.Hsm!, id, cancel).InContext() is not { IsEmpty: false } frame)
+            var frame = await FetchAsync(connection.Hsm!, id, cancel).InContext();
+            if (frame.IsEmpty)
             {
                 throw;
             }

@@ -24,8 +24,8 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     private FrameBuffer _next = new();
     private FrameBuffer _underWay = new();
     private bool _isSending;
-    private int _waking;
-    private int _queued;
+    private int _wakingCallers;
+    private int _queuedRequests;
     private long _unansweredBytes;
 
     /// <summary>How many bytes were sent since <see cref="NoteAnswer"/>.</summary>
@@ -41,14 +41,14 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         using (new FirmLock(_lock))
         {
             Append<TRequest, TReply>(id, seen.Epoch, seen.Sequence, request);
-            _queued++;
-            if (!TakeTurn())
+            _queuedRequests++;
+            if (!TryBeginSending())
             {
                 return;
             }
         }
 
-        Start(isHere: OwnThreads.IsBlockingCaller);
+        StartSending(onThisThread: OwnThreads.IsBlockingCaller);
     }
 
     public void Waking()
@@ -57,7 +57,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         {
             using (new FirmLock(_lock))
             {
-                _waking++;
+                _wakingCallers++;
             }
         }
     }
@@ -76,7 +76,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     {
         if (EndWaking())
         {
-            Start(isHere: false);
+            StartSending(onThisThread: false);
         }
     }
 
@@ -89,22 +89,22 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
 
         using (new FirmLock(_lock))
         {
-            _waking--;
-            return TakeTurn();
+            _wakingCallers--;
+            return TryBeginSending();
         }
     }
 
     // If this returns false, the thread that is writing or the last one that wakes up sends the frames.
-    private bool TakeTurn()
+    private bool TryBeginSending()
     {
-        var isDue = !_isSending && (_waking == 0 || _queued >= FullBatch) && !_next.Written.IsEmpty;
+        var isDue = !_isSending && (_wakingCallers == 0 || _queuedRequests >= FullBatch) && !_next.Written.IsEmpty;
         _isSending |= isDue;
         return isDue;
     }
 
-    private void Start(bool isHere)
+    private void StartSending(bool onThisThread)
     {
-        if (isHere)
+        if (onThisThread)
         {
             _ = SendAllAsync();
         }
@@ -126,17 +126,17 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        var start = _next.Written.Length;
+        var frameStart = _next.Written.Length;
         try
         {
             _writer.Request<TRequest, TReply>(_next, id, epoch, sequence, request);
-            _checker.Request(_next.Written[(start + Frames.PrefixSize)..]);
+            _checker.Request(_next.Written[(frameStart + Frames.PrefixSize)..]);
             _checker.Fields<TRequest>();
         }
         catch (WireFormatException tooLong)
         {
-            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(_next.Written[start..]).Span);
-            _next.Advance(start - _next.Written.Length);
+            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(_next.Written[frameStart..]).Span);
+            _next.Advance(frameStart - _next.Written.Length);
             throw new HsmRefusedException(TRequest.Function.ToString(), Ckr.ArgumentsBad, $"the request is too long and was not sent ({tooLong.Message})");
         }
     }
@@ -149,7 +149,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
             using (new FirmLock(_lock))
             {
                 _isSending = false;
-                if (!TakeTurn())
+                if (!TryBeginSending())
                 {
                     return;
                 }
@@ -160,7 +160,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
                 }
 
                 (_next, _underWay) = (_underWay, _next);
-                _queued = 0;
+                _queuedRequests = 0;
                 Interlocked.Add(ref _unansweredBytes, _underWay.Written.Length);
             }
 
@@ -189,6 +189,6 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
             }
         }
 
-        Start(isHere: false);
+        StartSending(onThisThread: false);
     }
 }

@@ -42,15 +42,15 @@ internal sealed class PendingCall<TReply>(Function function) : PendingCall
         else
         {
             var cause = reader.Cause();
-            _source.TrySetException(
-                head.Rv == (ulong)Status.Behind ? new HsmBehindException(cause) : new HsmRefusedException(function.ToString(), head.Rv, cause)
-            );
+            var isBehind = head.Rv == (ulong)Status.Behind;
+            _source.TrySetException(isBehind ? new HsmBehindException(cause) : new HsmRefusedException(function.ToString(), head.Rv, cause));
         }
     }
 
     public override void Fail(Exception cause)
     {
-        if (Task.CreationOptions == TaskCreationOptions.None)
+        var continuesInline = Task.CreationOptions == TaskCreationOptions.None;
+        if (continuesInline)
         {
             // The caller may hold locks that the continuation needs.
             OwnThreads.Queue(_ => _source.TrySetException(cause), null);

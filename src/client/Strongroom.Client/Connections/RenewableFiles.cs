@@ -14,7 +14,6 @@ internal sealed class RenewableFiles<T>
     private byte[] _hash = [];
 
     /// <summary>Reads the files for the first time. Unlike <see cref="ReadAgain"/>, this throws if they are not usable.</summary>
-    /// <param name="paths">The files.</param>
     /// <param name="parse">Gets the text of each file.</param>
     public RenewableFiles(string[] paths, Func<string[], T> parse)
     {

@@ -11,14 +11,14 @@ internal sealed class ReplyDeadlines : IDisposable
     private readonly ConcurrentDictionary<ulong, PendingCall> _pending;
     private readonly ITimer _timer;
 
-    // Guards the timer and writes to _nextLook. All times are from Environment.TickCount64.
+    // Guards the timer and writes to _nextCheckAt. All times are from Environment.TickCount64.
     private readonly object _lock = new();
-    private long _nextLook = long.MaxValue;
+    private long _nextCheckAt = long.MaxValue;
 
     public ReplyDeadlines(ConcurrentDictionary<ulong, PendingCall> pending, TimeProvider time)
     {
         _pending = pending;
-        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => FailOverdueCalls(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public static long DueAfter(TimeSpan time) => time == Timeout.InfiniteTimeSpan ? long.MaxValue : Environment.TickCount64 + (long)time.TotalMilliseconds;
@@ -26,27 +26,27 @@ internal sealed class ReplyDeadlines : IDisposable
     /// <param name="call">It must already be among the pending calls.</param>
     public void Watch(PendingCall call)
     {
-        if (call.DueAt >= Volatile.Read(ref _nextLook))
+        if (call.DueAt >= Volatile.Read(ref _nextCheckAt))
         {
             return;
         }
 
         using (new FirmLock(_lock))
         {
-            var due = Math.Min(call.DueAt, _nextLook);
+            var due = Math.Min(call.DueAt, _nextCheckAt);
             _timer.Change(TimeSpan.FromMilliseconds(Math.Clamp(due - Environment.TickCount64, 1, int.MaxValue)), Timeout.InfiniteTimeSpan);
-            Volatile.Write(ref _nextLook, due);
+            Volatile.Write(ref _nextCheckAt, due);
         }
     }
 
     public void Dispose() => _timer.Dispose();
 
-    private void Look()
+    private void FailOverdueCalls()
     {
         lock (_lock)
         {
             // A call that begins now either sets the timer itself, or is found below.
-            Interlocked.Exchange(ref _nextLook, long.MaxValue);
+            Interlocked.Exchange(ref _nextCheckAt, long.MaxValue);
             var now = Environment.TickCount64;
             foreach (var entry in _pending.ToArray())
             {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
 
 namespace Strongroom.Client.Connections;
 
@@ -18,15 +19,9 @@ internal static class SchannelCertificate
     {
         using var inMemory = X509Certificate2.CreateFromPem(certificatePem, keyPem);
         var pkcs12 = inMemory.Export(X509ContentType.Pkcs12);
-        try
-        {
-            var stored = X509CertificateLoader.LoadPkcs12(pkcs12, null, X509KeyStorageFlags.UserKeySet);
-            Imported.Add(stored, null);
-            return stored;
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(pkcs12);
-        }
+        using var clearedOnExit = new ClearedBytes(pkcs12);
+        var stored = X509CertificateLoader.LoadPkcs12(pkcs12, null, X509KeyStorageFlags.UserKeySet);
+        Imported.Add(stored, null);
+        return stored;
     }
 }

@@ -30,27 +30,28 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         var best = hsm.Connections.Pick(lane);
         var max = lane == Lane.General ? Math.Max(1, options.Connections) : options.AsymmetricKmsConnections;
-        if (best is not null && (best.Load > 0 || best.Lane != lane) && hsm.Connections.Count(lane) < max)
+        var isBusyOrInOtherLane = best is not null && (best.Load > 0 || best.Lane != lane);
+        if (isBusyOrInOtherLane && hsm.Connections.Count(lane) < max)
         {
-            Widen(hsm, lane, best, max);
+            StartFurtherConnection(hsm, lane, best!, max);
         }
 
         return best;
     }
 
-    private void Widen(KnownHsm hsm, Lane lane, Connection beside, int max)
+    private void StartFurtherConnection(KnownHsm hsm, Lane lane, Connection beside, int max)
     {
         lock (_lock)
         {
             if (hsm.Connections.Count(lane) + _widening.Count(entry => entry == (hsm, lane)) < max)
             {
                 _widening.Add((hsm, lane));
-                _ = OwnThreads.Start(() => WidenAsync(hsm, lane, beside));
+                _ = OwnThreads.Start(() => OpenFurtherConnectionAsync(hsm, lane, beside));
             }
         }
     }
 
-    private async Task WidenAsync(KnownHsm hsm, Lane lane, Connection beside)
+    private async Task OpenFurtherConnectionAsync(KnownHsm hsm, Lane lane, Connection beside)
     {
         try
         {
@@ -92,12 +93,12 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
                 return true;
             }
 
-            return Fail();
+            return LoseHsm();
         }
         catch (Exception)
         {
             // The program's calls go to the home, which reports any failure that concerns them.
-            return Fail();
+            return LoseHsm();
         }
         finally
         {
@@ -107,7 +108,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
             }
         }
 
-        bool Fail()
+        bool LoseHsm()
         {
             opened?.Retire();
             hsms.LoseUnlessHome(hsm);

@@ -9,10 +9,7 @@ namespace Strongroom.Client.Connections;
 /// <summary>Opens a TLS 1.3 connection to one HSM and checks its certificate.</summary>
 internal static class SecureStream
 {
-    /// <summary>Connects and performs the TLS handshake.</summary>
-    /// <param name="hsm">The HSM's address.</param>
     /// <param name="cluster">The cluster's id, for messages and the server's log. Null if it is not known yet.</param>
-    /// <param name="trust">Checks the server's certificate.</param>
     /// <param name="client">The client's certificate, or null.</param>
     /// <param name="deadline">Cancelled together with <paramref name="cancel"/>, or when the time is over.</param>
     /// <param name="asked">Called if the HSM asks for a client certificate.</param>
@@ -31,7 +28,7 @@ internal static class SecureStream
     {
         Tls13Support.CheckWindowsVersion();
         var socket = new Socket(hsm.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        string? refused = null;
+        string? refusalReason = null;
         SslStream? secure = null;
         try
         {
@@ -41,12 +38,12 @@ internal static class SecureStream
                 EnabledSslProtocols = SslProtocols.Tls13,
                 ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
                 ClientCertificateContext = client,
-                LocalCertificateSelectionCallback = client is null && asked is not null ? NoCertificate : null,
+                LocalCertificateSelectionCallback = client is null && asked is not null ? NoteCertificateRequest : null,
 
                 // Without this policy, .NET would trust the machine's roots and download certificates from URLs in the server's
                 // certificate.
                 CertificateChainPolicy = trust.ChainPolicy(),
-                RemoteCertificateValidationCallback = (_, certificate, _, _) => (refused = trust.Refuse(certificate as X509Certificate2)) is null,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => (refusalReason = trust.Refuse(certificate as X509Certificate2)) is null,
             };
             if (OwnThreads.AreCurrent)
             {
@@ -87,13 +84,16 @@ internal static class SecureStream
 
             socket.Dispose();
             cancel.ThrowIfCancellationRequested();
-            throw refused is null
-                ? Tls13Support.Explain(hsm.ToString(), deadline.IsCancellationRequested ? new OperationCanceledException(deadline) : e)
-                : new HsmNotTrustedException($"{hsm} is not {cluster ?? "a cluster of this customer"}: {refused}", e);
+            if (refusalReason is not null)
+            {
+                throw new HsmNotTrustedException($"{hsm} is not {cluster ?? "a cluster of this customer"}: {refusalReason}", e);
+            }
+
+            throw Tls13Support.Explain(hsm.ToString(), deadline.IsCancellationRequested ? new OperationCanceledException(deadline) : e);
         }
 
         // .NET also calls this before the handshake. Then the server's certificate is not known yet.
-        X509Certificate? NoCertificate(object sender, string host, X509CertificateCollection own, X509Certificate? server, string[] issuers)
+        X509Certificate? NoteCertificateRequest(object sender, string host, X509CertificateCollection own, X509Certificate? server, string[] issuers)
         {
             if (server is not null)
             {

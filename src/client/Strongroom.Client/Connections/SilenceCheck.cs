@@ -34,23 +34,24 @@ internal sealed class SilenceCheck(
     public async Task ExamineAsync(Connection connection)
     {
         var hsm = connection.Hsm!;
-        var reads = connection.Reads;
+        var readsBefore = connection.Reads;
         var ping = PingAsync(connection);
-        bool IsSilent() => !ping.IsCompleted && connection.Reads == reads;
-        Task WaitAsync(TimeSpan time) => Task.WhenAny(ping, OwnThreads.DelayAsync(time, CancellationToken.None));
+        bool IsSilent() => !ping.IsCompleted && connection.Reads == readsBefore;
+        Task WaitForPingAsync(TimeSpan time) => Task.WhenAny(ping, OwnThreads.DelayAsync(time, CancellationToken.None));
 
-        await WaitAsync(PingWithin).InContext();
+        await WaitForPingAsync(PingWithin).InContext();
         try
         {
             var acceptsConnections = false;
 
             // The silence before another HSM answered does not count, because this machine's network may have failed.
-            TimeSpan? excused = null;
+            TimeSpan? excusedSilence = null;
             for (var pause = FirstPause; IsSilent(); pause = pause.Next)
             {
                 var within = connector.Hellos.Timeout(AnswerWithin);
                 // Only data that arrived well after the silence began shows that the HSM works.
-                if (acceptsConnections || hsm.Connections.IsHeardWithin(TimeSpan.FromTicks(Math.Min(within.Ticks, connection.Silence.Ticks / 2))))
+                var recently = TimeSpan.FromTicks(Math.Min(within.Ticks, connection.Silence.Ticks / 2));
+                if (acceptsConnections || hsm.Connections.IsHeardWithin(recently))
                 {
                     hsm.Connections.IsSilent = false;
                     ReplaceIfForgotten(connection);
@@ -59,19 +60,19 @@ internal sealed class SilenceCheck(
                 {
                     if (await FindOtherAsync(hsm, within).InContext() is not { } other)
                     {
-                        excused = null;
+                        excusedSilence = null;
                         if (connection.Silence >= outageAfter && IsSilent())
                         {
                             // On an idle connection, a repeated call would wait as long again.
                             var outage = new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s");
-                            watch.Connections.ToList().ForEach(any => any.GiveUp(outage));
+                            watch.Connections.ToList().ForEach(open => open.GiveUp(outage));
                         }
                     }
                     else if (connector.Hellos.Timeout(AnswerWithin) < 2 * within && IsSilent())
                     {
                         // Skipped if the other HSM was slow too, because this machine is busy. Then the next round waits longer.
-                        excused ??= connection.Silence;
-                        await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excused >= patience).InContext();
+                        excusedSilence ??= connection.Silence;
+                        await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excusedSilence >= patience).InContext();
                     }
                 }
                 else
@@ -79,7 +80,7 @@ internal sealed class SilenceCheck(
                     acceptsConnections = true;
                 }
 
-                await WaitAsync(pause.Length).InContext();
+                await WaitForPingAsync(pause.Length).InContext();
             }
         }
         finally
@@ -105,7 +106,8 @@ internal sealed class SilenceCheck(
         const string Cause = "the HSM no longer answers";
         var hsm = silent.Hsm!;
         var connections = watch.Connections.Where(connection => connection.Hsm == hsm);
-        if (hsm != hsms.Home || !state.Exists || Connector.IsPortClosed(failure) || isOverdue)
+        var isHomeWithState = hsm == hsms.Home && state.Exists;
+        if (!isHomeWithState || Connector.IsPortClosed(failure) || isOverdue)
         {
             hsms.Lose(hsm);
             connections.ToList().ForEach(connection => connection.GiveUp(Cause));

@@ -20,14 +20,14 @@ internal sealed class SilenceWatch : IAsyncDisposable
     private int _isRunning;
 
     // From Environment.TickCount64.
-    private long _lookedAt;
+    private long _checkedAt;
     private volatile bool _isDisposed;
 
     /// <param name="examine">Called for a silent connection. It is not called again for this connection before it has completed.</param>
     public SilenceWatch(Func<Connection, Task> examine, TimeProvider time)
     {
         _examine = examine;
-        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => CheckConnections(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The open connections, including retired ones that still have calls.</summary>
@@ -35,7 +35,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
 
     public void Add(Connection connection)
     {
-        connection.Calling = Begin;
+        connection.Calling = StartTimer;
         _connections[connection] = false;
         connection.Closed.UnsafeRegister((_, _) => _connections.TryRemove(connection, out _), null);
 
@@ -57,19 +57,20 @@ internal sealed class SilenceWatch : IAsyncDisposable
         }
     }
 
-    private void Begin()
+    private void StartTimer()
     {
         if (Volatile.Read(ref _isRunning) == 0 && Interlocked.Exchange(ref _isRunning, 1) == 0)
         {
-            Volatile.Write(ref _lookedAt, Environment.TickCount64);
+            Volatile.Write(ref _checkedAt, Environment.TickCount64);
             _timer.Change(Interval, Interval);
         }
     }
 
-    private void Look()
+    private void CheckConnections()
     {
         var now = Environment.TickCount64;
-        var passed = TimeSpan.FromMilliseconds(Math.Clamp(now - Interlocked.Exchange(ref _lookedAt, now), 0, 2 * Interval.TotalMilliseconds));
+        var lastCheck = Interlocked.Exchange(ref _checkedAt, now);
+        var passed = TimeSpan.FromMilliseconds(Math.Clamp(now - lastCheck, 0, 2 * Interval.TotalMilliseconds));
         foreach (var connection in Connections)
         {
             if (connection.AddSilence(passed) >= Suspicious && _connections.TryUpdate(connection, true, false))
@@ -85,7 +86,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
             Interlocked.Exchange(ref _isRunning, 0);
             if (HasCalls())
             {
-                Begin();
+                StartTimer();
             }
         }
     }

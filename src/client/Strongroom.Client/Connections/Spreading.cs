@@ -47,15 +47,13 @@ internal static class Spreading
                 or Ckr.AeadDecryptFailed;
 
     /// <summary>Finds the HSMs that are expected to answer sooner than the home.</summary>
-    /// <param name="hsms">The HSMs to choose from.</param>
-    /// <param name="home">The home.</param>
     /// <param name="isHomeAway">Whether a call at home would wait for a connection or for a silent HSM.</param>
     /// <param name="inFlight">Returns the number of calls in flight at an HSM.</param>
     /// <returns>The best HSM that has a connection, and an even better one that has none. Each can be null.</returns>
     public static (KnownHsm? Connected, KnownHsm? Unconnected) Choose(KnownHsms hsms, KnownHsm home, bool isHomeAway, Func<KnownHsm, int> inFlight)
     {
-        var atHome = isHomeAway ? double.MaxValue : Expect(home);
-        (KnownHsm? Hsm, double Time) connected = (null, atHome);
+        var timeAtHome = isHomeAway ? double.MaxValue : ExpectedTime(home);
+        (KnownHsm? Hsm, double Time) connected = (null, timeAtHome);
         var unconnected = connected;
         foreach (var hsm in hsms.All)
         {
@@ -64,12 +62,13 @@ internal static class Spreading
                 continue;
             }
 
-            var time = Expect(hsm) + AwayBias;
-            if (hsm.Connections.Pick() is null)
+            var time = ExpectedTime(hsm) + AwayBias;
+            var isConnected = hsm.Connections.Pick() is not null;
+            if (!isConnected && time + UnconnectedBias < unconnected.Time)
             {
-                unconnected = time + UnconnectedBias < unconnected.Time ? (hsm, time + UnconnectedBias) : unconnected;
+                unconnected = (hsm, time + UnconnectedBias);
             }
-            else if (time < connected.Time)
+            else if (isConnected && time < connected.Time)
             {
                 connected = (hsm, time);
             }
@@ -78,6 +77,6 @@ internal static class Spreading
         return (connected.Hsm, unconnected.Time < connected.Time ? unconnected.Hsm : null);
 
         // An HSM without measurements counts as being as fast as the home.
-        double Expect(KnownHsm hsm) => (hsm.Pace.IsKnown ? hsm.Pace : home.Pace).Expect(inFlight(hsm)) + (hsms.IsNear(hsm) ? 0 : OtherZoneBias);
+        double ExpectedTime(KnownHsm hsm) => (hsm.Pace.IsKnown ? hsm.Pace : home.Pace).Expect(inFlight(hsm)) + (hsms.IsNear(hsm) ? 0 : OtherZoneBias);
     }
 }

@@ -10,7 +10,7 @@ namespace Strongroom.Client.Keys;
 /// <param name="Oid">Object identifier for a DigestInfo.</param>
 internal sealed record Hashes(ulong Mechanism, ulong Mgf, int Size, string Oid)
 {
-    private static readonly Dictionary<string, Hashes> Known = new()
+    private static readonly Dictionary<string, Hashes> ByName = new()
     {
         ["SHA1"] = new(Ckm.Sha1, Ckg.Mgf1Sha1, 20, "1.3.14.3.2.26"),
         ["SHA256"] = new(Ckm.Sha256, Ckg.Mgf1Sha256, 32, "2.16.840.1.101.3.4.2.1"),
@@ -20,7 +20,7 @@ internal sealed record Hashes(ulong Mechanism, ulong Mgf, int Size, string Oid)
 
     /// <exception cref="CryptographicException">HSMs do not support this hash with RSA.</exception>
     public static Hashes Of(HashAlgorithmName name) =>
-        name.Name is { } known && Known.TryGetValue(known, out var hash)
+        name.Name is { } text && ByName.TryGetValue(text, out var hash)
             ? hash
             : throw new CryptographicException($"The hash {name.Name} can't be used with a key in an HSM.");
 

@@ -29,7 +29,7 @@ public sealed class HsmAesGcm
     /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
     /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> EncryptAsync(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>
-        OwnThreads.CallAsync(() => _key.PerformAsync(Use.Encrypt, With(associatedData), plaintext, cancel));
+        OwnThreads.CallAsync(() => _key.PerformAsync(Use.Encrypt, GcmWith(associatedData), plaintext, cancel));
 
     /// <summary>Decrypts the result of <see cref="EncryptAsync"/>.</summary>
     /// <exception cref="AuthenticationTagMismatchException">The ciphertext was changed, or belongs to another key or to other associated data.</exception>
@@ -40,7 +40,7 @@ public sealed class HsmAesGcm
 
     /// <summary>See <see cref="EncryptAsync"/>.</summary>
     public byte[] Encrypt(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default) =>
-        OwnThreads.Block(() => _key.PerformAsync(Use.Encrypt, With(associatedData), plaintext, default));
+        OwnThreads.Block(() => _key.PerformAsync(Use.Encrypt, GcmWith(associatedData), plaintext, default));
 
     /// <summary>See <see cref="DecryptAsync"/>.</summary>
     public byte[] Decrypt(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default) =>
@@ -57,11 +57,11 @@ public sealed class HsmAesGcm
 
         if (associatedData.Length > ProtocolLimits.Data - ciphertext.Length)
         {
-            return _key.DecryptInPartsAsync(With(associatedData), ciphertext, cancel);
+            return _key.DecryptInPartsAsync(GcmWith(associatedData), ciphertext, cancel);
         }
 
-        return _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
+        return _key.PerformAsync(Use.Decrypt, GcmWith(associatedData), ciphertext, cancel);
     }
 
-    private static WireMechanism With(ReadOnlyMemory<byte> associatedData) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);
+    private static WireMechanism GcmWith(ReadOnlyMemory<byte> associatedData) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);
 }

@@ -54,7 +54,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
     )
     {
         using var hash = IncrementalHash.CreateHash(hashAlgorithm);
-        return Finish(hash, otherPartyPublicKey, secretPrepend, secretAppend);
+        return HashAgreedSecret(hash, otherPartyPublicKey, secretPrepend, secretAppend);
     }
 
     public override byte[] DeriveKeyFromHmac(
@@ -73,7 +73,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         }
 
         using var hash = IncrementalHash.CreateHMAC(hashAlgorithm, hmacKey);
-        return Finish(hash, otherPartyPublicKey, secretPrepend, secretAppend);
+        return HashAgreedSecret(hash, otherPartyPublicKey, secretPrepend, secretAppend);
     }
 
     protected override void Dispose(bool disposing)
@@ -86,7 +86,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         base.Dispose(disposing);
     }
 
-    private byte[] Finish(IncrementalHash hash, ECDiffieHellmanPublicKey other, byte[]? before, byte[]? after)
+    private byte[] HashAgreedSecret(IncrementalHash hash, ECDiffieHellmanPublicKey other, byte[]? before, byte[]? after)
     {
         var secret = DeriveRawSecretAgreement(other);
         hash.AppendData(before ?? []);

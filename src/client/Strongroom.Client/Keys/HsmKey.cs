@@ -18,56 +18,29 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         );
 
     public Task<byte[]> PerformAsync(Use use, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
-        UseAsync(use, mechanism, session => session.PerformAsync(use, mechanism, handle, data, cancel), static reply => Take(reply.Data), cancel);
+        UseAsync(use, mechanism, session => session.PerformAsync(use, mechanism, handle, data, cancel), static reply => CopyAndClear(reply.Data), cancel);
 
     /// <summary>Decrypts a ciphertext that does not fit into one request.</summary>
     public Task<byte[]> DecryptInPartsAsync(WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
-        UseAsync(
-            Use.Decrypt,
-            mechanism,
-            async shared =>
-            {
-                var giveUp = new Deadline(shared.Client.ReachWithin);
-                try
-                {
-                    return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).InContext();
-                }
-                catch (Exception lost)
-                    when (lost is HsmRefusedException { Rv: Ckr.OperationNotInitialized }
-                        || (lost is HsmUnreachableException { MayHaveTakenEffect: true } && !giveUp.IsOver)
-                    )
-                {
-                    // Another HSM can't continue the operation, so it starts again.
-                    return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).InContext();
-                }
-            },
-            cancel
-        );
+        UseAsync(Use.Decrypt, mechanism, session => DecryptWithRetryAsync(session.Client, mechanism, data, cancel), cancel);
 
     /// <param name="length">In bytes.</param>
     public Task<byte[]> DeriveSecretAsync(WireMechanism mechanism, ulong length, CancellationToken cancel) =>
-        UseAsync(
-            Use.Derive,
-            mechanism,
-            async session =>
-            {
-                try
-                {
-                    return Take(
-                        (
-                            await session
-                                .Client.CallAsync<DeriveSecretRequest, DeriveSecretReply>(new(session.Id, mechanism, handle, length), cancel)
-                                .InContext()
-                        ).Secret
-                    );
-                }
-                catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
-                {
-                    return await DeriveInStepsAsync(session, mechanism, length).WaitAsync(cancel).InContext();
-                }
-            },
-            cancel
-        );
+        UseAsync(Use.Derive, mechanism, session => DeriveAsync(session, mechanism, length, cancel), cancel);
+
+    private async Task<byte[]> DeriveAsync(HsmSession session, WireMechanism mechanism, ulong length, CancellationToken cancel)
+    {
+        try
+        {
+            var request = new DeriveSecretRequest(session.Id, mechanism, handle, length);
+            var reply = await session.Client.CallAsync<DeriveSecretRequest, DeriveSecretReply>(request, cancel).InContext();
+            return CopyAndClear(reply.Secret);
+        }
+        catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
+        {
+            return await DeriveInStepsAsync(session, mechanism, length).WaitAsync(cancel).InContext();
+        }
+    }
 
     // For HSMs before 0.7.0. It can't be cancelled, because the secret would stay in the HSM.
     private async Task<byte[]> DeriveInStepsAsync(HsmSession session, WireMechanism mechanism, ulong length)
@@ -84,14 +57,30 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         var secret = await session.DeriveKeyAsync(mechanism, handle, template).InContext();
         try
         {
-            return Take(
-                (await session.GetAttributesAsync(secret, [Cka.Value]).InContext())[0].Value
-                    ?? throw new CryptographicException("The HSM did not return the agreed secret.")
-            );
+            var attributes = await session.GetAttributesAsync(secret, [Cka.Value]).InContext();
+            var value = attributes[0].Value ?? throw new CryptographicException("The HSM did not return the agreed secret.");
+            return CopyAndClear(value);
         }
         finally
         {
             await session.DestroyObjectAsync(secret).InContext();
+        }
+    }
+
+    private async Task<byte[]> DecryptWithRetryAsync(HsmClient client, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        var giveUp = new Deadline(client.ReachWithin);
+        try
+        {
+            return await DecryptInPartsAsync(client, mechanism, data, cancel).InContext();
+        }
+        catch (Exception lost)
+            when (lost is HsmRefusedException { Rv: Ckr.OperationNotInitialized }
+                || (lost is HsmUnreachableException { MayHaveTakenEffect: true } && !giveUp.IsOver)
+            )
+        {
+            // Another HSM can't continue the operation, so it starts again.
+            return await DecryptInPartsAsync(client, mechanism, data, cancel).InContext();
         }
     }
 
@@ -105,18 +94,19 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         try
         {
             await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, Decrypt, mechanism, handle), cancel).InContext();
-            FinishReply last;
+            FinishReply finished;
             do
             {
-                for (var at = 0; at < data.Length; at += ProtocolLimits.Data)
+                for (var offset = 0; offset < data.Length; offset += ProtocolLimits.Data)
                 {
-                    var part = data[at..Math.Min(data.Length, at + ProtocolLimits.Data)];
-                    Keep((await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, Decrypt, part), cancel).InContext()).Data);
+                    var part = data[offset..Math.Min(data.Length, offset + ProtocolLimits.Data)];
+                    var updated = await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, Decrypt, part), cancel).InContext();
+                    AppendPlaintext(updated.Data);
                 }
 
-                last = await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, Decrypt), cancel).InContext();
-                Keep(last.Data);
-            } while (last.Again);
+                finished = await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, Decrypt), cancel).InContext();
+                AppendPlaintext(finished.Data);
+            } while (finished.Again);
 
             return plaintext.Written.ToArray();
         }
@@ -126,14 +116,13 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
             _ = CloseAsync(session);
         }
 
-        void Keep(ReadOnlyMemory<byte> output) => System.Buffers.BuffersExtensions.Write(plaintext, output.Span);
+        void AppendPlaintext(ReadOnlyMemory<byte> output) => System.Buffers.BuffersExtensions.Write(plaintext, output.Span);
     }
 
     // The caller does not wait for this, because it takes long during an outage.
     private static async Task CloseAsync(HsmSession session) => await session.DisposeAsync().AsTask().InContextQuietly();
 
-    // Copies a part of a reply, and clears it there.
-    private static byte[] Take(ReadOnlyMemory<byte> output)
+    private static byte[] CopyAndClear(ReadOnlyMemory<byte> output)
     {
         var copy = output.ToArray();
         CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(output).Span);
@@ -143,12 +132,12 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
     private Task<byte[]> UseAsync(Use use, WireMechanism mechanism, Func<HsmSession, Task<byte[]>> ask, CancellationToken cancel) =>
         UseAsync(use, mechanism, ask, static output => output, cancel);
 
-    private Task<byte[]> UseAsync<T>(Use use, WireMechanism mechanism, Func<HsmSession, Task<T>> ask, Func<T, byte[]> output, CancellationToken cancel) =>
+    private Task<byte[]> UseAsync<T>(Use use, WireMechanism mechanism, Func<HsmSession, Task<T>> ask, Func<T, byte[]> outputOf, CancellationToken cancel) =>
         Telemetry.MeasureAsync(Enum.GetName(use)!, label, async () =>
         {
             try
             {
-                return output(await login.AskAsync(ask, cancel).InContext());
+                return outputOf(await login.AskAsync(ask, cancel).InContext());
             }
             catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
             {

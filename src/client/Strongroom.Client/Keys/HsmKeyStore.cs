@@ -21,7 +21,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <param name="user">Name of a crypto user.</param>
     /// <param name="readPassword">Called for each login, so the password can change while the program runs. A wrong password counts as one wrong attempt.</param>
     public HsmKeyStore(HsmClientOptions options, string user, Func<CancellationToken, ValueTask<string>> readPassword)
-        : this(new StandingLogin(ClientFor(options), user, cancel => ReadAsync(readPassword, cancel)))
+        : this(new StandingLogin(ClientFor(options), user, cancel => ReadPasswordAsync(readPassword, cancel)))
     {
         ArgumentNullException.ThrowIfNull(user);
         ArgumentNullException.ThrowIfNull(readPassword);
@@ -106,7 +106,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.Rsa(label, keySize), cancel),
-            async key => Require(await RsaAsync(key).InContext(), key, $"{keySize} bits", rsa => $"{rsa.KeySize} bits"),
+            async key => RequireShape(await RsaAsync(key).InContext(), key, $"{keySize} bits", rsa => $"{rsa.KeySize} bits"),
             cancel
         );
 
@@ -117,7 +117,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDsa(label, curve), cancel),
-            async key => Require(await ECDsaAsync(key).InContext(), key, CurveOf(curve), own => CurveOf(own.ExportParameters(false).Curve)),
+            async key => RequireShape(await ECDsaAsync(key).InContext(), key, CurveText(curve), ec => CurveText(ec.ExportParameters(false).Curve)),
             cancel
         );
 
@@ -128,7 +128,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel),
-            async key => Require(await ECDiffieHellmanAsync(key).InContext(), key, CurveOf(curve), own => CurveOf(own.ExportParameters(false).Curve)),
+            async key => RequireShape(await ECDiffieHellmanAsync(key).InContext(), key, CurveText(curve), ec => CurveText(ec.ExportParameters(false).Curve)),
             cancel
         );
 
@@ -159,7 +159,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <param name="key">A key of this key store.</param>
     /// <exception cref="KeyNotFoundException">The key has no certificate.</exception>
     public Task<X509Certificate2> GetCertificateAsync(AsymmetricAlgorithm key, CancellationToken cancel = default) =>
-        CallAsync("GetCertificate", Behind(key).Label, () => _certificates.GetAsync(Behind(key), cancel), cancel);
+        CallAsync("GetCertificate", HsmKeyOf(key).Label, () => _certificates.GetAsync(HsmKeyOf(key), cancel), cancel);
 
     /// <summary>Stores the certificate of a key in the cluster, and deletes the one that the user has stored before.</summary>
     /// <param name="key">A key of this key store.</param>
@@ -167,7 +167,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     public Task SetCertificateAsync(AsymmetricAlgorithm key, X509Certificate2 certificate, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(certificate);
-        return CallAsync("SetCertificate", Behind(key).Label, () => _certificates.SetAsync(Behind(key), certificate, cancel), cancel);
+        return CallAsync("SetCertificate", HsmKeyOf(key).Label, () => _certificates.SetAsync(HsmKeyOf(key), certificate, cancel), cancel);
     }
 
     /// <summary>Succeeds if an HSM serves and the user is logged in. It leaves no entry in the audit log.</summary>
@@ -190,7 +190,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             async () =>
             {
                 var found = await _labelled.FindAllAsync(handle, new(label, HsmKeyKind.Aes), cancel).InContext();
-                return Array.ConvertAll(found, one => new HsmAesGcm(new HsmKey(_login, one, label)));
+                return Array.ConvertAll(found, keyHandle => new HsmAesGcm(new HsmKey(_login, keyHandle, label)));
             },
             cancel
         );
@@ -199,20 +199,21 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
         new((options ?? throw new ArgumentNullException(nameof(options))) with { HasOwnThreads = true });
 
     // A file that is being replaced can be empty for a moment. That must not count as a wrong attempt.
-    private static async ValueTask<byte[]> ReadAsync(Func<CancellationToken, ValueTask<string>> readPassword, CancellationToken cancel) =>
-        await readPassword(cancel).InContext() is { Length: > 0 } password
-            ? Encoding.UTF8.GetBytes(password)
-            : throw new InvalidOperationException("it is empty");
+    private static async ValueTask<byte[]> ReadPasswordAsync(Func<CancellationToken, ValueTask<string>> readPassword, CancellationToken cancel)
+    {
+        var password = await readPassword(cancel).InContext();
+        return string.IsNullOrEmpty(password) ? throw new InvalidOperationException("it is empty") : Encoding.UTF8.GetBytes(password);
+    }
 
-    private static HsmKey Behind(AsymmetricAlgorithm key) =>
+    private static HsmKey HsmKeyOf(AsymmetricAlgorithm key) =>
         (key as HsmRsa)?.Key
         ?? (key as HsmECDsa)?.Key
         ?? (key as HsmECDiffieHellman)?.Key
         ?? throw new ArgumentException("The key is not in the HSMs.", nameof(key));
 
-    private static string CurveOf(ECCurve curve) => $"the curve {curve.Oid.Value}";
+    private static string CurveText(ECCurve curve) => $"the curve {curve.Oid.Value}";
 
-    private static T Require<T>(T found, HsmKey key, string wanted, Func<T, string> describe)
+    private static T RequireShape<T>(T found, HsmKey key, string wanted, Func<T, string> describe)
         where T : AsymmetricAlgorithm
     {
         var actual = describe(found);
@@ -243,7 +244,13 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 
     // Reading the public key is not cancelled. The call may have created the key, and must then return it.
     private Task<T> KeyAsync<T>(string operation, string label, Func<Task<ulong>> find, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
-        CallAsync(operation, label, async () => await read(new HsmKey(_login, await find().InContext(), label)).InContext(), cancel);
+        CallAsync(operation, label, () => FindAndReadAsync(label, find, read), cancel);
+
+    private async Task<T> FindAndReadAsync<T>(string label, Func<Task<ulong>> find, Func<HsmKey, Task<T>> read)
+    {
+        var handle = await find().InContext();
+        return await read(new HsmKey(_login, handle, label)).InContext();
+    }
 
     private static Task<HsmAesGcm> AesAsync(HsmKey key) => Task.FromResult(new HsmAesGcm(key));
 
@@ -260,8 +267,9 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     // Reads the public key from the private key object, because any user can create a public key with the same label.
     private async Task<ECParameters> ReadCurveKeyAsync(HsmKey key)
     {
-        using var read = ECDsa.Create();
-        read.ImportSubjectPublicKeyInfo((await _login.ReadAsync(key.Handle, [Cka.PublicKeyInfo], default).InContext())[0], out _);
-        return read.ExportParameters(includePrivateParameters: false);
+        using var publicKey = ECDsa.Create();
+        var values = await _login.ReadAsync(key.Handle, [Cka.PublicKeyInfo], default).InContext();
+        publicKey.ImportSubjectPublicKeyInfo(values[0], out _);
+        return publicKey.ExportParameters(includePrivateParameters: false);
     }
 }

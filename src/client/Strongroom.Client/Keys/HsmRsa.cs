@@ -47,23 +47,19 @@ public sealed class HsmRsa : RSA
     {
         ArgumentNullException.ThrowIfNull(hash);
         ArgumentNullException.ThrowIfNull(padding);
-        var known = Hashes.Of(hashAlgorithm);
-        if (hash.Length != known.Size)
+        var digest = Hashes.Of(hashAlgorithm);
+        if (hash.Length != digest.Size)
         {
-            throw new CryptographicException($"A {hashAlgorithm.Name} digest has {known.Size} bytes, but this one has {hash.Length}.");
+            throw new CryptographicException($"A {hashAlgorithm.Name} digest has {digest.Size} bytes, but this one has {hash.Length}.");
         }
 
         if (padding.Mode == RSASignaturePaddingMode.Pss)
         {
-            return _key.PerformAsync(
-                Use.Sign,
-                new WireMechanism(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: (ulong)known.Size, Hash: known.Mechanism, Mgf: known.Mgf),
-                hash,
-                cancel
-            );
+            var pss = new WireMechanism(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: (ulong)digest.Size, Hash: digest.Mechanism, Mgf: digest.Mgf);
+            return _key.PerformAsync(Use.Sign, pss, hash, cancel);
         }
 
-        return _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), known.DigestInfo(hash), cancel);
+        return _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), digest.DigestInfo(hash), cancel);
     }
 
     public override bool VerifyHash(byte[] hash, byte[] signature, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>
@@ -88,13 +84,9 @@ public sealed class HsmRsa : RSA
             return _key.PerformAsync(Use.Decrypt, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), data, cancel);
         }
 
-        var known = Hashes.Of(padding.OaepHashAlgorithm);
-        return _key.PerformAsync(
-            Use.Decrypt,
-            new WireMechanism(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, Iv: ReadOnlyMemory<byte>.Empty, Hash: known.Mechanism, Mgf: known.Mgf),
-            data,
-            cancel
-        );
+        var digest = Hashes.Of(padding.OaepHashAlgorithm);
+        var oaep = new WireMechanism(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, Iv: ReadOnlyMemory<byte>.Empty, Hash: digest.Mechanism, Mgf: digest.Mgf);
+        return _key.PerformAsync(Use.Decrypt, oaep, data, cancel);
     }
 
     protected override void Dispose(bool disposing)

@@ -15,19 +15,20 @@ internal sealed class KeyCertificates(StandingLogin login)
 
     public async Task<X509Certificate2> GetAsync(HsmKey key, CancellationToken cancel)
     {
-        var (publicKey, id) = await DescribeAsync(key, cancel).InContext();
-        WireAttribute[][] searches =
-        [
-            OwnWith(key.Label),
-            [Class, KeyTemplate.Label(key.Label)],
-            .. id.Length > 0 ? new WireAttribute[][] { [Class, new(Cka.Id, id)] } : [],
-        ];
+        var (publicKey, id) = await ReadPublicKeyAndIdAsync(key, cancel).InContext();
+        List<WireAttribute[]> searches = [PrivateWithLabel(key.Label), [Class, KeyTemplate.Label(key.Label)]];
+        if (id.Length > 0)
+        {
+            searches.Add([Class, new(Cka.Id, id)]);
+        }
+
         foreach (var search in searches)
         {
             // Programs that store at the same time can leave several. Then all programs choose the same one.
-            if (await FindAsync(search, publicKey, cancel).InContext() is { Count: > 0 } found)
+            var found = await FindAsync(search, publicKey, cancel).InContext();
+            if (found.Count > 0)
             {
-                return X509CertificateLoader.LoadCertificate(found.MaxBy(one => (one.NotBefore, one.Handle)).Value);
+                return X509CertificateLoader.LoadCertificate(found.MaxBy(stored => (stored.NotBefore, stored.Handle)).Value);
             }
         }
 
@@ -37,7 +38,7 @@ internal sealed class KeyCertificates(StandingLogin login)
     /// <summary>The new certificate is stored before the old ones are deleted, so the key always has one.</summary>
     public async Task<bool> SetAsync(HsmKey key, X509Certificate2 certificate, CancellationToken cancel)
     {
-        var (publicKey, id) = await DescribeAsync(key, cancel).InContext();
+        var (publicKey, id) = await ReadPublicKeyAndIdAsync(key, cancel).InContext();
         if (!IsFor(certificate, publicKey))
         {
             throw new CryptographicException($"The certificate for {certificate.Subject} does not belong to the key with the label {key.Label}.");
@@ -47,7 +48,7 @@ internal sealed class KeyCertificates(StandingLogin login)
         serialNumber.WriteInteger(new BigInteger(certificate.SerialNumberBytes.Span, isBigEndian: true));
         WireAttribute[] template =
         [
-            .. OwnWith(key.Label),
+            .. PrivateWithLabel(key.Label),
             KeyTemplate.Flag(Cka.Token),
             KeyTemplate.Number(Cka.CertificateType, 0), // CKC_X_509
             new(Cka.Id, id),
@@ -68,13 +69,13 @@ internal sealed class KeyCertificates(StandingLogin login)
 
     /// <summary>Returns the certificates that this user has stored for a key.</summary>
     public async Task<ulong[]> FindOwnAsync(string label, byte[] publicKey, CancellationToken cancel) =>
-        [.. (await FindAsync(OwnWith(label), publicKey, cancel).InContext()).Select(one => one.Handle)];
+        [.. (await FindAsync(PrivateWithLabel(label), publicKey, cancel).InContext()).Select(stored => stored.Handle)];
 
-    private static WireAttribute[] OwnWith(string label) => [Class, KeyTemplate.Flag(Cka.Private), KeyTemplate.Label(label)];
+    private static WireAttribute[] PrivateWithLabel(string label) => [Class, KeyTemplate.Flag(Cka.Private), KeyTemplate.Label(label)];
 
     private static bool IsFor(X509Certificate2 certificate, byte[] publicKey) => certificate.PublicKey.ExportSubjectPublicKeyInfo().SequenceEqual(publicKey);
 
-    private async Task<(byte[] PublicKey, byte[] Id)> DescribeAsync(HsmKey key, CancellationToken cancel)
+    private async Task<(byte[] PublicKey, byte[] Id)> ReadPublicKeyAndIdAsync(HsmKey key, CancellationToken cancel)
     {
         var values = await login.ReadAsync(key.Handle, [Cka.PublicKeyInfo, Cka.Id], cancel).InContext();
         return (values[0], values[1]);
@@ -89,7 +90,10 @@ internal sealed class KeyCertificates(StandingLogin login)
             try
             {
                 using var certificate = value is null or [] ? null : X509CertificateLoader.LoadCertificate(value);
-                found.AddRange(certificate is not null && IsFor(certificate, publicKey) ? [(handle, certificate.NotBefore.ToUniversalTime(), value!)] : []);
+                if (certificate is not null && IsFor(certificate, publicKey))
+                {
+                    found.Add((handle, certificate.NotBefore.ToUniversalTime(), value!));
+                }
             }
             catch (CryptographicException)
             {

@@ -31,13 +31,8 @@ internal sealed class KeyCreation(StandingLogin login)
     private static async Task<ulong?> GenerateAsync(HsmSession session, KeyTemplate template, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        var request = new GenerateUniqueKeyRequest(
-            session.Id,
-            session.Client.NextCreation(),
-            new(template.Mechanism, 0),
-            template.OfKey(isUsable: true),
-            template.OfPublicKey
-        );
+        var key = template.OfKey(isUsable: true);
+        GenerateUniqueKeyRequest request = new(session.Id, session.Client.NextCreation(), new(template.Mechanism, 0), key, template.OfPublicKey);
         try
         {
             return (await session.Client.CallAsync<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(request, cancel).InContext()).Handle;
@@ -48,9 +43,9 @@ internal sealed class KeyCreation(StandingLogin login)
             using var deadline = new CancellationTokenSource(CancelWithin, OwnThreads.Time);
             var cancelling = session.Client.CallAsync<CancelCreationRequest, CancelCreationReply>(new(request.Creation), deadline.Token);
             await cancelling.InContextQuietly();
-            if (cancelling is { IsCompletedSuccessfully: true, Result.Handle: { } made })
+            if (cancelling is { IsCompletedSuccessfully: true, Result.Handle: { } createdHandle })
             {
-                return made;
+                return createdHandle;
             }
 
             throw;
@@ -61,16 +56,16 @@ internal sealed class KeyCreation(StandingLogin login)
     // own key, and permits its use. The others delete their keys, and look again. An attempt can't be cancelled, because its key would stay.
     private async Task<ulong?> TryInStepsAsync(KeyTemplate template, CancellationToken cancel)
     {
-        for (var attempt = 0; attempt < Attempts && (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count == 0; attempt++)
+        for (var attempt = 0; attempt < Attempts && await CountOwnKeysAsync(template, cancel).InContext() == 0; attempt++)
         {
-            var made = await login.AskAsync(session => GenerateUnusableAsync(session, template), cancel).InContext();
-            if ((await login.FindOwnAsync(template.Name.Search, CancellationToken.None).InContext()).Count == 1)
+            var handles = await login.AskAsync(session => GenerateUnusableAsync(session, template), cancel).InContext();
+            if (await CountOwnKeysAsync(template, CancellationToken.None).InContext() == 1)
             {
-                await login.DoAsync(session => session.SetAttributesAsync(made[0], template.Permitting(true)), CancellationToken.None).InContext();
-                return made[0];
+                await login.DoAsync(session => session.SetAttributesAsync(handles[0], template.Permitting(true)), CancellationToken.None).InContext();
+                return handles[0];
             }
 
-            foreach (var handle in made)
+            foreach (var handle in handles)
             {
                 await login.DestroyAsync(handle, CancellationToken.None).InContext();
             }
@@ -80,6 +75,9 @@ internal sealed class KeyCreation(StandingLogin login)
 
         return null;
     }
+
+    private async Task<int> CountOwnKeysAsync(KeyTemplate template, CancellationToken cancel) =>
+        (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count;
 
     private static async Task<ulong[]> GenerateUnusableAsync(HsmSession session, KeyTemplate template)
     {

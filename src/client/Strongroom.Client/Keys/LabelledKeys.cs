@@ -20,7 +20,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         try
         {
             return await login.FindOneAsync(name.Search, $"{name.Adjective} keys of this type with the label {name.Label}", cancel).InContext()
-                ?? throw Missing(name);
+                ?? throw KeyNotFound(name);
         }
         catch (HsmRefusedException several) when (several.Rv == Ckr.TemplateInconsistent)
         {
@@ -31,22 +31,28 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     /// <summary>Returns all keys with a name. The key with the handle comes first, even if it has another label now.</summary>
     public async Task<ulong[]> FindAllAsync(ulong? handle, KeyName name, CancellationToken cancel)
     {
-        var named = await login.FindAsync(name.Search, cancel).InContext();
-        if (handle is { } first && (named.Contains(first) || await login.TryReadAsync(first, [Cka.KeyType], cancel).InContext() is not null))
+        var withLabel = await login.FindAsync(name.Search, cancel).InContext();
+        if (handle is { } wanted && (withLabel.Contains(wanted) || await login.TryReadAsync(wanted, [Cka.KeyType], cancel).InContext() is not null))
         {
-            return [first, .. named.Where(other => other != first)];
+            return [wanted, .. withLabel.Where(other => other != wanted)];
         }
 
-        return [.. named];
+        return [.. withLabel];
     }
 
     // The search only saves the time to generate a key. The HSM checks the label again when it stores the key.
-    public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel) =>
-        (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count == 0 && await _creation.TryAsync(template, cancel).InContext() is { } made
-            ? made
-            : throw new CryptographicException(
-                $"The user already has a {template.Name.Adjective} key of this type with the label {template.Name.Label}. Choose another label, or delete that key first."
-            );
+    public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel)
+    {
+        var existing = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
+        if (existing.Count == 0 && await _creation.TryAsync(template, cancel).InContext() is { } created)
+        {
+            return created;
+        }
+
+        throw new CryptographicException(
+            $"The user already has a {template.Name.Adjective} key of this type with the label {template.Name.Label}. Choose another label, or delete that key first."
+        );
+    }
 
     /// <summary>Ignores shared keys. Otherwise another user could choose the program's key by sharing one first.</summary>
     public async Task<ulong> GetOrCreateAsync(KeyTemplate template, CancellationToken cancel)
@@ -54,21 +60,21 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         RequireLabel(template.Name.Label);
         for (var attempt = 1; ; attempt++)
         {
-            var own = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
-            if (own is [var only] && await login.TryReadAsync(only, template.Uses, cancel).InContext() is { } uses && uses.Any(use => use is [not 0]))
+            var ownKeys = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
+            if (ownKeys is [var only] && await PermitsAnyAsync(only, template.Uses, cancel).InContext())
             {
                 return only;
             }
 
-            if (own is [] && await _creation.TryAsync(template, cancel).InContext() is { } made)
+            if (ownKeys is [] && await _creation.TryAsync(template, cancel).InContext() is { } created)
             {
-                return made;
+                return created;
             }
 
             if (attempt == Attempts)
             {
-                throw own.Count > 1
-                    ? Several(template.Name, own.Count)
+                throw ownKeys.Count > 1
+                    ? TooManyKeys(template.Name, ownKeys.Count)
                     : new CryptographicException($"The user's key with the label {template.Name.Label} does not permit this use. Choose another label.");
             }
 
@@ -96,23 +102,27 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
     {
         RequireLabel(name.Label);
-        var own = await login.FindOwnAsync(name.Search, cancel).InContext();
-        var handle = own is [var only] ? only : throw (own is [] ? Missing(name) : Several(name, own.Count));
-        var publicKey = (await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() ?? throw Missing(name))[0];
+        var ownKeys = await login.FindOwnAsync(name.Search, cancel).InContext();
+        if (ownKeys is not [var handle])
+        {
+            throw ownKeys is [] ? KeyNotFound(name) : TooManyKeys(name, ownKeys.Count);
+        }
+
+        var publicKey = await TryReadPublicKeyAsync(handle, cancel).InContext() ?? throw KeyNotFound(name);
         List<ulong> companions = [];
         if (name.Class == Cko.PrivateKey)
         {
             companions.AddRange(await certificates.FindOwnAsync(name.Label, publicKey, cancel).InContext());
             foreach (var other in await login.FindOwnAsync(name.SearchFor(Cko.PublicKey), cancel).InContext())
             {
-                companions.AddRange(
-                    await login.TryReadAsync(other, [Cka.PublicKeyInfo], cancel).InContext() is [var info] && info.SequenceEqual(publicKey) ? [other] : []
-                );
+                if (await TryReadPublicKeyAsync(other, cancel).InContext() is { } otherKey && otherKey.SequenceEqual(publicKey))
+                {
+                    companions.Add(other);
+                }
             }
         }
 
         await DestroyAsync(handle, companions, cancel).InContext();
-
         return true;
     }
 
@@ -124,10 +134,12 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         {
             foreach (var handle in await login.FindOwnAsync([KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)], cancel).InContext())
             {
-                var companions =
-                    objectClass == Cko.PrivateKey && await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() is [var publicKey]
-                        ? await certificates.FindOwnAsync(label, publicKey, cancel).InContext()
-                        : [];
+                ulong[] companions = [];
+                if (objectClass == Cko.PrivateKey && await TryReadPublicKeyAsync(handle, cancel).InContext() is { } publicKey)
+                {
+                    companions = await certificates.FindOwnAsync(label, publicKey, cancel).InContext();
+                }
+
                 await DestroyAsync(handle, companions, cancel).InContext();
                 isFound = true;
             }
@@ -135,6 +147,12 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
 
         return isFound ? true : throw new KeyNotFoundException($"The user has no key with the label {label}.");
     }
+
+    private async Task<byte[]?> TryReadPublicKeyAsync(ulong key, CancellationToken cancel) =>
+        (await login.TryReadAsync(key, [Cka.PublicKeyInfo], cancel).InContext())?[0];
+
+    private async Task<bool> PermitsAnyAsync(ulong key, ulong[] uses, CancellationToken cancel) =>
+        await login.TryReadAsync(key, uses, cancel).InContext() is { } flags && flags.Any(flag => flag is [not 0]);
 
     // The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.
     private async Task DestroyAsync(ulong key, IEnumerable<ulong> companions, CancellationToken cancel)
@@ -149,8 +167,8 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     // An empty label usually comes from a missing setting, and would match all keys without a label.
     private static void RequireLabel(string label) => ArgumentException.ThrowIfNullOrEmpty(label);
 
-    private static KeyNotFoundException Missing(KeyName name) => new($"The user has no {name.Adjective} key of this type with the label {name.Label}.");
+    private static KeyNotFoundException KeyNotFound(KeyName name) => new($"The user has no {name.Adjective} key of this type with the label {name.Label}.");
 
-    private static CryptographicException Several(KeyName name, int count) =>
+    private static CryptographicException TooManyKeys(KeyName name, int count) =>
         new($"The user has {count} {name.Adjective} keys of this type with the label {name.Label}. Change the label of all but one of them.");
 }

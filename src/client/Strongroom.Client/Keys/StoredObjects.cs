@@ -6,12 +6,11 @@ namespace Strongroom.Client.Keys;
 internal static class StoredObjects
 {
     /// <summary>Returns the values of attributes. A value is empty if the object does not have it.</summary>
-    public static async Task<byte[][]> ReadAsync(this StandingLogin login, ulong handle, ulong[] types, CancellationToken cancel) =>
-        [
-            .. (await login.AskAsync(session => session.GetAttributesAsync(handle, types, cancel), cancel).InContext()).Select(result =>
-                result.Value?.ToArray() ?? []
-            ),
-        ];
+    public static async Task<byte[][]> ReadAsync(this StandingLogin login, ulong handle, ulong[] types, CancellationToken cancel)
+    {
+        var results = await login.AskAsync(session => session.GetAttributesAsync(handle, types, cancel), cancel).InContext();
+        return [.. results.Select(result => result.Value?.ToArray() ?? [])];
+    }
 
     /// <summary>Like <see cref="ReadAsync"/>. Returns null if another program has just deleted the object.</summary>
     public static async Task<byte[][]?> TryReadAsync(this StandingLogin login, ulong handle, ulong[] types, CancellationToken cancel)
@@ -20,7 +19,7 @@ internal static class StoredObjects
         {
             return await login.ReadAsync(handle, types, cancel).InContext();
         }
-        catch (HsmRefusedException gone) when (gone.Rv == Ckr.ObjectHandleInvalid)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ObjectHandleInvalid)
         {
             return null;
         }
@@ -33,7 +32,7 @@ internal static class StoredObjects
         {
             await login.DoAsync(session => session.DestroyObjectAsync(handle, cancel), cancel).InContext();
         }
-        catch (HsmRefusedException gone) when (gone.Rv == Ckr.ObjectHandleInvalid)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ObjectHandleInvalid)
         {
             // The object is already deleted.
         }

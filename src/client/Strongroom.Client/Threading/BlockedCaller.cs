@@ -16,7 +16,7 @@ internal sealed class BlockedCaller
     private static AutoResetEvent? _eventOfThread;
 
     // Threads of the pool wait for a task, because the pool then starts another thread. Other threads avoid the spinning of that wait.
-    private readonly TaskCompletionSource? _ofPool = Thread.CurrentThread.IsThreadPoolThread ? new() : null;
+    private readonly TaskCompletionSource? _poolSignal = Thread.CurrentThread.IsThreadPoolThread ? new() : null;
     private readonly AutoResetEvent _event = _eventOfThread ??= new(false);
 
     // The waker or HasLeft, whichever was written last. The second writer calls Awake.
@@ -43,13 +43,13 @@ internal sealed class BlockedCaller
         {
             waker?.Awake();
         }
-        else if (_ofPool is null)
+        else if (_poolSignal is null)
         {
             _event.Set();
         }
         else
         {
-            _ofPool.SetResult();
+            _poolSignal.SetResult();
         }
     }
 
@@ -58,13 +58,13 @@ internal sealed class BlockedCaller
     {
         try
         {
-            if (_ofPool is null)
+            if (_poolSignal is null)
             {
                 _event.WaitOne();
             }
             else
             {
-                _ofPool.Task.Wait();
+                _poolSignal.Task.Wait();
             }
         }
         finally

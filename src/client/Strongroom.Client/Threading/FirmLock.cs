@@ -11,7 +11,8 @@ internal readonly ref struct FirmLock
     public FirmLock(object monitor)
     {
         _monitor = monitor;
-        for (var isInterrupted = false; ; isInterrupted = true)
+        var isInterrupted = false;
+        while (true)
         {
             try
             {
@@ -23,7 +24,10 @@ internal readonly ref struct FirmLock
 
                 return;
             }
-            catch (ThreadInterruptedException) { }
+            catch (ThreadInterruptedException)
+            {
+                isInterrupted = true;
+            }
         }
     }
 

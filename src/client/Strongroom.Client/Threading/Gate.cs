@@ -13,7 +13,9 @@ internal sealed class Gate
     {
         lock (_waiting)
         {
-            return !_isHeld && (_isHeld = true);
+            var wasFree = !_isHeld;
+            _isHeld = true;
+            return wasFree;
         }
     }
 

@@ -156,17 +156,22 @@ internal sealed class OwnThreads : SynchronizationContext
     private void Serve()
     {
         SetSynchronizationContext(this);
-        for (var isNew = true; RunNext(isNew); isNew = false) { }
+        var isNewThread = true;
+        while (RunNext(isNewThread))
+        {
+            isNewThread = false;
+        }
     }
 
     // Returns false if no work has come for a long time.
-    private bool RunNext(bool isNew)
+    private bool RunNext(bool isNewThread)
     {
         (SendOrPostCallback Run, object? State) next;
         lock (_work)
         {
-            _isWaking &= !isNew;
-            for (var isWoken = true; !_work.TryDequeue(out next); _isWaking = false)
+            _isWaking &= !isNewThread;
+            var isWoken = true;
+            while (!_work.TryDequeue(out next))
             {
                 if (!isWoken)
                 {
@@ -176,6 +181,7 @@ internal sealed class OwnThreads : SynchronizationContext
                 _idle++;
                 isWoken = Monitor.Wait(_work, IdleLifetime);
                 _idle--;
+                _isWaking = false;
             }
 
             WakeOne();

@@ -11,7 +11,7 @@ internal sealed class OwnTimers : TimeProvider
     private bool _isWatched;
 
     // All times are from Environment.TickCount64.
-    private long _nextLook = Never;
+    private long _nextDue = Never;
 
     public static OwnTimers Shared { get; } = new();
 
@@ -29,17 +29,17 @@ internal sealed class OwnTimers : TimeProvider
             while (_running.Count > 0)
             {
                 var now = Environment.TickCount64;
-                _nextLook = Never;
+                _nextDue = Never;
                 foreach (var timer in _running)
                 {
-                    _nextLook = Math.Min(_nextLook, timer.FireIfDue(now));
+                    _nextDue = Math.Min(_nextDue, timer.FireIfDue(now));
                 }
 
-                Monitor.Wait(_running, _running.Count == 0 ? 0 : (int)Math.Min(_nextLook - now, int.MaxValue));
+                Monitor.Wait(_running, _running.Count == 0 ? 0 : (int)Math.Min(_nextDue - now, int.MaxValue));
             }
 
             _isWatched = false;
-            _nextLook = Never;
+            _nextDue = Never;
         }
     }
 
@@ -51,9 +51,9 @@ internal sealed class OwnTimers : TimeProvider
             _isWatched = true;
             OwnThreads.Queue(_ => Watch(), null);
         }
-        else if (due < _nextLook)
+        else if (due < _nextDue)
         {
-            _nextLook = due;
+            _nextDue = due;
             Monitor.Pulse(_running);
         }
     }
@@ -88,7 +88,10 @@ internal sealed class OwnTimers : TimeProvider
             {
                 OwnThreads.Queue(callback.Invoke, state);
                 _due = _period > 0 ? now + _period : Never;
-                _ = _period > 0 || timers._running.Remove(this);
+                if (_period <= 0)
+                {
+                    timers._running.Remove(this);
+                }
             }
 
             return _due;

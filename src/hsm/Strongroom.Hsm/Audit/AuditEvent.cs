@@ -34,4 +34,7 @@ public ref struct AuditEvent
 
     /// <summary>Further details. They must not contain secrets or data that a caller sent.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>Returns an event of the HSM itself.</summary>
+    internal static AuditEvent OfHsm(AuditOperation operation, string? detail = null) => new DetailEvent(operation).Of(AuditSubject.Hsm, Rv.Ok, detail);
 }

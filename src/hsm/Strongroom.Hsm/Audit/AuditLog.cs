@@ -25,9 +25,9 @@ public sealed class AuditLog : IAsyncDisposable
     private readonly PassedTime _passed;
     private readonly SemaphoreSlim _wake = new(0);
     private readonly CancellationTokenSource _stop = new();
-    private readonly Task _keeping;
+    private readonly Task _maintenance;
     private readonly Lazy<Task<IReadOnlyDictionary<ulong, DateTimeOffset>>> _earlierGcmKeys;
-    private Task _storing = Task.CompletedTask;
+    private Task _headStoring = Task.CompletedTask;
     private long _refused;
 
     private AuditLog(AuditOptions options, IAuditSigner signer, IAuditHeadKeeper keeper, SegmentDirectory directory)
@@ -36,23 +36,23 @@ public sealed class AuditLog : IAsyncDisposable
         _directory = directory;
         _damage = new LogDamage(options.Notice);
         _passed = options.Passed ?? new PassedTime(null, options.Clock, BootClock.System);
-        var known = keeper.Newest;
-        var found = LogRecovery.Read(options.Directory, known);
-        if (!found.StoppedCleanly)
+        var storedHead = keeper.Newest;
+        var recovery = LogRecovery.Read(options.Directory, storedHead);
+        if (!recovery.StoppedCleanly)
         {
             directory.WriteNewestAgain();
         }
 
-        directory.TakeStock();
-        _writer = new LogWriter(options, signer, directory, _damage, found, known, () => _wake.Release());
+        directory.AddExistingSegments();
+        _writer = new LogWriter(options, signer, directory, _damage, recovery, storedHead, () => _wake.Release());
         _heads = new LogHeads(options, signer, keeper, _writer);
         _reader = new LogReader(options.Directory, _writer);
         _alarms = new RoomAlarms(options, _writer);
         _cuts = new RoomCuts(options, directory, _writer);
         _sync = new GroupSync(_writer.MakeDurable);
         _earlierGcmKeys = new(() => Task.Run(() => EarlierGcmKeys.Read(options.Directory, _stop.Token)));
-        LogFindings(found, known);
-        _keeping = Task.Run(KeepAsync);
+        LogFindings(recovery, storedHead);
+        _maintenance = Task.Run(MaintainAsync);
     }
 
     /// <summary>Opens the log of an HSM: recovers the log of the previous run, and starts a new segment.</summary>
@@ -63,14 +63,8 @@ public sealed class AuditLog : IAsyncDisposable
         try
         {
             var log = new AuditLog(options, signer, keeper, directory);
-            await log.RecordAsync(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.Start,
-                    Subject = AuditSubject.Hsm,
-                    Detail = options.Version.Length > 0 ? $"version {options.Version}" : null,
-                }
-            );
+            string? detail = options.Version.Length > 0 ? $"version {options.Version}" : null;
+            await log.RecordAsync(AuditEvent.OfHsm(AuditOperation.Start, detail));
             return log;
         }
         catch
@@ -80,7 +74,6 @@ public sealed class AuditLog : IAsyncDisposable
         }
     }
 
-    /// <summary>Number of the last event.</summary>
     public ulong LastSequence => _writer.LastSequence;
 
     /// <summary>Whether the log has space for all requests. Fast enough for each use of a key.</summary>
@@ -158,7 +151,6 @@ public sealed class AuditLog : IAsyncDisposable
     /// <exception cref="AuditFailedException">The log can't be written.</exception>
     public void Flush() => _writer.Flush();
 
-    /// <summary>Returns the state of the log.</summary>
     public AuditStatus ReadStatus()
     {
         var usage = _writer.ReadUsage();
@@ -207,15 +199,15 @@ public sealed class AuditLog : IAsyncDisposable
         }
 
         await _stop.CancelAsync();
-        await _keeping;
+        await _maintenance;
         try
         {
             _writer.AppendSummary();
-            _writer.Append(new AuditEvent { Operation = AuditOperation.Stop, Subject = AuditSubject.Hsm });
+            _writer.Append(AuditEvent.OfHsm(AuditOperation.Stop));
             await SignHeadAsync(CancellationToken.None);
-            await _sync.WaitAsync(
-                _writer.Append(new ClosingRecord(Stopped: true, _options.Clock.GetUtcNow()), (to, at, _, r) => RecordWriter.Closing(to.AsSpan(at), r))
-            );
+            var closing = new ClosingRecord(Stopped: true, _options.Clock.GetUtcNow());
+            long end = _writer.Append(closing, (to, at, _, record) => RecordWriter.Closing(to.AsSpan(at), record));
+            await _sync.WaitAsync(end);
             await _heads.KeepAsync(CancellationToken.None);
         }
         catch (AuditFailedException e)
@@ -232,52 +224,45 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     // If the previous run did not end cleanly, the first records of the new segment say so.
-    private void LogFindings(LogRecovery found, AuditHead? known)
+    private void LogFindings(LogRecovery recovery, AuditHead? storedHead)
     {
-        var lost = (known?.Sequence ?? 0) > found.Sequence;
-        if (found.StoppedCleanly && !lost)
+        var lacksEvents = storedHead?.Sequence > recovery.Sequence;
+        if (recovery.StoppedCleanly && !lacksEvents)
         {
             return;
         }
 
-        var hostRestarted = found.HostBoot != _options.HostBoot && found.HostBoot != Guid.Empty;
+        var hostRestarted = recovery.HostBoot != _options.HostBoot && recovery.HostBoot != Guid.Empty;
         var record = new RecoveryRecord(
-            found.Sequence,
-            known?.Sequence ?? 0,
-            known?.Chain ?? default,
-            found.TornBytes,
+            recovery.Sequence,
+            storedHead?.Sequence ?? 0,
+            storedHead?.Chain ?? default,
+            recovery.TornBytes,
             hostRestarted,
             _options.Clock.GetUtcNow()
         );
         _writer.Append(record, (to, at, _, r) => RecordWriter.Recovery(to.AsSpan(at), r));
-        var text = DescribeRecovery(found, known);
-        _writer.Append(
-            new AuditEvent
-            {
-                Operation = AuditOperation.AuditRecovery,
-                Subject = AuditSubject.Hsm,
-                Detail = text,
-            }
-        );
+        var text = DescribeRecovery(recovery, storedHead);
+        _writer.Append(AuditEvent.OfHsm(AuditOperation.AuditRecovery, text));
         _options.Notice($"audit: the HSM was not stopped cleanly: {text}");
     }
 
-    private static string DescribeRecovery(LogRecovery found, AuditHead? known)
+    private static string DescribeRecovery(LogRecovery recovery, AuditHead? stored)
     {
-        if (known is not null && known.Sequence > found.Sequence)
+        if (stored is not null && stored.Sequence > recovery.Sequence)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"events {found.Sequence + 1} to {known.Sequence} are lost: they are recorded in the cluster's store, but not on the disk"
+                $"events {recovery.Sequence + 1} to {stored.Sequence} are lost: they are recorded in the cluster's store, but not on the disk"
             );
         }
 
-        return known is not null && !found.HoldsKnown
-            ? string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}; but this log does not match the head in the cluster's store")
-            : string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}, the following {found.TornBytes} bytes are unreadable");
+        return stored is not null && !recovery.HasStoredHead
+            ? string.Create(CultureInfo.InvariantCulture, $"recovered up to {recovery.Sequence}; but this log does not match the head in the cluster's store")
+            : string.Create(CultureInfo.InvariantCulture, $"recovered up to {recovery.Sequence}, the following {recovery.TornBytes} bytes are unreadable");
     }
 
-    private async Task KeepAsync()
+    private async Task MaintainAsync()
     {
         while (!_stop.IsCancellationRequested)
         {
@@ -307,13 +292,13 @@ public sealed class AuditLog : IAsyncDisposable
     {
         _writer.CheckFile();
         _writer.Flush(); // also writes what an earlier attempt could not write
-        _directory.Look();
+        _directory.ForgetMovedSegments();
         _writer.PrepareNext();
         await MakeRoomAsync();
         await SignHeadAsync(_stop.Token);
-        if (_storing.IsCompleted)
+        if (_headStoring.IsCompleted)
         {
-            _storing = _heads.KeepAsync(_stop.Token);
+            _headStoring = _heads.KeepAsync(_stop.Token);
         }
 
         await _sync.WaitAsync(_writer.Appended);
@@ -325,7 +310,12 @@ public sealed class AuditLog : IAsyncDisposable
 
     private async Task CutExpiredAsync()
     {
-        if (_options.Keep is { } keep && _directory.Expired(newest => _passed.IsOver(newest + keep, keep), _options.Clock.GetUtcNow()) is { } cut)
+        if (_options.Keep is not { } keep)
+        {
+            return;
+        }
+
+        if (_directory.Expired(newest => _passed.IsOver(newest + keep, keep), _options.Clock.GetUtcNow()) is { } cut)
         {
             await CutAsync(cut);
         }
@@ -344,14 +334,8 @@ public sealed class AuditLog : IAsyncDisposable
     private async Task CutAsync(CutRecord cut)
     {
         _writer.Append(cut, (to, at, _, r) => RecordWriter.Cut(to.AsSpan(at), r));
-        _writer.Append(
-            new AuditEvent
-            {
-                Operation = AuditOperation.AuditCut,
-                Subject = AuditSubject.Hsm,
-                Detail = string.Create(CultureInfo.InvariantCulture, $"up to {cut.Through}: {cut.Reason}"),
-            }
-        );
+        string detail = string.Create(CultureInfo.InvariantCulture, $"up to {cut.Through}: {cut.Reason}");
+        _writer.Append(AuditEvent.OfHsm(AuditOperation.AuditCut, detail));
         await SignHeadAsync(_stop.Token);
         await _sync.WaitAsync(_writer.Appended);
         _directory.Remove(cut.Segment);

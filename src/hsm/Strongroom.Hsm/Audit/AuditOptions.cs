@@ -31,11 +31,9 @@ public enum AuditFull
 /// <summary>Settings of an HSM's audit log.</summary>
 /// <param name="Directory">The folder of the log. It is created if it is missing. It must be on the HSM's own disk, in its state
 /// directory.</param>
-/// <param name="Cluster">Cluster id.</param>
-/// <param name="Hsm">HSM id.</param>
 public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
 {
-    private readonly AuditRetention _own = AuditRetention.Default;
+    private readonly AuditRetention _configured = AuditRetention.Default;
 
     public AuditMode Mode { get; init; } = AuditMode.Kernel;
 
@@ -45,7 +43,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     public AuditFull? WhenFull
     {
         get => InEffect.WhenFull;
-        init => _own = _own with { WhenFull = value };
+        init => _configured = _configured with { WhenFull = value };
     }
 
     /// <summary>Whether the cluster protects keys of a KMS. Such a log would soon be full, and the KMS logs its calls too.</summary>
@@ -61,14 +59,14 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     public long Capacity
     {
         get => InEffect.Capacity;
-        init => _own = _own with { Capacity = value };
+        init => _configured = _configured with { Capacity = value };
     }
 
     /// <summary>Size of a segment in bytes. Space for the next segment is always reserved.</summary>
     public long SegmentBytes
     {
-        get => OpenedSegmentBytes ?? _own.SegmentBytes;
-        init => _own = _own with { SegmentBytes = value };
+        get => OpenedSegmentBytes ?? _configured.SegmentBytes;
+        init => _configured = _configured with { SegmentBytes = value };
     }
 
     /// <summary>
@@ -77,7 +75,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     public TimeSpan? Keep
     {
         get => InEffect.Keep;
-        init => _own = _own with { Keep = value };
+        init => _configured = _configured with { Keep = value };
     }
 
     /// <summary>Measures how much time has passed, for <see cref="Keep"/>. If it is null, the time is not stored, as in tests.</summary>
@@ -114,7 +112,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     // The size of segments does not change while the log is open.
     private long? OpenedSegmentBytes { get; init; }
 
-    private AuditRetention InEffect => Approved?.Find() is { } approved ? _own.AtLeast(approved) : _own;
+    private AuditRetention InEffect => Approved?.Find() is { } approved ? _configured.AtLeast(approved) : _configured;
 
     /// <summary>Returns options that use the approved retention for as long as their own would keep less.</summary>
     internal AuditOptions AtLeast(ApprovedRetention approved)

@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Metrics;
 
 namespace Strongroom.Hsm.Audit;
 
@@ -32,4 +33,20 @@ public sealed record AuditStatus(
     AuditHead? Newest,
     AuditHead? Kept,
     string? Failure
-);
+)
+{
+    internal IEnumerable<Counter> ToCounters() =>
+        [
+            new("strongroom_audit_events_total", Sequence),
+            new("strongroom_audit_refused_total", (ulong)Refused),
+            new("strongroom_audit_unlogged_total", (ulong)Unlogged),
+            new("strongroom_audit_writes_total", (ulong)Writes),
+            new("strongroom_audit_fsyncs_total", (ulong)Syncs),
+            new("strongroom_audit_reboots_total", Reboot),
+            new("strongroom_audit_used_bytes", (ulong)Used, IsGauge: true),
+            new("strongroom_audit_capacity_bytes", (ulong)Capacity, IsGauge: true),
+            new("strongroom_audit_full", IsFull ? 1UL : 0UL, IsGauge: true),
+            new("strongroom_audit_failing", Failure is null ? 0UL : 1UL, IsGauge: true),
+            new("strongroom_audit_unkept_events", Sequence - Math.Min(Sequence, Kept?.Sequence ?? 0), IsGauge: true),
+        ];
+}

@@ -12,8 +12,8 @@ internal sealed class ClusterHeadKeeper(ClusterView state, Committer committer, 
     public async Task KeepAsync(AuditHead head, CancellationToken cancel)
     {
         Change change = Change.Put(AuditHeadRecord.PathOf(hsm), AuditHeadRecord.Write(head));
-        CommitResult<bool> kept = await committer.CommitAsync(_ => Proposal.Write(true, change), cancel);
-        if (kept.Status != ChangeStatus.Committed)
+        CommitResult<bool> result = await committer.CommitAsync(_ => Proposal.Write(true, change), cancel);
+        if (result.Status != ChangeStatus.Committed)
         {
             throw new StoreException("the store did not confirm that it has stored the head");
         }

@@ -41,9 +41,9 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     /// <summary>Returns the counts since the last call. Empty if nothing was counted.</summary>
     public string TakeSummary()
     {
-        var ofAll = _counts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key}={count.Value}"));
-        var ofUsers = _refusalCounts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key.User}:{count.Key.Operation}={count.Value}"));
-        string summary = string.Join(' ', ofAll.Concat(ofUsers.Order(StringComparer.Ordinal)));
+        var byOperation = _counts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key}={count.Value}"));
+        var byUser = _refusalCounts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key.User}:{count.Key.Operation}={count.Value}"));
+        string summary = string.Join(' ', byOperation.Concat(byUser.Order(StringComparer.Ordinal)));
         _counts.Clear();
         _refusalCounts.Clear();
         return summary;
@@ -67,7 +67,8 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
 
     private bool TryCountRefusal(string user, AuditOperation operation)
     {
-        var kind = (user, RecordQueue.IsUse(operation) || operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken);
+        bool isKmsUse = operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken;
+        var kind = (user, IsUse: RecordQueue.IsUse(operation) || isKmsUse);
         if (!_refusals.TryGetValue(kind, out Allowance? allowance))
         {
             allowance = new(options);
@@ -97,7 +98,8 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
             return !room.HasRoomForLogin(isAdmin: false) || !_wrongPasswords.TryTake();
         }
 
-        return IsNearlyFull || room.IsFull || !(e.Operation == AuditOperation.Login ? _refusedLogins : _others).TryTake();
+        Allowance allowance = e.Operation == AuditOperation.Login ? _refusedLogins : _others;
+        return IsNearlyFull || room.IsFull || !allowance.TryTake();
     }
 
     private bool IsCountedInReserve(in AuditEvent e)

@@ -24,10 +24,13 @@ internal static class EarlierGcmKeys
                 break;
             }
 
-            if (
-                e is { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key, Operation: AuditOperation.Encrypt or AuditOperation.WrapKey }
-                && (keys.Count < MaxKeys || keys.ContainsKey(key))
-            )
+            if (e is not { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key })
+            {
+                continue;
+            }
+
+            bool encrypts = e.Operation is AuditOperation.Encrypt or AuditOperation.WrapKey;
+            if (encrypts && (keys.Count < MaxKeys || keys.ContainsKey(key)))
             {
                 keys[key] = e.Time;
             }

@@ -9,14 +9,14 @@ internal static class EventText
     /// <summary>Splits a text after spaces where it can. The parts together are the whole text.</summary>
     public static IEnumerable<string> Split(string text)
     {
-        byte[] room = new byte[RecordLayout.MaxTextLength];
+        byte[] buffer = new byte[RecordLayout.MaxTextLength];
         while (text.Length > 0)
         {
-            Utf8.FromUtf16(text, room, out int length, out _);
-            int space = length < text.Length ? text.LastIndexOf(' ', length - 1) : -1;
-            if (space > length / 2)
+            Utf8.FromUtf16(text, buffer, out int length, out _);
+            int lastSpace = length < text.Length ? text.LastIndexOf(' ', length - 1) : -1;
+            if (lastSpace > length / 2)
             {
-                length = space + 1;
+                length = lastSpace + 1;
             }
 
             yield return text[..length];

@@ -6,8 +6,8 @@ internal sealed class GroupSync : IDisposable
     private readonly Func<long> _sync;
     private readonly Thread _thread;
     private readonly object _monitor = new();
-    private TaskCompletionSource _round = NewRound(); // guarded by _monitor; completes with the next fsync
-    private bool _wanted; // guarded by _monitor
+    private TaskCompletionSource _nextRound = NewRound(); // guarded by _monitor; completes with the next fsync
+    private bool _hasWaiters; // guarded by _monitor
     private bool _stopped; // guarded by _monitor
     private long _durable; // written by the thread, read by every thread; an outdated value only causes an unnecessary wait
 
@@ -33,9 +33,9 @@ internal sealed class GroupSync : IDisposable
         lock (_monitor)
         {
             ObjectDisposedException.ThrowIf(_stopped, this);
-            _wanted = true;
+            _hasWaiters = true;
             Monitor.Pulse(_monitor);
-            return new ValueTask(_round.Task);
+            return new ValueTask(_nextRound.Task);
         }
     }
 
@@ -59,19 +59,19 @@ internal sealed class GroupSync : IDisposable
             TaskCompletionSource round;
             lock (_monitor)
             {
-                while (!_wanted && !_stopped)
+                while (!_hasWaiters && !_stopped)
                 {
                     Monitor.Wait(_monitor);
                 }
 
-                if (!_wanted)
+                if (!_hasWaiters)
                 {
                     return;
                 }
 
-                round = _round;
-                _round = NewRound();
-                _wanted = false;
+                round = _nextRound;
+                _nextRound = NewRound();
+                _hasWaiters = false;
             }
 
             try

@@ -15,10 +15,10 @@ internal sealed class Journal(AuditLog? log)
     public const string PasswordCheck = "password check";
 
     [ThreadStatic]
-    private static int _managed;
+    private static int _managementEvents;
 
     /// <summary>Number of events that this thread has logged and that must be fsynced before a reply.</summary>
-    public static int ManagedByThisThread => _managed;
+    public static int ManagedByThisThread => _managementEvents;
 
     /// <summary>Whether there is a log. Only tests of the module without a process have none.</summary>
     public bool IsKept => log is not null;
@@ -49,12 +49,12 @@ internal sealed class Journal(AuditLog? log)
             AuditLog.DigestOf(data, digest);
         }
 
-        UseWithDigest(who, session, use, mechanism, key, result, isSigned ? digest : default, request is { } id ? $"request {id:D}" : null);
+        string? detail = request is { } id ? $"request {id:D}" : null;
+        UseWithDigest(who, session, use, mechanism, key, result, isSigned ? digest : default, detail);
     }
 
     /// <summary>Logs an operation in several parts, whose digest was computed on the way.</summary>
     /// <param name="digest">SHA-256, or empty.</param>
-    /// <param name="detail">Further details, or null.</param>
     public void UseWithDigest(
         AuditSubject who,
         SessionId session,
@@ -80,42 +80,18 @@ internal sealed class Journal(AuditLog? log)
         );
 
     /// <summary>Logs the generation of random bytes, or a seed for it.</summary>
-    public void Random(AuditSubject who, AuditOperation operation, Rv result) =>
-        log?.Append(
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Result = result,
-            }
-        );
+    public void Random(AuditSubject who, AuditOperation operation, Rv result) => log?.Append(new DetailEvent(operation).Of(who, result));
 
     /// <summary>Logs the use of a KMS key. Like other uses of keys, it is not fsynced.</summary>
     public void KmsUse(AuditSubject who, AuditOperation operation, KmsCall call, Rv result) =>
-        log?.Append(
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Detail = call.ToString(),
-                Result = result,
-            }
-        );
+        log?.Append(new DetailEvent(operation).Of(who, result, call.ToString()));
 
     /// <summary>
     /// Logs that a session was opened or closed, or that a ticket resumed a login. Like uses of keys, this is not fsynced: some
     /// applications open a session for each signature, and after a restart of the HSM all applications reconnect at once.
     /// </summary>
     public void Session(AuditSubject who, AuditOperation operation, SessionId session, Rv result) =>
-        log?.Append(
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Session = session,
-                Result = result,
-            }
-        );
+        log?.Append(new DetailEvent(operation).Of(who, result) with { Session = session });
 
     /// <summary>Logs all other events. They are fsynced before the reply is sent.</summary>
     public void Management(CallingInstance caller, in AuditEvent e)
@@ -130,7 +106,7 @@ internal sealed class Journal(AuditLog? log)
             caller.AuditedUpTo(log.AppendManagement(e with { Detail = part }));
         }
 
-        _managed++;
+        _managementEvents++;
     }
 
     /// <summary>Logs a request that can't end the caller's login, so the acting user is still known after the work.</summary>

@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Records;
+using Strongroom.Files;
 
 namespace Strongroom.Hsm.Audit;
 
@@ -16,19 +17,17 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     /// <summary>The newest head in the cluster's store.</summary>
     public AuditHead? Kept => _kept;
 
-    /// <summary>Signs everything that was logged so far.</summary>
-    /// <returns>The newest head. This is the previous head if no event was logged since.</returns>
+    /// <inheritdoc cref="AuditLog.SignHeadAsync"/>
     public async Task<AuditHead?> SignAsync(CancellationToken cancel)
     {
         await _signing.WaitAsync(cancel);
-        try
+        using var releasedOnExit = new EnteredSemaphore(_signing);
+        if (_newest?.Sequence != writer.LastSequence)
         {
-            return _newest?.Sequence == writer.LastSequence ? _newest : _newest = Sign();
+            _newest = Sign();
         }
-        finally
-        {
-            _signing.Release();
-        }
+
+        return _newest;
     }
 
     /// <summary>Stores the newest head in the cluster's store.</summary>

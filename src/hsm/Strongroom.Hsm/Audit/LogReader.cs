@@ -11,26 +11,19 @@ internal sealed class LogReader(string directory, LogWriter writer)
     private const int MaxPart = 256 << 10;
     private const int Attempts = 100; // a segment may be compressed between listing and opening it
 
-    /// <summary>Lists the segments.</summary>
     /// <param name="newest">A head that covers every event until now.</param>
     /// <param name="after">0, or the last number of the previous page.</param>
     public async Task<AuditListing> ListAsync(AuditHead newest, uint after, CancellationToken cancel)
     {
         var (current, written) = writer.Current;
         var numbers = LogFiles.Segments(directory).Select(s => s.Number).Where(n => n > after && n <= current).ToList();
-        var certificates = Path.Combine(directory, LogFiles.Certificates);
-        return new AuditListing(
-            newest,
-            File.Exists(certificates) ? await File.ReadAllTextAsync(certificates, cancel) : "",
-            [.. numbers.Take(SegmentsPerPage).Select(n => Describe(n, n == current ? written : null)).OfType<AuditSegment>()],
-            numbers.Count > SegmentsPerPage
-        );
+        var certificatesPath = Path.Combine(directory, LogFiles.Certificates);
+        var certificates = File.Exists(certificatesPath) ? await File.ReadAllTextAsync(certificatesPath, cancel) : "";
+        var page = numbers.Take(SegmentsPerPage).Select(number => Describe(number, number == current ? written : null));
+        return new AuditListing(newest, certificates, [.. page.OfType<AuditSegment>()], numbers.Count > SegmentsPerPage);
     }
 
-    /// <summary>Reads a part of a segment. For the open segment, it returns what is already in the kernel.</summary>
-    /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
-    /// <param name="offset">Offset in the file, in bytes.</param>
-    /// <returns>At most 256 KiB. Null if the segment does not exist, or not in this form.</returns>
+    /// <inheritdoc cref="AuditLog.Read"/>
     public AuditPart? Read(uint number, bool compressed, long offset)
     {
         var (current, written) = writer.Current;

@@ -13,14 +13,14 @@ internal sealed record LogRecovery(
     bool StoppedCleanly,
     uint TornBytes,
     Guid HostBoot,
-    bool HoldsKnown
+    bool HasStoredHead
 )
 {
     /// <summary>There is no log.</summary>
     public static LogRecovery Nothing { get; } = new(0, 0, 1, 0, RecordLayout.Origin, true, 0, Guid.Empty, false);
 
-    /// <param name="known">The newest head in the cluster's store, which must be part of this log.</param>
-    public static LogRecovery Read(string directory, AuditHead? known)
+    /// <param name="stored">The newest head in the cluster's store, which must be part of this log.</param>
+    public static LogRecovery Read(string directory, AuditHead? stored)
     {
         var files = LogFiles.Segments(directory);
         foreach (var empty in files.Reverse().TakeWhile(f => new FileInfo(f.Path).Length == 0))
@@ -35,13 +35,13 @@ internal sealed record LogRecovery(
         }
 
         // Under load, the newest head in the store may belong to an earlier segment.
-        var last = ReadSegment(files[^1], known);
-        var holds = last.HoldsKnown;
-        for (var i = files.Count - 2; i >= 0 && !holds && known?.Sequence <= last.Sequence; i--)
+        var last = ReadSegment(files[^1], stored);
+        var hasStoredHead = last.HasStoredHead;
+        for (var i = files.Count - 2; i >= 0 && !hasStoredHead && stored?.Sequence <= last.Sequence; i--)
         {
-            var before = ReadSegment(files[i], known);
-            holds = before.HoldsKnown;
-            if (before.FirstSequence <= known.Sequence)
+            var earlier = ReadSegment(files[i], stored);
+            hasStoredHead = earlier.HasStoredHead;
+            if (earlier.FirstSequence <= stored.Sequence)
             {
                 break;
             }
@@ -49,14 +49,14 @@ internal sealed record LogRecovery(
 
         return last with
         {
-            HoldsKnown = holds,
+            HasStoredHead = hasStoredHead,
         };
     }
 
-    private static LogRecovery ReadSegment(SegmentFile file, AuditHead? known)
+    private static LogRecovery ReadSegment(SegmentFile file, AuditHead? stored)
     {
         using var reader = SegmentReader.Open(file.Path);
-        if (reader.Next() != SegmentStep.Record || TryRead(reader.Record) is not OpeningRecord opening)
+        if (reader.Next() != SegmentStep.Record || RecordReader.TryRead(reader.Record) is not OpeningRecord opening)
         {
             throw new AuditFailedException(
                 $"{file.Path} does not begin as a segment of the audit log; move it away to start a new log (the new log will say that events of the old one are missing)"
@@ -65,48 +65,36 @@ internal sealed record LogRecovery(
 
         var chain = new LogChain(opening.Before);
         var sequence = opening.FirstSequence - 1;
-        var stopped = false;
-        var holds = known?.Chain == chain.Value;
+        var stoppedCleanly = false;
+        var hasStoredHead = stored?.Chain == chain.Value;
         var step = SegmentStep.Record;
         while (step == SegmentStep.Record && chain.TryFollow(reader.Record))
         {
-            holds |= known?.Chain == chain.Value;
-            switch (TryRead(reader.Record))
+            hasStoredHead |= stored?.Chain == chain.Value;
+            switch (RecordReader.TryRead(reader.Record))
             {
                 case EventRecord e:
                     sequence = e.Sequence;
                     break;
                 case ClosingRecord closing:
-                    stopped = closing.Stopped;
+                    stoppedCleanly = closing.Stopped;
                     break;
             }
 
             step = reader.Next();
         }
 
-        var torn = step == SegmentStep.End || file.Compressed ? 0 : new FileInfo(file.Path).Length - reader.Offset;
+        var tornBytes = step == SegmentStep.End || file.Compressed ? 0 : new FileInfo(file.Path).Length - reader.Offset;
         return new LogRecovery(
             opening.Segment,
             opening.Reboot,
             opening.FirstSequence,
             sequence,
             chain.Value,
-            stopped,
-            (uint)Math.Min(torn, uint.MaxValue),
+            stoppedCleanly,
+            (uint)Math.Min(tornBytes, uint.MaxValue),
             opening.HostBoot,
-            holds
+            hasStoredHead
         );
-    }
-
-    private static AuditRecord? TryRead(ReadOnlySpan<byte> record)
-    {
-        try
-        {
-            return RecordReader.Read(record);
-        }
-        catch (AuditFormatException)
-        {
-            return null;
-        }
     }
 }

@@ -8,7 +8,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
 {
     private const int FromEnd = 2;
 
-    private readonly string? _place = PlaceOf(File);
+    private readonly string? _openedPath = PresentPathOf(File);
 
     /// <summary>
     /// Size of the reserve of a full log, in bytes. It is for operations in progress, management events and the number of refused
@@ -19,7 +19,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
     /// <summary>The reason why events written to this file would be lost (it was removed, renamed or truncated); null if the file is intact.</summary>
     public string? Damage(long written)
     {
-        if (PlaceOf(File) != _place)
+        if (PresentPathOf(File) != _openedPath)
         {
             return $"{Path} was removed or replaced while this HSM wrote to it";
         }
@@ -34,7 +34,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
     public bool IsCut(long written) => lseek(File, 0, FromEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).
-    private static string? PlaceOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
+    private static string? PresentPathOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
 
     [LibraryImport("libc")]
     private static partial long lseek(SafeFileHandle file, long offset, int origin);

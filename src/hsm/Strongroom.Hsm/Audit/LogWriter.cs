@@ -19,17 +19,16 @@ internal sealed class LogWriter : IDisposable
     private readonly Lock _writing = new();
     private readonly SegmentFiles _files;
     private LogChain _chain;
-    private byte[] _back = RecordQueue.NewBuffer();
-    private int _backLength; // not 0 after a failed write: these bytes must be written first
-    private long _backEnd;
+    private byte[] _unwritten = RecordQueue.NewBuffer();
+    private int _unwrittenLength; // not 0 after a failed write: these bytes must be written first
+    private long _unwrittenEnd;
     private long _written; // position in the appended data; also read without the lock
     private volatile bool _lacksNext; // the next segment could not be created
     private volatile bool _admits = true;
 
     /// <param name="signer">Its key is named in the opening record of each segment.</param>
-    /// <param name="damage">Receives reports of damage.</param>
     /// <param name="found">The end of the existing log. The new segment continues there.</param>
-    /// <param name="known">The newest head in the cluster's store. It can be newer than the end of the log on disk.</param>
+    /// <param name="storedHead">The newest head in the cluster's store. It can be newer than the end of the log on disk.</param>
     /// <param name="segmentEnded">Called when a segment is finished. It must not block.</param>
     public LogWriter(
         AuditOptions options,
@@ -37,7 +36,7 @@ internal sealed class LogWriter : IDisposable
         SegmentDirectory directory,
         LogDamage damage,
         LogRecovery found,
-        AuditHead? known,
+        AuditHead? storedHead,
         Action segmentEnded
     )
     {
@@ -46,8 +45,8 @@ internal sealed class LogWriter : IDisposable
         _directory = directory;
         _damage = damage;
         _segmentEnded = segmentEnded;
-        Reboot = Math.Max(found.Reboot, known?.Reboot ?? 0) + 1;
-        _queue = new RecordQueue(options, Math.Max(found.Sequence, known?.Sequence ?? 0));
+        Reboot = Math.Max(found.Reboot, storedHead?.Reboot ?? 0) + 1;
+        _queue = new RecordQueue(options, Math.Max(found.Sequence, storedHead?.Sequence ?? 0));
         _files = new SegmentFiles(options.Directory, directory, damage, found.Segment + 1);
         _chain = new LogChain(found.Chain);
         lock (_writing)
@@ -80,7 +79,6 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Number of bytes that were appended since the start.</summary>
     public long Appended => _queue.Appended;
 
-    /// <summary>Number of the last event.</summary>
     public ulong LastSequence => _queue.LastSequence;
 
     /// <summary>Number of the open segment, and how many of its bytes are in the kernel.</summary>
@@ -95,7 +93,6 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Returns the activity and the remaining space.</summary>
     public LogUsage ReadUsage()
     {
         lock (_writing)
@@ -103,12 +100,12 @@ internal sealed class LogWriter : IDisposable
             lock (_queue.Gate)
             {
                 var used = _directory.ClosedBytes + _queue.Room.Taken;
-                var whole = (double)used / _options.Capacity;
+                var ofCapacity = (double)used / _options.Capacity;
                 return new LogUsage(
                     _queue.LastSequence,
                     _files.Current.Number,
                     used,
-                    _lacksNext ? Math.Max(whole, _queue.Room.Fraction) : whole,
+                    _lacksNext ? Math.Max(ofCapacity, _queue.Room.Fraction) : ofCapacity,
                     _queue.Room.IsFull,
                     _queue.Unlogged,
                     _files.Writes,
@@ -140,7 +137,6 @@ internal sealed class LogWriter : IDisposable
         return TryReserve(claim, textBytes);
     }
 
-    /// <summary>Ends one reservation.</summary>
     public void Release(int textBytes)
     {
         lock (_queue.Gate)
@@ -169,18 +165,10 @@ internal sealed class LogWriter : IDisposable
 
         foreach (var part in EventText.Split(summary))
         {
-            Append(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.AuditSummary,
-                    Subject = AuditSubject.Hsm,
-                    Detail = part,
-                }
-            );
+            Append(AuditEvent.OfHsm(AuditOperation.AuditSummary, part));
         }
     }
 
-    /// <summary>Appends an event.</summary>
     /// <returns>The value of <see cref="Appended"/> after the event.</returns>
     /// <exception cref="AuditFailedException">There is no space, not even in the reserve.</exception>
     public long Append(in AuditEvent e)
@@ -194,17 +182,22 @@ internal sealed class LogWriter : IDisposable
                 PrepareNext(); // normally the background loop has done this already
             }
 
-            if (end is { } there)
+            if (end is { } appended)
             {
-                return there;
+                return appended;
             }
 
-            if (!MakeRoom())
+            if (MakeRoom())
             {
-                return _options.WhenFull == AuditFull.Continue
-                    ? _queue.PassOver()
-                    : throw new AuditFailedException("the audit log is full") { LacksRoom = true };
+                continue;
             }
+
+            if (_options.WhenFull == AuditFull.Continue)
+            {
+                return _queue.CountUnlogged();
+            }
+
+            throw new AuditFailedException("the audit log is full") { LacksRoom = true };
         }
     }
 
@@ -241,15 +234,15 @@ internal sealed class LogWriter : IDisposable
     /// <exception cref="AuditFailedException">The log can't be written.</exception>
     public void Flush()
     {
-        var mine = Appended;
-        if (Volatile.Read(ref _written) >= mine)
+        var target = Appended;
+        if (Volatile.Read(ref _written) >= target)
         {
             return; // another thread has already written it
         }
 
         lock (_writing)
         {
-            while (_written < mine)
+            while (_written < target)
             {
                 WriteOut();
             }
@@ -264,12 +257,12 @@ internal sealed class LogWriter : IDisposable
         Flush();
         LogSegment[] retired;
         LogSegment current;
-        long reached;
+        long durableEnd;
         lock (_writing)
         {
             retired = _files.Retired;
             current = _files.Current;
-            reached = _written;
+            durableEnd = _written;
         }
 
         try
@@ -290,7 +283,7 @@ internal sealed class LogWriter : IDisposable
             _files.Close(retired);
         }
 
-        return reached;
+        return durableEnd;
     }
 
     /// <summary>Reserves the space of the next segment. If there is no space and the open segment is at its end, the log is full.</summary>
@@ -360,19 +353,19 @@ internal sealed class LogWriter : IDisposable
     // Call it with _writing held. Takes the queued records, adds them to the hash chain and writes them to the kernel.
     private void WriteOut()
     {
-        if (_backLength == 0)
+        if (_unwrittenLength == 0)
         {
-            (_back, _backLength, _backEnd) = _queue.Exchange(_back);
-            _chain.Extend(_back.AsSpan(0, _backLength));
+            (_unwritten, _unwrittenLength, _unwrittenEnd) = _queue.Exchange(_unwritten);
+            _chain.Extend(_unwritten.AsSpan(0, _unwrittenLength));
         }
 
-        if (_backLength > 0)
+        if (_unwrittenLength > 0)
         {
-            Write(_back.AsSpan(0, _backLength));
-            _backLength = 0;
+            Write(_unwritten.AsSpan(0, _unwrittenLength));
+            _unwrittenLength = 0;
         }
 
-        Volatile.Write(ref _written, _backEnd);
+        Volatile.Write(ref _written, _unwrittenEnd);
     }
 
     // Call it with _writing held.
@@ -411,7 +404,7 @@ internal sealed class LogWriter : IDisposable
         var chain = new LogChain(_chain.Value);
         chain.Extend(closing);
         Write(closing);
-        _files.GoOn();
+        _files.SwitchToNext();
         Open(chain.Value);
         _segmentEnded();
         return true;

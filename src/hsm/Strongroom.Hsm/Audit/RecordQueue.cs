@@ -39,7 +39,6 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     /// <summary>Whether there is space for an event and for the definition of its subject. Guarded by <see cref="Gate"/>.</summary>
     public bool HasRoom => _length + (2 * RecordLayout.MaxSize) <= BufferSize && Room.HasRoom;
 
-    /// <summary>Number of the last event.</summary>
     public ulong LastSequence
     {
         get
@@ -53,7 +52,6 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
 
     public static byte[] NewBuffer() => GC.AllocateUninitializedArray<byte>(BufferSize, pinned: true);
 
-    /// <summary>Adds an event.</summary>
     /// <param name="time">The time in microseconds.</param>
     /// <param name="isLow">Whether the next segment is needed now.</param>
     /// <returns>The value of <see cref="Appended"/> after the event; null if there is no space.</returns>
@@ -64,7 +62,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         {
             if (Room.IsFull && options.WhenFull == AuditFull.Continue && IsUse(e.Operation))
             {
-                return PassOver();
+                return CountUnlogged();
             }
 
             if ((e.Subject.Role == Role.None || Room.IsFull || e.Result != Rv.Ok) && Counted.TryCount(e))
@@ -96,14 +94,14 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
                 return null;
             }
 
-            Took(encode(_buffer, _length, _sequence, record));
+            Advance(encode(_buffer, _length, _sequence, record));
             return _appended;
         }
     }
 
     /// <summary>Counts an operation that is not logged.</summary>
     /// <returns><see cref="Appended"/>.</returns>
-    public long PassOver()
+    public long CountUnlogged()
     {
         lock (Gate)
         {
@@ -142,7 +140,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         {
             subject.Segment = _segmentMark;
             subject.Number = ++_subjects;
-            Took(RecordWriter.Subject(_buffer.AsSpan(_length), subject.Number, (int)subject.Role, subject.Instance, subject.User, subject.Address));
+            Advance(RecordWriter.Subject(_buffer.AsSpan(_length), subject.Number, (int)subject.Role, subject.Instance, subject.User, subject.Address));
         }
 
         var fields = new EventFields
@@ -162,10 +160,10 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
             TargetRole = (int)e.TargetRole,
             Detail = e.Detail,
         };
-        Took(RecordWriter.Event(_buffer.AsSpan(_length), fields));
+        Advance(RecordWriter.Event(_buffer.AsSpan(_length), fields));
     }
 
-    private void Took(int length)
+    private void Advance(int length)
     {
         _length += length;
         Room.Take(length);

@@ -7,16 +7,16 @@ namespace Strongroom.Hsm.Audit;
 // the log.
 internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
 {
-    // `strongroom evidence` recognises this alarm. The count of such operations is lost if the HSM stops before there is space again.
+    // `strongroom evidence create` recognises this alarm. The count of such operations is lost if the HSM stops before there is space again.
     private const string Unlogged = "the log is full; operations continue without being logged";
 
     private static readonly (double Fraction, string Text)[] Alarms = [(0.80, "80 % of its space is used"), (0.95, "95 % of its space is used")];
 
     private static readonly TimeSpan SummaryInterval = TimeSpan.FromMinutes(10);
 
-    private long _summarized = options.Clock.GetTimestamp();
-    private int _raised; // number of Alarms that were raised
-    private DateTimeOffset _fullSince;
+    private long _lastSummary = options.Clock.GetTimestamp();
+    private int _raisedAlarms;
+    private DateTimeOffset _fullSince; // default while the log is not full
     private bool _isUnlogged;
     private long _refusedLogged;
     private long _unloggedLogged;
@@ -26,15 +26,15 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
     {
         var usage = writer.ReadUsage();
         // The margin prevents small changes around a threshold from raising the alarm repeatedly.
-        _raised = Math.Min(_raised, Alarms.Count(a => usage.Fraction >= a.Fraction - 0.02));
-        while (_raised < Alarms.Length && usage.Fraction >= Alarms[_raised].Fraction)
+        _raisedAlarms = Math.Min(_raisedAlarms, Alarms.Count(alarm => usage.Fraction >= alarm.Fraction - 0.02));
+        while (_raisedAlarms < Alarms.Length && usage.Fraction >= Alarms[_raisedAlarms].Fraction)
         {
-            var text = Alarms[_raised++].Text;
+            var text = Alarms[_raisedAlarms++].Text;
             LogAlarm(text);
             options.Notice($"audit: {text}; {options.Directory}");
         }
 
-        writer.SetNearlyFull(_raised > 0);
+        writer.SetNearlyFull(_raisedAlarms > 0);
         if (usage.IsFull && _fullSince == default)
         {
             _fullSince = options.Clock.GetUtcNow();
@@ -58,25 +58,19 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
             return;
         }
 
-        if (_fullSince != default || options.Clock.GetElapsedTime(_summarized) >= SummaryInterval)
+        if (_fullSince != default || options.Clock.GetElapsedTime(_lastSummary) >= SummaryInterval)
         {
-            _summarized = options.Clock.GetTimestamp();
+            _lastSummary = options.Clock.GetTimestamp();
             writer.AppendSummary();
         }
 
         if (_isUnlogged || refused > _refusedLogged || usage.Unlogged > _unloggedLogged)
         {
-            writer.Append(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.AuditRefusals,
-                    Subject = AuditSubject.Hsm,
-                    Detail = string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"while the log was full: {refused - _refusedLogged} operations refused, {usage.Unlogged - _unloggedLogged} not logged, since {_fullSince:yyyy-MM-ddTHH:mm:ssZ}"
-                    ),
-                }
+            string detail = string.Create(
+                CultureInfo.InvariantCulture,
+                $"while the log was full: {refused - _refusedLogged} operations refused, {usage.Unlogged - _unloggedLogged} not logged, since {_fullSince:yyyy-MM-ddTHH:mm:ssZ}"
             );
+            writer.Append(AuditEvent.OfHsm(AuditOperation.AuditRefusals, detail));
             _refusedLogged = refused;
             _unloggedLogged = usage.Unlogged;
         }
@@ -85,13 +79,5 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
         _isUnlogged = false;
     }
 
-    private void LogAlarm(string text) =>
-        writer.Append(
-            new AuditEvent
-            {
-                Operation = AuditOperation.AuditAlarm,
-                Subject = AuditSubject.Hsm,
-                Detail = text,
-            }
-        );
+    private void LogAlarm(string text) => writer.Append(AuditEvent.OfHsm(AuditOperation.AuditAlarm, text));
 }

@@ -20,17 +20,17 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
         }
 
         // Until the limit, the log waits for its receivers and for the repository.
-        uint? stored = StoredReceipt.Read(options.Directory);
-        CutRecord? early = FindOldest(excess, options.Forwarded(), stored, mayLose: stored is null);
-        return early is null && isAtLimit ? FindOldest(1, ulong.MaxValue, stored, mayLose: true) : early;
+        uint? lastInRepository = StoredReceipt.Read(options.Directory);
+        CutRecord? early = FindOldest(excess, options.Forwarded(), lastInRepository, mayLose: lastInRepository is null);
+        return early is null && isAtLimit ? FindOldest(1, ulong.MaxValue, lastInRepository, mayLose: true) : early;
     }
 
-    private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? stored, bool mayLose)
+    private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? lastInRepository, bool mayLose)
     {
         DateTimeOffset now = options.Clock.GetUtcNow();
-        if (options.FreesStored && directory.Oldest(bytes, lastEvent, stored ?? 0, now) is { } moved)
+        if (options.FreesStored && directory.Oldest(bytes, lastEvent, lastInRepository ?? 0, now) is { } archived)
         {
-            return moved with { Reason = StoredReceipt.CutReason };
+            return archived with { Reason = StoredReceipt.CutReason };
         }
 
         return mayLose && options.RemovesOldest ? directory.Oldest(bytes, lastEvent, uint.MaxValue, now) : null;

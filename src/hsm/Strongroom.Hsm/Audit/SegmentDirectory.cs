@@ -10,10 +10,10 @@ internal sealed class SegmentDirectory : IDisposable
 {
     private readonly AuditOptions _options;
     private readonly FileStream _lock;
-    private readonly Lock _stock = new(); // guards the next two fields; never held while files are read or written
+    private readonly Lock _closedLock = new(); // guards the next two fields; never held while files are read or written
     private readonly SortedDictionary<uint, Closed> _closed = [];
     private long _closedBytes;
-    private DateTime _looked; // modification time of the folder at the last check
+    private DateTime _lastModified; // modification time of the folder at the last check
 
     public SegmentDirectory(AuditOptions options)
     {
@@ -24,15 +24,8 @@ internal sealed class SegmentDirectory : IDisposable
         try
         {
             // Two writers would fork the chain.
-            _lock = new FileStream(
-                Path.Combine(options.Directory, "lock"),
-                new FileStreamOptions
-                {
-                    Mode = FileMode.OpenOrCreate,
-                    Access = FileAccess.ReadWrite,
-                    Share = FileShare.None,
-                }
-            );
+            string path = Path.Combine(options.Directory, "lock");
+            _lock = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException e)
         {
@@ -51,7 +44,7 @@ internal sealed class SegmentDirectory : IDisposable
     {
         get
         {
-            lock (_stock)
+            lock (_closedLock)
             {
                 return _closedBytes;
             }
@@ -59,7 +52,7 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     /// <summary>Reads the segments of the previous run. All of them are finished.</summary>
-    public void TakeStock()
+    public void AddExistingSegments()
     {
         foreach (var leftover in Directory.EnumerateFiles(_options.Directory, "*.tmp"))
         {
@@ -92,15 +85,20 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     /// <summary>Finds finished segments that an administrator has moved away. Their space is free again.</summary>
-    public void Look()
+    public void ForgetMovedSegments()
     {
-        var changed = Directory.GetLastWriteTimeUtc(_options.Directory);
-        foreach (var gone in changed == _looked ? [] : Stock().Where(closed => !File.Exists(closed.File.Path)))
+        var modified = Directory.GetLastWriteTimeUtc(_options.Directory);
+        if (modified == _lastModified)
         {
-            Forget(gone);
+            return;
         }
 
-        _looked = changed;
+        foreach (var moved in ListClosed().Where(closed => !File.Exists(closed.File.Path)))
+        {
+            Forget(moved);
+        }
+
+        _lastModified = modified;
     }
 
     /// <summary>Adds a finished segment to the used space.</summary>
@@ -109,7 +107,7 @@ internal sealed class SegmentDirectory : IDisposable
         var compressed = !File.Exists(PathOf(number, compressed: false));
         var file = new SegmentFile(number, PathOf(number, compressed), compressed);
         var bytes = new FileInfo(file.Path).Length;
-        lock (_stock)
+        lock (_closedLock)
         {
             var before = _closed.GetValueOrDefault(number);
             _closedBytes += bytes - (before?.Bytes ?? 0);
@@ -119,7 +117,7 @@ internal sealed class SegmentDirectory : IDisposable
 
     /// <summary>Whether the log's capacity leaves no space for another segment. The free space of the disk does not count here.</summary>
     /// <param name="bytesInUse">Number of bytes that the open segment may still use.</param>
-    public bool IsAtLimit(long bytesInUse) => IsTooSmall(RoomBeside(bytesInUse));
+    public bool IsAtLimit(long bytesInUse) => IsTooSmall(RoomForNext(bytesInUse));
 
     /// <summary>Creates the file of a segment and reserves its space on the disk.</summary>
     /// <param name="bytesInUse">Number of bytes that the open segment may still use.</param>
@@ -128,7 +126,7 @@ internal sealed class SegmentDirectory : IDisposable
     /// <returns>Null if there is no space, in the log or on the disk.</returns>
     public LogSegment? Make(uint number, long bytesInUse, bool isFirst = false)
     {
-        var room = RoomBeside(bytesInUse);
+        var room = RoomForNext(bytesInUse);
         if (IsTooSmall(room))
         {
             if (!isFirst)
@@ -171,25 +169,15 @@ internal sealed class SegmentDirectory : IDisposable
     /// <returns>False if there is no such segment.</returns>
     public bool CompressOne()
     {
-        if (Stock().FirstOrDefault(c => !c.File.Compressed) is not { } next)
+        if (ListClosed().FirstOrDefault(closed => !closed.File.Compressed) is not { } next)
         {
             return false;
         }
 
         var target = PathOf(next.File.Number, compressed: true);
         var temporary = target + ".tmp";
-        using (
-            var from = new FileStream(
-                next.File.Path,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.Open,
-                    Access = FileAccess.Read,
-                    Share = FileShare.ReadWrite | FileShare.Delete,
-                }
-            )
-        )
-        using (var to = new FileStream(temporary, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write }))
+        using (var from = new FileStream(next.File.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete))
+        using (var to = new FileStream(temporary, FileMode.Create, FileAccess.Write))
         {
             using (var gzip = new GZipStream(to, CompressionLevel.Fastest, leaveOpen: true))
             {
@@ -213,9 +201,10 @@ internal sealed class SegmentDirectory : IDisposable
     public CutRecord? Expired(Predicate<DateTimeOffset> isOld, DateTimeOffset now)
     {
         Closed? last = null;
-        foreach (var closed in Stock())
+        foreach (var closed in ListClosed())
         {
-            if (!isOld(closed.Newest ??= NewestTime(closed.File)))
+            closed.Newest ??= NewestTime(closed.File);
+            if (!isOld(closed.Newest.Value))
             {
                 break;
             }
@@ -223,9 +212,9 @@ internal sealed class SegmentDirectory : IDisposable
             last = closed;
         }
 
-        return last is null || OpeningAfter(last.File.Number) is not { } next
-            ? null
-            : new CutRecord(last.File.Number, next.FirstSequence - 1, next.Before, now, "older than the configured retention");
+        return last is not null && OpeningAfter(last.File.Number) is { } next
+            ? new CutRecord(last.File.Number, next.FirstSequence - 1, next.Before, now, "older than the configured retention")
+            : null;
     }
 
     /// <summary>
@@ -235,11 +224,10 @@ internal sealed class SegmentDirectory : IDisposable
     /// <param name="bytes">Number of bytes that are needed.</param>
     /// <param name="through">Events after this one must not be deleted.</param>
     /// <param name="lastSegment">Segments after this one must not be deleted.</param>
-    /// <param name="now">The time of the deletion.</param>
     public CutRecord? Oldest(long bytes, ulong through, uint lastSegment, DateTimeOffset now)
     {
         CutRecord? cut = null;
-        foreach (var closed in Stock().TakeWhile(one => one.File.Number <= lastSegment))
+        foreach (var closed in ListClosed().TakeWhile(segment => segment.File.Number <= lastSegment))
         {
             if (bytes <= 0 || OpeningAfter(closed.File.Number) is not { } next || next.FirstSequence - 1 > through)
             {
@@ -256,7 +244,7 @@ internal sealed class SegmentDirectory : IDisposable
     /// <summary>Deletes the finished segments up to a number.</summary>
     public void Remove(uint through)
     {
-        foreach (var closed in Stock().Where(c => c.File.Number <= through))
+        foreach (var closed in ListClosed().Where(c => c.File.Number <= through))
         {
             File.Delete(PathOf(closed.File.Number, compressed: false));
             File.Delete(PathOf(closed.File.Number, compressed: true));
@@ -268,13 +256,13 @@ internal sealed class SegmentDirectory : IDisposable
 
     public void Dispose() => _lock.Dispose();
 
-    private long RoomBeside(long bytesInUse) => Math.Min(_options.SegmentBytes, _options.Capacity - ClosedBytes - bytesInUse);
+    private long RoomForNext(long bytesInUse) => Math.Min(_options.SegmentBytes, _options.Capacity - ClosedBytes - bytesInUse);
 
     private bool IsTooSmall(long room) => room < Math.Min(_options.SegmentBytes, 4 * LogSegment.MarginOf(_options.SegmentBytes));
 
-    private Closed[] Stock()
+    private Closed[] ListClosed()
     {
-        lock (_stock)
+        lock (_closedLock)
         {
             return [.. _closed.Values];
         }
@@ -282,7 +270,7 @@ internal sealed class SegmentDirectory : IDisposable
 
     private void Forget(Closed closed)
     {
-        lock (_stock)
+        lock (_closedLock)
         {
             _closedBytes -= closed.Bytes;
             _closed.Remove(closed.File.Number);

@@ -25,7 +25,6 @@ internal sealed class SegmentFiles : IDisposable
         _next = directory.Make(first + 1, Current.Room);
     }
 
-    /// <summary>The open segment.</summary>
     public LogSegment Current { get; private set; }
 
     /// <summary>Number of bytes that were written to it.</summary>
@@ -80,7 +79,8 @@ internal sealed class SegmentFiles : IDisposable
         {
             lock (_making)
             {
-                return (_next ??= _directory.Make(Current.Number + 1, bytesInUse ?? Current.Room)) is not null;
+                _next ??= _directory.Make(Current.Number + 1, bytesInUse ?? Current.Room);
+                return HasNext;
             }
         }
         catch (SyncFailedException e)
@@ -91,7 +91,7 @@ internal sealed class SegmentFiles : IDisposable
     }
 
     /// <summary>Switches to the next segment, which must have been prepared.</summary>
-    public void GoOn()
+    public void SwitchToNext()
     {
         _retired.Add(Current);
         _directory.Add(Current.Number);

@@ -12,7 +12,7 @@ internal sealed class SegmentRoom(long segmentBytes)
 
     private long _reserved; // for the events of running requests
     private long _room; // size of the segment in bytes
-    private long _soft; // from this position on the log counts as full, unless there is a next segment
+    private long _fullAt; // from this position on the log counts as full, unless there is a next segment
 
     /// <summary>Number of bytes of the segment that are written or wait to be written.</summary>
     public long Taken { get; private set; }
@@ -21,7 +21,7 @@ internal sealed class SegmentRoom(long segmentBytes)
     public bool IsFull { get; private set; }
 
     /// <summary>Whether the next segment is needed now.</summary>
-    public bool IsLow => Taken >= _soft && !IsFull;
+    public bool IsLow => Taken >= _fullAt && !IsFull;
 
     /// <summary>Whether there is space for one more record and for the one that ends the segment.</summary>
     public bool HasRoom => Taken + RecordLayout.MaxSize + ClosingRoom <= _room;
@@ -32,13 +32,18 @@ internal sealed class SegmentRoom(long segmentBytes)
     public void Take(int bytes) => Taken += bytes;
 
     /// <summary>Whether a login can be logged. In a full log, users get the first quarter of the reserve, and admins all but the last eighth.</summary>
-    public bool HasRoomForLogin(bool isAdmin) => !IsFull || Leaves(eighths: isAdmin ? 1 : 6, after: 0);
+    public bool HasRoomForLogin(bool isAdmin) => !IsFull || LeavesOfReserve(eighths: isAdmin ? 1 : 6, afterBytes: 0);
 
     /// <summary>Reserves space for a request's events, until <see cref="Release"/>.</summary>
     public bool TryReserve(RoomClaim claim, int textBytes)
     {
-        bool hasNext = _soft == long.MaxValue;
-        if ((IsFull && claim == RoomClaim.Ordinary) || !(hasNext || Leaves(eighths: claim == RoomClaim.Admin ? 2 : 4, after: RoomFor(textBytes))))
+        if (IsFull && claim == RoomClaim.Ordinary)
+        {
+            return false;
+        }
+
+        bool hasNext = _fullAt == long.MaxValue;
+        if (!hasNext && !LeavesOfReserve(eighths: claim == RoomClaim.Admin ? 2 : 4, afterBytes: RoomFor(textBytes)))
         {
             return false;
         }
@@ -49,7 +54,6 @@ internal sealed class SegmentRoom(long segmentBytes)
 
     public void Release(int textBytes) => _reserved -= RoomFor(textBytes);
 
-    /// <summary>Starts a segment.</summary>
     /// <param name="taken">Number of bytes that are already written to it.</param>
     /// <param name="room">Its size in bytes.</param>
     /// <param name="hasNext">Whether the following segment exists already.</param>
@@ -57,24 +61,24 @@ internal sealed class SegmentRoom(long segmentBytes)
     {
         Taken = taken;
         _room = room;
-        SetSoft(hasNext);
+        SetFullAt(hasNext);
     }
 
     /// <summary>Sets whether the next segment could be created.</summary>
     public void SetNext(bool hasNext)
     {
-        IsFull = !hasNext && Taken >= _soft;
-        SetSoft(hasNext);
+        IsFull = !hasNext && Taken >= _fullAt;
+        SetFullAt(hasNext);
     }
 
     // A text can be logged twice, for its request and for its refusal. The events' other fields can double that.
     private static int RoomFor(int textBytes) => Math.Max(RoomOfRequest, 4 * textBytes);
 
-    private void SetSoft(bool hasNext)
+    private void SetFullAt(bool hasNext)
     {
-        _soft = hasNext ? long.MaxValue : _room - LogSegment.MarginOf(segmentBytes);
-        IsFull &= Taken >= _soft;
+        _fullAt = hasNext ? long.MaxValue : _room - LogSegment.MarginOf(segmentBytes);
+        IsFull &= Taken >= _fullAt;
     }
 
-    private bool Leaves(int eighths, int after) => _room - Taken - _reserved - after >= LogSegment.MarginOf(segmentBytes) * eighths / 8;
+    private bool LeavesOfReserve(int eighths, int afterBytes) => _room - Taken - _reserved - afterBytes >= LogSegment.MarginOf(segmentBytes) * eighths / 8;
 }

@@ -74,8 +74,9 @@ public sealed class TrailAnchors
 
     private Proposal<Outcome<Anchor>> Propose(ISealedView view, string log, string machine, AuditDigest mark)
     {
-        view.Version(Prefix + log);
-        Anchor? last = _state.ModuleRecords.GetValueOrDefault(Prefix + log) is { } record ? Read(record) : null;
+        string path = Prefix + log;
+        view.Version(path); // Makes the commit depend on this record.
+        Anchor? last = _state.ModuleRecords.GetValueOrDefault(path) is { } record ? Read(record) : null;
         var next = new Anchor(log, machine, _hsm, (last?.Sequence ?? 0) + 1, _clock.Wall, last?.Chain ?? default, mark);
         if (_state.Membership.WrittenForm < ModuleRecord.Form)
         {
@@ -92,6 +93,6 @@ public sealed class TrailAnchors
             return Proposal.Refuse<Outcome<Anchor>>(TooMany);
         }
 
-        return Proposal.Write<Outcome<Anchor>>(next, Change.Put(Prefix + log, Write(next)));
+        return Proposal.Write<Outcome<Anchor>>(next, Change.Put(path, Write(next)));
     }
 }

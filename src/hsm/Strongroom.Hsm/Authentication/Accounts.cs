@@ -22,13 +22,12 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     private readonly TokenObjects _objects = state.Objects;
     private readonly Lockout _lockout = new(state.Users, clock);
 
-    /// <summary>Creates a user.</summary>
     public async ValueTask<Outcome> CreateAsync(Mandate mandate, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
-        Outcome<string> normal = UserNames.Normalize(name);
-        if (!normal.IsOk)
+        Outcome<string> normalName = UserNames.Normalize(name);
+        if (!normalName.IsOk)
         {
-            return normal.Cause;
+            return normalName.Cause;
         }
 
         if (!IsManaged(role))
@@ -36,13 +35,13 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.RoleNotCreated;
         }
 
-        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } bad)
+        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } badPassword)
         {
-            return bad;
+            return badPassword;
         }
 
         byte[] hash = await HashAsync(password, cancel);
-        var user = new UserRecord(DrawId(), normal.Value, role, hash, Draw());
+        var user = new UserRecord(DrawId(), normalName.Value, role, hash, RandomNumber.Draw());
         Outcome<UserRecord> created = await committer.TryAsync(mandate, view => ProposeNew(view, user), cancel);
         return created.WithoutValue();
     }
@@ -54,24 +53,23 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     /// </summary>
     public async ValueTask<Outcome> DeleteAsync(Mandate mandate, string name, Role role, CancellationToken cancel)
     {
-        Outcome<string> normal = UserNames.Normalize(name);
-        if (!normal.IsOk || _users.Find(role, normal.Value) is not { } user || !IsManaged(role))
+        if (_users.FindTyped(role, name) is not { } user || !IsManaged(role))
         {
             return Refusals.UserUnknown;
         }
 
-        Outcome<UserRecord> closed = await committer.TryAsync(
+        Outcome<UserRecord> loginsEnded = await committer.TryAsync(
             mandate,
             view => ProposeChange(user, current => RefuseLastAdmin(view, current) ?? RefuseOwner(current) ?? NeededForQuorum(view, current), EndLogins),
             cancel
         );
-        if (!closed.IsOk)
+        if (!loginsEnded.IsOk)
         {
-            return closed.Cause;
+            return loginsEnded.Cause;
         }
 
         // The permission was needed for the first commit. That commit may have ended the caller's own login.
-        Outcome<UserRecord> deleted = await CommitAsync(
+        Outcome<UserRecord> deleted = await committer.TryAsync(
             view =>
                 ProposeChange(
                     user,
@@ -101,19 +99,18 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         Func<ulong, DoneRequest[]>? records = null
     )
     {
-        Outcome<string> normal = UserNames.Normalize(name);
-        if (!normal.IsOk || !IsManaged(role) || _users.Find(role, normal.Value) is not { } user)
+        if (!IsManaged(role) || _users.FindTyped(role, name) is not { } user)
         {
             return Refusals.UserUnknown;
         }
 
-        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } bad)
+        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } badPassword)
         {
-            return bad.Cause;
+            return badPassword.Cause;
         }
 
         byte[] hash = await HashAsync(password, cancel);
-        ulong generation = Draw();
+        ulong generation = RandomNumber.Draw();
         keeps?.GoOnWith(generation);
         return await committer.TryAsync(mandate, view => ProposeChange(user, current => RefuseReplacement(view, current), Replace), cancel);
 
@@ -129,7 +126,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         Proposal<Outcome<UserRecord>> Replace(UserRecord current)
         {
-            UserRecord changed = Without(current, withdrawn) with
+            UserRecord changed = WithoutKeyServices(current, withdrawn) with
             {
                 PasswordHash = hash,
                 Generation = generation,
@@ -139,7 +136,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
                 NotBefore = null,
             };
             var former = new FormerPassword(current.PasswordHash, current.Generation, generation, clock.Wall + overlap);
-            Change[] changes = [.. (records?.Invoke(generation) ?? []).Select(done => Change.Put(done.Path, done.Write())), .. Write(changed).Changes];
+            DoneRequest[] doneRequests = records?.Invoke(generation) ?? [];
+            Change[] changes = [.. doneRequests.Select(done => Change.Put(done.Path, done.Write())), .. Write(changed).Changes];
             return Proposal.Write<Outcome<UserRecord>>(changed, overlap > TimeSpan.Zero ? [.. changes, former.Put(changed.Name)] : changes);
         }
     }
@@ -160,14 +158,14 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.CodeWrong;
         }
 
-        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } bad)
+        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } badPassword)
         {
-            return bad;
+            return badPassword;
         }
 
         byte[] hash = await HashAsync(password, cancel);
-        var admin = new UserRecord(DrawId(), unactivated.Name, Role.Admin, hash, Draw());
-        Outcome<UserRecord> activated = await CommitAsync(
+        var admin = new UserRecord(DrawId(), unactivated.Name, Role.Admin, hash, RandomNumber.Draw());
+        Outcome<UserRecord> activated = await committer.TryAsync(
             _ =>
                 _users.Find(Role.UnactivatedAdmin, unactivated.Name) is null
                     ? Refuse(Refusals.AlreadyActive)
@@ -220,13 +218,13 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.UserUnknown;
         }
 
-        if (password is { } given && UserNames.CheckPassword(given.Span, _users.MinPasswordLength) is { IsOk: false } bad)
+        if (password is { } given && UserNames.CheckPassword(given.Span, _users.MinPasswordLength) is { IsOk: false } badPassword)
         {
-            return bad.Cause;
+            return badPassword.Cause;
         }
 
-        byte[]? hash = password is { } fresh ? await HashAsync(fresh, cancel) : null;
-        ulong generation = Draw();
+        byte[]? hash = password is { } newPassword ? await HashAsync(newPassword, cancel) : null;
+        ulong generation = RandomNumber.Draw();
         keeps?.GoOnWith(generation);
         return await committer.TryAsync(mandate, Propose, cancel);
 
@@ -240,7 +238,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             UserRecord changed = current with { Generation = generation, PasswordHash = hash ?? current.PasswordHash };
             if (key is not { } factor)
             {
-                return Write(Without(changed, KeyServices.MultiFactor));
+                return Write(WithoutKeyServices(changed, KeyServices.MultiFactor));
             }
 
             if (current.Approves && !changeQuorum && !current.TokenKey.Span.SequenceEqual(factor.Span))
@@ -293,8 +291,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         user.Approves && Approvers.WouldShareKey(user, _users, view) ? Refuse(Refusals.ApprovalKeyInUse) : Write(user);
 
     /// <summary>Returns the admin or crypto-user with this name, or null.</summary>
-    public UserRecord? Named(string name, Role role) =>
-        UserNames.Normalize(name) is { IsOk: true, Value: var normal } && (role is Role.Admin or Role.CryptoUser) ? _users.Find(role, normal) : null;
+    public UserRecord? Named(string name, Role role) => role is Role.Admin or Role.CryptoUser ? _users.FindTyped(role, name) : null;
 
     /// <summary>Changes the user's present record, unless the user was deleted or there is a refusal.</summary>
     public Proposal<Outcome<UserRecord>> ProposeChange(UserRecord user, Func<UserRecord, Cause?> refuse, Func<UserRecord, Proposal<Outcome<UserRecord>>> change)
@@ -307,7 +304,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return refuse(current) is { } refusal ? Refuse(refusal) : change(current);
     }
 
-    public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = Draw() });
+    public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = RandomNumber.Draw() });
 
     public Cause? NeededForQuorum(ISealedView view, UserRecord user)
     {
@@ -325,7 +322,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     private static bool IsManaged(Role role) => role is Role.Admin or Role.CryptoUser or Role.Auditor;
 
-    private static UserRecord Without(UserRecord user, KeyServices withdrawn)
+    private static UserRecord WithoutKeyServices(UserRecord user, KeyServices withdrawn)
     {
         UserRecord changed = user with
         {
@@ -338,20 +335,9 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     public ValueTask<byte[]> HashAsync(ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         PasswordHash.CreateAsync(password, cost, mode == ClusterMode.Fips, cancel);
 
-    private ValueTask<Outcome<UserRecord>> CommitAsync(Func<ISealedView, Proposal<Outcome<UserRecord>>> change, CancellationToken cancel) =>
-        committer.TryAsync(change, cancel);
-
     public static Proposal<Outcome<UserRecord>> Refuse(Cause cause) => Proposal.Refuse<Outcome<UserRecord>>(cause);
 
     public static Proposal<Outcome<UserRecord>> Write(UserRecord user) => Proposal.Write<Outcome<UserRecord>>(user, Change.Put(user.Path, user.Write()));
 
-    /// <summary>Generates a random number for new credentials of a user.</summary>
-    public static ulong Draw()
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        RandomSource.Fill(bytes);
-        return BitConverter.ToUInt64(bytes);
-    }
-
-    public static UserId DrawId() => new(Draw() | 1);
+    public static UserId DrawId() => new(RandomNumber.Draw() | 1);
 }

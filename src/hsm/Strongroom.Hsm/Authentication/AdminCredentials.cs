@@ -50,7 +50,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return await RequestAsync(statement, isFinal, tooFew: null, cancel);
         }
 
-        if (TooFew(admins.Value.Length, QuorumService.Cluster) is not { } refusal)
+        if (RefuseTooFew(admins.Value.Length, QuorumService.Cluster) is not { } refusal)
         {
             foreach (UserRecord admin in admins.Value)
             {
@@ -71,8 +71,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> credentials, string statement, CancellationToken cancel)
     {
         statement = OperationTexts.Shorten(statement, MaxQuotedLength);
-        byte[] said = new byte[SignerKey.ValueSize];
-        Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
+        byte[] statementHash = SignerKey.ValueOf(Encoding.UTF8.GetBytes(statement));
         var admins = new Dictionary<UserId, UserRecord>();
         foreach (AdminCredential credential in credentials)
         {
@@ -83,7 +82,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
                 return Refusals.NoSuchAdmin;
             }
 
-            SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, credential.Signature);
+            SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(statementHash, credential.Signature);
             Outcome<UserRecord> proven = await passwords.AuthenticateAsync(Role.Admin, name.Value, credential.Password, factor, attempt: 0, cancel);
             if (proven.Cause == Refusals.MfaNeeded)
             {
@@ -93,7 +92,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             if (!proven.IsOk)
             {
                 await journal.RecordPasswordCheckAsync(state.Users.NameForAudit(name.Value, Role.Admin), proven.Rv);
-                return Naming(name.Value, proven.Cause);
+                return WithAdminName(name.Value, proven.Cause);
             }
 
             admins[proven.Value.Id] = proven.Value;
@@ -112,27 +111,31 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
                 view.Version(admin.Path);
             }
 
-            return TooFew(admins.Count(IsUnchanged), service);
+            return RefuseTooFew(admins.Count(IsUnchanged), service);
         });
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
     /// <param name="isDone">Whether the operation was permitted. With too few admins, a request has permitted it.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
-        string[] names = IsRequest(credentials)
-            ? []
-            : [.. credentials.Select(credential => state.Users.NameForAudit(credential.Name, Role.Admin) ?? "?").Distinct()];
-        return string.Join(", ", IsRequest(credentials) || (isDone && names.Length < state.Quorum.Cluster) ? names.Append("request") : names);
+        if (IsRequest(credentials))
+        {
+            return "request";
+        }
+
+        string[] names = [.. credentials.Select(credential => state.Users.NameForAudit(credential.Name, Role.Admin) ?? "?").Distinct()];
+        bool usedRequest = isDone && names.Length < state.Quorum.Cluster;
+        return string.Join(", ", usedRequest ? names.Append("request") : names);
     }
 
     private static bool IsRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
 
     // Anybody can list the admins. An unknown name is not repeated, because it may be a mistyped password.
-    private Cause Naming(string admin, Cause refusal) =>
+    private Cause WithAdminName(string admin, Cause refusal) =>
         refusal.Rv is Rv.PinIncorrect or Rv.PinLocked && state.Users.Find(Role.Admin, admin) is not null ? AdminRefusals.OfAdmin(admin, refusal) : refusal;
 
     private bool IsUnchanged(UserRecord admin) =>
-        state.Users.Find(admin.Id) is { Locked: false } now && now.Role == admin.Role && now.Generation == admin.Generation;
+        state.Users.Find(admin.Id) is { Locked: false } current && current.Role == admin.Role && current.Generation == admin.Generation;
 
     // tooFew is the refusal that asks for more passwords. It is null if the caller has given none.
     private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
@@ -152,12 +155,13 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         Outcome<RequestInfo> opened = await requests.OpenPartsAsync(statement, QuorumService.Cluster, cancel);
         if (!opened.IsOk)
         {
-            return opened.Rv == Rv.DeviceMemory ? opened.Cause : tooFew ?? opened.Cause;
+            return tooFew is null || opened.Rv == Rv.DeviceMemory ? opened.Cause : tooFew;
         }
 
         Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, statement);
         return tooFew is null ? waits : tooFew with { Text = $"{tooFew.Text}: {waits.Text}" };
     }
 
-    private Cause? TooFew(int admins, QuorumService service) => admins >= state.Quorum.Of(service) ? null : AdminRefusals.TooFew(state.Quorum.Of(service));
+    private Cause? RefuseTooFew(int admins, QuorumService service) =>
+        admins >= state.Quorum.Of(service) ? null : AdminRefusals.TooFew(state.Quorum.Of(service));
 }

@@ -22,14 +22,12 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     /// <returns>How many objects the new owner got.</returns>
     public async ValueTask<Outcome<int>> DeleteUserAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
     {
-        Outcome<string> from = UserNames.Normalize(name);
-        Outcome<string> to = UserNames.Normalize(newOwner);
-        if (!from.IsOk || _users.Find(Role.CryptoUser, from.Value) is not { } user)
+        if (_users.FindTyped(Role.CryptoUser, name) is not { } user)
         {
             return Refusals.UserUnknown;
         }
 
-        if (!to.IsOk || _users.Find(Role.CryptoUser, to.Value) is not { } heir || heir.Id == user.Id)
+        if (_users.FindTyped(Role.CryptoUser, newOwner) is not { } heir || heir.Id == user.Id)
         {
             return Refusals.NewOwnerUnknown;
         }
@@ -43,18 +41,19 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
             }
         }
 
-        Outcome<UserRecord> closed = await committer.TryAsync(
+        Outcome<UserRecord> loginsEnded = await committer.TryAsync(
             mandate,
             view => accounts.ProposeChange(user, current => accounts.NeededForQuorum(view, current), Accounts.EndLogins),
             cancel
         );
-        if (!closed.IsOk)
+        if (!loginsEnded.IsOk)
         {
-            return closed.Cause;
+            return loginsEnded.Cause;
         }
 
         int given = 0;
-        for (bool isDeleted = false; !isDeleted; )
+        bool isDeleted = false;
+        while (!isDeleted)
         {
             ObjectHandle[] handles = [.. _objects.HandlesOf(user.Id)];
             Outcome<(int Given, bool IsDeleted)> step = await committer.TryAsync(mandate, view => ProposeNewOwner(view, user, heir, handles), cancel);
@@ -76,17 +75,17 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         view.Version(heir.Path);
         if (_users.Current(user) is not { } current)
         {
-            return Proposal.Refuse<Outcome<(int, bool)>>(Refusals.UserUnknown);
+            return Refuse(Refusals.UserUnknown);
         }
 
         if (_users.Current(heir) is null)
         {
-            return Proposal.Refuse<Outcome<(int, bool)>>(Refusals.NewOwnerUnknown);
+            return Refuse(Refusals.NewOwnerUnknown);
         }
 
-        if (accounts.NeededForQuorum(view, current) is { } needed)
+        if (accounts.NeededForQuorum(view, current) is { } refusal)
         {
-            return Proposal.Refuse<Outcome<(int, bool)>>(needed);
+            return Refuse(refusal);
         }
 
         var changes = new List<Change>();
@@ -98,13 +97,13 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
                 continue;
             }
 
-            Outcome<HsmObject> given = HandOver(item, heir);
-            if (!given.IsOk)
+            Outcome<HsmObject> handedOver = HandOver(item, heir);
+            if (!handedOver.IsOk)
             {
-                return Proposal.Refuse<Outcome<(int, bool)>>(given.Cause);
+                return Refuse(handedOver.Cause);
             }
 
-            byte[] record = ObjectRecord.Write(given.Value);
+            byte[] record = ObjectRecord.Write(handedOver.Value);
             bytes += record.Length;
             if (changes.Count == MaxObjectsAtOnce || (changes.Count > 0 && bytes > MaxBytesAtOnce))
             {
@@ -122,7 +121,9 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         }
 
         // Without changes, something was created meanwhile, so the caller looks again.
-        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Proposal.Refuse<Outcome<(int, bool)>>((0, false));
+        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Refuse((0, false));
+
+        static Proposal<Outcome<(int, bool)>> Refuse(Outcome<(int, bool)> answer) => Proposal.Refuse(answer);
     }
 
     // Returns the object with its new owner, whose share is no longer needed. As many users as before must be able to approve its use.

@@ -18,50 +18,49 @@ internal sealed class Lockout(UserTable users, Clock clock)
             return Refusals.UserLocked;
         }
 
-        return user.NotBefore is { } until && clock.Now.Since(until) < TimeSpan.Zero ? Refusals.UserDelayed : null;
+        bool isDelayed = user.NotBefore is { } until && clock.Now.Since(until) < TimeSpan.Zero;
+        return isDelayed ? Refusals.UserDelayed : null;
     }
 
     /// <summary>Counts an attempt to log in. A wrong password increases the user's failures, a correct one clears them.</summary>
-    /// <param name="view">The state on which the change is evaluated.</param>
     /// <param name="user">The user's present record.</param>
-    /// <param name="right">Whether password and second factor were correct.</param>
+    /// <param name="isCorrect">Whether password and second factor were correct.</param>
     /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
     /// <param name="locks">Whether the proposal locks the user.</param>
-    public Proposal<Outcome<UserRecord>> Count(ISealedView view, UserRecord user, bool right, ulong attempt, out bool locks)
+    public Proposal<Outcome<UserRecord>> Count(ISealedView view, UserRecord user, bool isCorrect, ulong attempt, out bool locks)
     {
         locks = false;
-        if (!right && attempt != 0 && user.Attempts.Contains(attempt))
+        if (!isCorrect && attempt != 0 && user.Attempts.Contains(attempt))
         {
             // Already counted; the client did not get the answer and repeats the request.
-            return Proposal.Refuse<Outcome<UserRecord>>(Refusals.PinWrong);
+            return Accounts.Refuse(Refusals.PinWrong);
         }
 
         if (Bars(user) is { } barred)
         {
-            return Proposal.Refuse<Outcome<UserRecord>>(barred);
+            return Accounts.Refuse(barred);
         }
 
         Moment now = clock.Now;
-        UserRecord counted = right
-            ? user with
-            {
-                // The tags stay. Otherwise a program that repeats its request would be counted again after each login of another program.
-                Failures = 0,
-                NotBefore = null,
-                LastLogin = now.Wall,
-            }
-            : user with
-            {
-                Failures = user.Failures + 1,
-                Attempts = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MaxAttempts - 1), attempt],
-            };
-        if (!right && counted.Failures >= LoginLimits.WrongPasswords)
+        UserRecord counted;
+        if (isCorrect)
+        {
+            // The tags stay. Otherwise a program that repeats its request would be counted again after each login of another program.
+            counted = user with { Failures = 0, NotBefore = null, LastLogin = now.Wall };
+        }
+        else
+        {
+            IReadOnlyList<ulong> tags = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MaxAttempts - 1), attempt];
+            counted = user with { Failures = user.Failures + 1, Attempts = tags };
+        }
+
+        if (!isCorrect && counted.Failures >= LoginLimits.WrongPasswords)
         {
             counted = IsLastAdmin(view, user) ? counted with { NotBefore = now.In(DelayAfter(counted.Failures)) } : counted with { Locked = true };
         }
 
         locks = counted.Locked;
-        return Proposal.Write<Outcome<UserRecord>>(right ? counted : Refusals.PinWrong, Change.Put(counted.Path, counted.Write()));
+        return Proposal.Write<Outcome<UserRecord>>(isCorrect ? counted : Refusals.PinWrong, Change.Put(counted.Path, counted.Write()));
     }
 
     /// <summary>
@@ -75,17 +74,17 @@ internal sealed class Lockout(UserTable users, Clock clock)
             return false;
         }
 
-        bool last = true;
+        bool othersAreLocked = true;
         foreach (UserRecord other in users.All)
         {
             if (other.Role == Role.Admin && other.Id != user.Id)
             {
                 view.Version(other.Path);
-                last &= other.Locked;
+                othersAreLocked &= other.Locked;
             }
         }
 
-        return last;
+        return othersAreLocked;
     }
 
     private static TimeSpan DelayAfter(int failures)

@@ -27,7 +27,8 @@ internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
 
         byte[] name = Encoding.UTF8.GetBytes(user);
         byte[] attempt = new byte[InstanceKey.Size + sizeof(ulong) + name.Length + 1];
-        (request == OfAnyInstance ? [] : instance.ToArray()).CopyTo(attempt, 0);
+        byte[] sender = request == OfAnyInstance ? [] : instance.ToArray();
+        sender.CopyTo(attempt, 0);
         BinaryPrimitives.WriteUInt64BigEndian(attempt.AsSpan(InstanceKey.Size), request);
         name.CopyTo(attempt, InstanceKey.Size + sizeof(ulong));
         Span<byte> code = stackalloc byte[HmacSha256.Size];

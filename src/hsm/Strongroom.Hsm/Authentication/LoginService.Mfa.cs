@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
@@ -54,22 +55,21 @@ internal sealed partial class LoginService
         }
 
         await caller.LoginGate.WaitAsync(cancel);
-        try
-        {
-            bool isLive = caller.Challenges.Take(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, split.Value.Name), challenge.Span, clock.Now.SinceBoot);
-            return await FreshAsync(caller, role, pin, SecondFactor.Of(isLive ? challenge : default, signature), request: 0, cancel);
-        }
-        finally
-        {
-            caller.LoginGate.Release();
-        }
+        using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
+        bool isChallengeValid = caller.Challenges.Take(
+            ChallengePurpose.MfaLogin,
+            UserRecord.PathOf(role, split.Value.Name),
+            challenge.Span,
+            clock.Now.SinceBoot
+        );
+        return await LogInAsync(caller, role, pin, SecondFactor.Of(isChallengeValid ? challenge : default, signature), request: 0, cancel);
     }
 
     /// <summary>Returns a challenge for registering a key as a user's second factor.</summary>
     public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role)
     {
         Login? login = logins.Current(caller);
-        if (Permissions.CheckRole(login, Changing(login, name, role)) is { IsOk: false } refusal)
+        if (Permissions.CheckRole(login, PermissionToChangeMfa(login, name, role)) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
@@ -86,7 +86,7 @@ internal sealed partial class LoginService
     public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
         Login? login = logins.Current(caller);
-        Permission permission = Changing(login, name, role);
+        Permission permission = PermissionToChangeMfa(login, name, role);
         if (Permissions.CheckRole(login, permission) is { IsOk: false } refusal)
         {
             return refusal;
@@ -99,42 +99,41 @@ internal sealed partial class LoginService
 
         if (change.Key is { } key)
         {
-            bool isLive = caller.Challenges.Take(ChallengePurpose.MfaKey, user.Path, change.Challenge.Span, clock.Now.SinceBoot);
+            bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.MfaKey, user.Path, change.Challenge.Span, clock.Now.SinceBoot);
             if (!SignerKey.IsOne(key))
             {
                 return Refusals.TokenKeyWrong;
             }
 
-            if (!isLive || !SignerKey.Verify(key, change.Challenge.Span, change.Signature.Span))
+            if (!isChallengeValid || !SignerKey.Verify(key, change.Challenge.Span, change.Signature.Span))
             {
                 return Refusals.ChallengeWrong;
             }
         }
 
-        Login? keeps = login!.User == user.Id ? login : null;
-        string operationText = change.Key is { } given
-            ? $"give the {RoleNames.Of(role)} {user.Name} the second factor with the SHA-256 {SignerKey.Fingerprint(given.Span)}{(change.ChangeQuorum ? ", also as approval key" : "")}"
+        Login? ownLogin = login!.User == user.Id ? login : null;
+        string approvalNote = change.ChangeQuorum ? ", also as approval key" : "";
+        string operationText = change.Key is { } newKey
+            ? $"give the {RoleNames.Of(role)} {user.Name} the second factor with the SHA-256 {SignerKey.Fingerprint(newKey.Span)}{approvalNote}"
             : $"remove the second factor of the {RoleNames.Of(role)} {user.Name}";
         Outcome<UserRecord> changed = await gate.RunAsync(
             caller,
             permission,
-            mandate => accounts.ChangeMfaAsync(mandate, name, role, change.Key, change.ChangeQuorum, change.Password, keeps, cancel),
+            mandate => accounts.ChangeMfaAsync(mandate, name, role, change.Key, change.ChangeQuorum, change.Password, ownLogin, cancel),
             operationText: change.Password is null ? operationText : $"{operationText}, and set a new password"
         );
 
         // If the caller has logged out meanwhile, it stays logged out.
-        _ =
-            changed.IsOk
-            && keeps is not null
-            && Logins.Begin(
-                caller,
-                new Login(keeps.User, keeps.Name, keeps.Role, changed.Value.Generation, keeps.PasswordGiven) { Epoch = keeps.Epoch },
-                before: keeps
-            );
+        if (changed.IsOk && ownLogin is not null)
+        {
+            var continued = new Login(ownLogin.User, ownLogin.Name, ownLogin.Role, changed.Value.Generation, ownLogin.PasswordGiven) { Epoch = ownLogin.Epoch };
+            Logins.Begin(caller, continued, before: ownLogin);
+        }
+
         return changed.WithoutValue();
     }
 
-    private static Permission Changing(Login? login, string name, Role role) =>
+    private static Permission PermissionToChangeMfa(Login? login, string name, Role role) =>
         login is { Role: Role.CryptoUser } && role == Role.CryptoUser && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase)
             ? Permission.ChangeOwnMfa
             : Permission.ChangeMfa;

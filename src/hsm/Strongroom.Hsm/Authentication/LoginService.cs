@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Quorum;
@@ -12,7 +13,7 @@ internal sealed partial class LoginService(
     Logins logins,
     Accounts accounts,
     PasswordCheck passwords,
-    LoginThrottle sources,
+    LoginThrottle throttle,
     LoginAttempts attempts,
     UserTable users,
     QuorumGate gate,
@@ -41,23 +42,15 @@ internal sealed partial class LoginService(
         }
 
         await caller.LoginGate.WaitAsync(cancel);
-        try
+        using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
+        if (type == LoginType.ContextSpecific)
         {
-            return type == LoginType.ContextSpecific
-                ? await AgainAsync(caller, pin, request, cancel)
-                : await FreshAsync(
-                    caller,
-                    type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser,
-                    pin,
-                    SecondFactor.NotShown,
-                    type == LoginType.UnattendedUser ? LoginAttempts.OfAnyInstance : request,
-                    cancel
-                );
+            return await ConfirmAnyUseAsync(caller, pin, request, cancel);
         }
-        finally
-        {
-            caller.LoginGate.Release();
-        }
+
+        Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
+        ulong requestNumber = type == LoginType.UnattendedUser ? LoginAttempts.OfAnyInstance : request;
+        return await LogInAsync(caller, role, pin, SecondFactor.NotShown, requestNumber, cancel);
     }
 
     /// <summary>C_Logout. It does not wait for other requests, so a login in progress takes effect after it.</summary>
@@ -72,7 +65,6 @@ internal sealed partial class LoginService(
         return Outcome.Ok;
     }
 
-    /// <summary>Returns a new ticket for the present login.</summary>
     public Outcome<Ticket> Renew(CallingInstance caller) => logins.Current(caller) is { } login ? tickets.Issue(caller.Instance, login) : Refusals.NotLoggedIn;
 
     /// <summary>Accepts a ticket on a new connection.</summary>
@@ -85,12 +77,12 @@ internal sealed partial class LoginService(
             return login.WithoutValue();
         }
 
-        if (logins.Current(caller) is not { } present)
+        if (logins.Current(caller) is not { } current)
         {
             return logins.Resume(caller, login.Value);
         }
 
-        return present.User == login.Value.User ? Outcome.Ok : Refusals.OtherLoggedIn;
+        return current.User == login.Value.User ? Outcome.Ok : Refusals.OtherLoggedIn;
     }
 
     /// <summary>
@@ -108,23 +100,17 @@ internal sealed partial class LoginService(
     )
     {
         await caller.LoginGate.WaitAsync(cancel);
-        try
+        using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
+        ulong changeNumber = NumberOfPinChange(caller, request, oldPin, newPin);
+        if (logins.HasChangedPin(caller, changeNumber))
         {
-            ulong change = NumberOfPinChange(caller, request, oldPin, newPin);
-            if (logins.HasChangedPin(caller, change))
-            {
-                return null;
-            }
-
-            Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
-
-            // Another HSM may have finished the first attempt meanwhile.
-            return !changed.IsOk && logins.HasChangedPin(caller, change) ? default(Outcome?) : changed;
+            return null;
         }
-        finally
-        {
-            caller.LoginGate.Release();
-        }
+
+        Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
+
+        // Another HSM may have finished the first attempt meanwhile.
+        return !changed.IsOk && logins.HasChangedPin(caller, changeNumber) ? default(Outcome?) : changed;
     }
 
     // A request with the same number and other PINs is not a repetition. The result is 0 if the request has no number.
@@ -141,7 +127,7 @@ internal sealed partial class LoginService(
     {
         if (logins.Current(caller) is not { } login)
         {
-            return await SetPinOfAsync(caller, oldPin, newPin, request, cancel);
+            return await SetPinWithoutLoginAsync(caller, oldPin, newPin, request, cancel);
         }
 
         Outcome<ReadOnlyMemory<byte>> oldPassword = PasswordOf(oldPin, login);
@@ -168,11 +154,15 @@ internal sealed partial class LoginService(
         );
 
         // If the caller has logged out meanwhile, it stays logged out.
-        _ = changed.IsOk && Logins.Begin(caller, logins.Create(login.User, login.Name, login.Role, changed.Value.Generation), before: login);
+        if (changed.IsOk)
+        {
+            Logins.Begin(caller, logins.Create(login.User, login.Name, login.Role, changed.Value.Generation), before: login);
+        }
+
         return changed.WithoutValue();
     }
 
-    private async ValueTask<Outcome> SetPinOfAsync(
+    private async ValueTask<Outcome> SetPinWithoutLoginAsync(
         CallingInstance caller,
         ReadOnlyMemory<byte> oldPin,
         ReadOnlyMemory<byte> newPin,
@@ -191,36 +181,29 @@ internal sealed partial class LoginService(
             return split.WithoutValue();
         }
 
-        Outcome<UserRecord> proven = await AuthenticateAsync(
-            caller,
-            Role.CryptoUser,
-            split.Value.Name,
-            split.Value.Password,
-            SecondFactor.NotShown,
-            request,
-            cancel
-        );
+        (string name, ReadOnlyMemory<byte> password) = split.Value;
+        Outcome<UserRecord> proven = await AuthenticateAsync(caller, Role.CryptoUser, name, password, SecondFactor.NotShown, request, cancel);
         if (!proven.IsOk)
         {
             return proven.WithoutValue();
         }
 
-        var user = logins.Create(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation);
-        if (Permissions.Check(user, Permission.ChangeOwnPassword) is { IsOk: false } forbidden)
+        var login = logins.Create(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation);
+        if (Permissions.Check(login, Permission.ChangeOwnPassword) is { IsOk: false } forbidden)
         {
             return forbidden;
         }
 
-        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, user);
+        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, login);
         if (!newPassword.IsOk)
         {
             return newPassword.Cause;
         }
 
         Outcome<UserRecord> changed = await accounts.ChangePasswordAsync(
-            gate.Admit(user),
-            user.Name,
-            user.Role,
+            gate.Admit(login),
+            login.Name,
+            login.Role,
             newPassword.Value,
             KeyServices.None,
             keeps: null,
@@ -254,10 +237,10 @@ internal sealed partial class LoginService(
     {
         string path = UserRecord.PathOf(role, name);
         ulong attempt = attempts.TagOf(caller.Instance, request, path, password.Span);
-        return sources.TryAsync(caller.Address, path, attempt, () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
+        return throttle.TryAsync(caller.Address, path, attempt, () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
     }
 
-    private async ValueTask<Outcome<Ticket>> FreshAsync(
+    private async ValueTask<Outcome<Ticket>> LogInAsync(
         CallingInstance caller,
         Role role,
         ReadOnlyMemory<byte> pin,
@@ -273,9 +256,9 @@ internal sealed partial class LoginService(
         }
 
         role = users.RoleOfLogin(role, split.Value.Name);
-        if (logins.Current(caller) is { } present)
+        if (logins.Current(caller) is { } current)
         {
-            return present.Role == role && present.Name == split.Value.Name ? Refusals.AlreadyLoggedIn : Refusals.OtherLoggedIn;
+            return current.Role == role && current.Name == split.Value.Name ? Refusals.AlreadyLoggedIn : Refusals.OtherLoggedIn;
         }
 
         if (role == Role.Admin && caller.Sessions.Keys.Any(session => !session.IsReadWrite))
@@ -306,28 +289,22 @@ internal sealed partial class LoginService(
     )
     {
         await caller.LoginGate.WaitAsync(cancel);
-        try
+        using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
+        Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
+        if (proven.IsOk && use is { } begunUse)
         {
-            Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
-            if (proven.IsOk && use is { } begun)
-            {
-                session.ContextLogins.Grant(begun, key);
-            }
-            else if (proven.IsOk)
-            {
-                caller.GrantContextLogin(ofAnyKind: false);
-            }
+            session.ContextLogins.Grant(begunUse, key);
+        }
+        else if (proven.IsOk)
+        {
+            caller.GrantContextLogin(ofAnyKind: false);
+        }
 
-            return proven.WithoutValue();
-        }
-        finally
-        {
-            caller.LoginGate.Release();
-        }
+        return proven.WithoutValue();
     }
 
     // Like ConfirmAsync, for programs of earlier releases, which do not say which operation they confirm.
-    private async ValueTask<Outcome<Ticket>> AgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    private async ValueTask<Outcome<Ticket>> ConfirmAnyUseAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
         Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
         if (!proven.IsOk)

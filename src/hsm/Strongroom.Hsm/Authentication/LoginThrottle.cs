@@ -40,26 +40,22 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         try
         {
             await loginLock.Gate.WaitAsync(cancel);
-            try
+            using var releasedOnExit = new EnteredSemaphore(loginLock.Gate);
+            await loginLock.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancel.ThrowIfCancellationRequested();
+            Outcome<UserRecord> outcome = await attempt();
+            if (outcome.IsOk)
             {
-                await loginLock.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                cancel.ThrowIfCancellationRequested();
-                Outcome<UserRecord> outcome = await attempt();
-                if (outcome.IsOk)
-                {
-                    Forgive(address, user);
-                }
-                else if (outcome.Cause == Refusals.PinWrong && Count(address, user, tag) is { Ticks: > 0 } delay)
-                {
-                    await (loginLock.Delay = Task.Delay(delay, clock, cancel));
-                }
+                Forgive(address, user);
+            }
+            else if (outcome.Cause == Refusals.PinWrong && CountFailure(address, user, tag) is { Ticks: > 0 } delay)
+            {
+                Task delaying = Task.Delay(delay, clock, cancel);
+                loginLock.Delay = delaying;
+                await delaying;
+            }
 
-                return outcome;
-            }
-            finally
-            {
-                loginLock.Gate.Release();
-            }
+            return outcome;
         }
         finally
         {
@@ -77,7 +73,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
                 _locks[(address, user)] = loginLock;
             }
 
-            loginLock.Present++;
+            loginLock.Attempts++;
             return loginLock;
         }
     }
@@ -86,7 +82,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     {
         lock (_lock)
         {
-            if (--loginLock.Present == 0)
+            if (--loginLock.Attempts == 0)
             {
                 _locks.Remove((address, user));
                 loginLock.Gate.Dispose();
@@ -95,12 +91,12 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     }
 
     // Counts a wrong password, and returns how long its answer must be delayed.
-    private TimeSpan Count(string address, string user, ulong tag)
+    private TimeSpan CountFailure(string address, string user, ulong tag)
     {
         lock (_lock)
         {
             TimeSpan now = boot.Now;
-            if (!_sources.TryGetValue(address, out Source? source) || now - source.Last > LoginLimits.AddressForgottenAfter)
+            if (!_sources.TryGetValue(address, out Source? source) || now - source.LastFailure > LoginLimits.AddressForgottenAfter)
             {
                 Prune(now);
                 source = new Source();
@@ -118,11 +114,11 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             }
 
             // Clients can invent any number of names, so only a limited number is counted separately.
-            string counted = source.Wrong.Count < LoginLimits.NamesOfAddress ? user : "";
-            source.Last = now;
-            source.Wrong[counted] = source.Wrong.GetValueOrDefault(counted) + 1;
-            int before = source.Wrong.Values.Sum() - 1;
-            TimeSpan wait = before == 0 ? TimeSpan.Zero : LoginLimits.FirstDelayOfAddress * Math.Pow(2, Math.Min(before - 1, 10));
+            string name = source.FailuresByUser.Count < LoginLimits.NamesOfAddress ? user : "";
+            source.LastFailure = now;
+            source.FailuresByUser[name] = source.FailuresByUser.GetValueOrDefault(name) + 1;
+            int earlierFailures = source.FailuresByUser.Values.Sum() - 1;
+            TimeSpan wait = earlierFailures == 0 ? TimeSpan.Zero : LoginLimits.FirstDelayOfAddress * Math.Pow(2, Math.Min(earlierFailures - 1, 10));
             return wait < LoginLimits.MaxDelayOfAddress ? wait : LoginLimits.MaxDelayOfAddress;
         }
     }
@@ -132,7 +128,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     {
         lock (_lock)
         {
-            if (_sources.TryGetValue(address, out Source? source) && source.Wrong.Remove(user) && source.Wrong.Count == 0)
+            if (_sources.TryGetValue(address, out Source? source) && source.FailuresByUser.Remove(user) && source.FailuresByUser.Count == 0)
             {
                 _sources.Remove(address);
             }
@@ -146,24 +142,25 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             return;
         }
 
-        foreach (string old in _sources.Where(pair => now - pair.Value.Last > LoginLimits.AddressForgottenAfter).Select(pair => pair.Key).ToList())
+        var expired = _sources.Where(pair => now - pair.Value.LastFailure > LoginLimits.AddressForgottenAfter);
+        foreach (string address in expired.Select(pair => pair.Key).ToList())
         {
-            _sources.Remove(old);
+            _sources.Remove(address);
         }
 
         if (_sources.Count >= LoginLimits.Addresses)
         {
-            _sources.Remove(_sources.MinBy(pair => pair.Value.Last).Key);
+            _sources.Remove(_sources.MinBy(pair => pair.Value.LastFailure).Key);
         }
     }
 
     private sealed class Source
     {
-        public Dictionary<string, int> Wrong { get; } = [];
+        public Dictionary<string, int> FailuresByUser { get; } = [];
 
         public ulong[] Tags { get; set; } = [];
 
-        public TimeSpan Last { get; set; }
+        public TimeSpan LastFailure { get; set; }
     }
 
     private sealed class LoginLock
@@ -175,6 +172,6 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         // The delay of the last wrong password. Attempts inside the gate write and read it.
         public volatile Task Delay = Task.CompletedTask;
 
-        public int Present { get; set; }
+        public int Attempts { get; set; }
     }
 }

@@ -24,7 +24,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
     private readonly ConcurrentDictionary<UserId, bool> _uncounted = new();
 
     // Compared if the user does not exist, so that the response time does not reveal this.
-    private readonly Lazy<Task<byte[]>> _nobody = new(() =>
+    private readonly Lazy<Task<byte[]>> _dummyHash = new(() =>
         PasswordHash.CreateAsync("nobody has this password"u8.ToArray(), cost, mode == ClusterMode.Fips).AsTask()
     );
 
@@ -44,7 +44,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
     {
         if (_users.Find(role, name) is not { } user)
         {
-            await MatchesAsync(password, await _nobody.Value, cancel);
+            await MatchesAsync(password, await _dummyHash.Value, cancel);
             return Refusals.PinWrong;
         }
 
@@ -54,15 +54,16 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         }
 
         // The list of users shows who has a second factor. So this may be checked before the password.
-        if (factor.Refusal(user) is { } otherWay)
+        if (factor.Refusal(user) is { } refusal)
         {
-            return otherWay;
+            return refusal;
         }
 
-        bool right = factor.Holds(user) & await MatchesAsync(password, user.PasswordHash, cancel);
-        FormerPassword? former = right || !factor.Holds(user) ? null : FormerPassword.Of(user, state, clock.Wall);
-        right |= former is not null && await MatchesAsync(password, former.Hash, cancel);
-        Outcome<UserRecord> done = await CountAsync(user, right, attempt, cancel);
+        bool isCorrect = factor.Holds(user) & await MatchesAsync(password, user.PasswordHash, cancel);
+        bool isOnlyPasswordWrong = !isCorrect && factor.Holds(user);
+        FormerPassword? former = isOnlyPasswordWrong ? FormerPassword.Of(user, state, clock.Wall) : null;
+        isCorrect |= former is not null && await MatchesAsync(password, former.Hash, cancel);
+        Outcome<UserRecord> done = await CountAsync(user, isCorrect, attempt, cancel);
 
         // A login with the former password ends with that password.
         return done.IsOk && former is not null ? done.Value with { Generation = former.Generation } : done;
@@ -75,7 +76,8 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         try
         {
             bool matches = false;
-            foreach (byte[] form in forms = TypedText.FormsOf(password.Span))
+            forms = TypedText.FormsOf(password.Span);
+            foreach (byte[] form in forms)
             {
                 matches |= await PasswordHash.VerifyAsync(form, hash, cancel);
             }
@@ -92,16 +94,18 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         }
     }
 
-    private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool right, ulong attempt, CancellationToken cancel)
+    private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool isCorrect, ulong attempt, CancellationToken cancel)
     {
         // Wrong passwords that other HSMs have counted meanwhile must be included. If the store is away, right and wrong ones fail alike. A
         // client can repeat a tagged attempt at another HSM, so this HSM waits only briefly for the store.
-        if (!state.Membership.IsAlone && await committer.TryLookAsync(attempt == 0 ? Timeout.InfiniteTimeSpan : LookWithin, cancel) is { IsOk: false } away)
+        bool isTagged = attempt != 0;
+        TimeSpan patience = isTagged ? LookWithin : Timeout.InfiniteTimeSpan;
+        if (!state.Membership.IsAlone && await committer.TryLookAsync(patience, cancel) is { IsOk: false } away)
         {
             return away.Cause;
         }
 
-        if (right && NeedsNoCommit(user) is { } unchanged)
+        if (isCorrect && FindWithoutFailures(user) is { } unchanged)
         {
             return unchanged;
         }
@@ -111,7 +115,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             view =>
             {
                 locks = false;
-                return Unchanged(user) is { } current ? _lockout.Count(view, current, right, attempt, out locks) : Accounts.Refuse(Refusals.PinWrong);
+                return FindUnchanged(user) is { } current ? _lockout.Count(view, current, isCorrect, attempt, out locks) : Accounts.Refuse(Refusals.PinWrong);
             },
             cancel
         );
@@ -130,20 +134,23 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         }
 
         // Nobody was logged in, and a repeated attempt is counted only once.
-        return counted.Cause == Refusals.CommitUnknown && attempt != 0 ? Refusals.StoreBusy : counted;
+        return counted.Cause == Refusals.CommitUnknown && isTagged ? Refusals.StoreBusy : counted;
     }
 
     // Returns the user if its record has no failures that a correct password would clear.
-    private UserRecord? NeedsNoCommit(UserRecord tried) =>
-        !_uncounted.ContainsKey(tried.Id)
-        && Unchanged(tried) is { Failures: 0, Locked: false, NotBefore: null } user
-        && clock.Wall - user.LastLogin is { Ticks: >= 0 } since
-        && since < LoginLimits.LastLoginWithin
-            ? user
-            : null;
+    private UserRecord? FindWithoutFailures(UserRecord tried)
+    {
+        if (_uncounted.ContainsKey(tried.Id) || FindUnchanged(tried) is not { Failures: 0, Locked: false, NotBefore: null } user)
+        {
+            return null;
+        }
+
+        TimeSpan sinceLogin = clock.Wall - user.LastLogin;
+        return sinceLogin >= TimeSpan.Zero && sinceLogin < LoginLimits.LastLoginWithin ? user : null;
+    }
 
     // Returns the user's present record, or null if the credentials that were checked have changed.
-    private UserRecord? Unchanged(UserRecord tried) =>
+    private UserRecord? FindUnchanged(UserRecord tried) =>
         _users.Current(tried) is { } user
         && user.PasswordHash.Span.SequenceEqual(tried.PasswordHash.Span)
         && user.MultiFactor == tried.MultiFactor

@@ -6,6 +6,5 @@ internal interface IShared
     /// <summary>Adds a reference. Returns false if it is already closed.</summary>
     bool TryRetain();
 
-    /// <summary>Releases a reference.</summary>
     void Release();
 }

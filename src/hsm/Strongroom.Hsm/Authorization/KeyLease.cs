@@ -14,7 +14,6 @@ internal readonly struct KeyLease(HsmObject item, KeyMaterial? material, TakenAp
     /// <summary>Whether the object is a key.</summary>
     public bool HasMaterial => material is not null;
 
-    /// <summary>The open key.</summary>
     public KeyMaterial Material => material ?? throw new InvalidOperationException("The object is not a key.");
 
     /// <summary>Reports the result of the operation. Its approval is used up, unless the operation was refused.</summary>

@@ -259,7 +259,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        return See(handle, caller).Then<HsmObject>(seen => seen.Standing < Standing.Shared ? Refusals.KeyUnknown : seen.Object);
+        return See(handle, caller).Then<HsmObject>(visible => visible.Standing < Standing.Shared ? Refusals.KeyUnknown : visible.Object);
     }
 
     /// <summary>Returns a key whose owner, shares and quorum values the caller may see.</summary>
@@ -270,7 +270,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        return See(handle, caller).Then<HsmObject>(seen => seen.Object.IsKey ? seen.Object : Refusals.NotAKey);
+        return See(handle, caller).Then<HsmObject>(visible => visible.Object.IsKey ? visible.Object : Refusals.NotAKey);
     }
 
     /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
@@ -287,7 +287,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.UseUnknown;
         }
 
-        HsmObject? item = TryFind(caller, key.Handle, out HsmObject? present) ? present : key.Destroyed;
+        HsmObject? item = TryFind(caller, key.Handle, out HsmObject? existing) ? existing : key.Destroyed;
         if (item is null)
         {
             return rule.Unknown;

@@ -9,7 +9,6 @@ internal sealed class LiveKeys(int capacity) : IDisposable
 {
     private readonly OpenedCache<ObjectHandle, LiveKey> _live = new(capacity);
 
-    /// <summary>Number of open keys.</summary>
     public int Count => _live.Count;
 
     /// <summary>Returns a reference to the open key. Opens the key if necessary. The caller must release the reference.</summary>
@@ -35,4 +34,12 @@ internal sealed class LiveKeys(int capacity) : IDisposable
     public void Forget(ObjectHandle handle) => _live.Forget(handle);
 
     public void Dispose() => _live.Dispose();
+
+    // The cache has one reference to the material, and every user another one.
+    private sealed record LiveKey(ulong Version, KeyMaterial Material) : IShared
+    {
+        public bool TryRetain() => Material.TryRetain();
+
+        public void Release() => Material.Release();
+    }
 }

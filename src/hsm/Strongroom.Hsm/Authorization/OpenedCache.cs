@@ -15,9 +15,8 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     private readonly ConcurrentDictionary<TName, Entry> _entries = new();
 
     // The order in which keys are checked. It is also the lock that guards itself. A cache hit does not need this lock.
-    private readonly Queue<Entry> _face = new();
+    private readonly Queue<Entry> _order = new();
 
-    /// <summary>Number of open keys.</summary>
     public int Count => _entries.Count;
 
     /// <summary>Returns the key with this name, with a reference for the caller; null if it is not in the cache.</summary>
@@ -40,24 +39,24 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     /// <summary>Adds a key, and replaces one with the same name. The caller's reference becomes that of the cache.</summary>
     public void Keep(TName name, TValue value)
     {
-        var fresh = new Entry(name, value);
+        var entry = new Entry(name, value);
 
         // Only the thread that takes an entry out may release it. The callback of AddOrUpdate also sees entries that another thread then removes.
-        while (!_entries.TryAdd(name, fresh))
+        while (!_entries.TryAdd(name, entry))
         {
-            if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, fresh, old))
+            if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, entry, old))
             {
                 old.Value.Release();
                 break;
             }
         }
 
-        lock (_face)
+        lock (_order)
         {
-            _face.Enqueue(fresh);
-            while (_face.Count > capacity)
+            _order.Enqueue(entry);
+            while (_order.Count > capacity)
             {
-                Turn(_face.Dequeue());
+                KeepOrClose(_order.Dequeue());
             }
         }
     }
@@ -80,12 +79,12 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     }
 
     // Checks one key. It stays for another pass if it was used. It is removed if it was not used, or was replaced.
-    private void Turn(Entry oldest)
+    private void KeepOrClose(Entry oldest)
     {
         if (oldest.Touched && _entries.TryGetValue(oldest.Name, out Entry? current) && ReferenceEquals(current, oldest))
         {
             oldest.Touched = false;
-            _face.Enqueue(oldest);
+            _order.Enqueue(oldest);
         }
         else if (_entries.TryRemove(KeyValuePair.Create(oldest.Name, oldest)))
         {

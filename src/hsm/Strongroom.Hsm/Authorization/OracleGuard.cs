@@ -17,7 +17,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
     public static readonly TimeSpan Refill = TimeSpan.FromSeconds(10);
 
     // When all failures of a user will have expired, in ticks of the clock. The number of users limits the size of this table.
-    private readonly ConcurrentDictionary<string, long> _forgiven = new();
+    private readonly ConcurrentDictionary<string, long> _forgivenAt = new();
 
     /// <summary>Checks whether such a decryption is allowed.</summary>
     public Outcome Admit(Mechanism mechanism, Use use, string user)
@@ -32,7 +32,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
             return Outcome.Ok;
         }
 
-        if (_forgiven.TryGetValue(user, out var forgiven) && forgiven - Now > (Burst - 1) * Refill.Ticks)
+        if (_forgivenAt.TryGetValue(user, out var forgivenAt) && forgivenAt - Now > (Burst - 1) * Refill.Ticks)
         {
             return Refusals.TooManyFailures;
         }
@@ -45,7 +45,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
     {
         if (result == Rv.EncryptedDataInvalid && mechanism.IsOracle(use))
         {
-            _forgiven.AddOrUpdate(user, _ => Now + Refill.Ticks, (_, forgiven) => Math.Max(forgiven, Now) + Refill.Ticks);
+            _forgivenAt.AddOrUpdate(user, _ => Now + Refill.Ticks, (_, forgivenAt) => Math.Max(forgivenAt, Now) + Refill.Ticks);
         }
     }
 

@@ -33,8 +33,12 @@ internal static partial class Permissions
 
     /// <summary>Decides whether a KMS server may do an operation.</summary>
     /// <param name="server">The enrolled server of the caller; null if it is not enrolled.</param>
-    public static Outcome Check(EnrolledKmsServer? server, Permission permission) =>
-        ByPermission.TryGetValue(permission, out Row? row) && row.Permits(server is null ? Role.None : Role.KmsServer) ? Outcome.Ok : Refusals.NotAKmsServer;
+    public static Outcome Check(EnrolledKmsServer? server, Permission permission)
+    {
+        Role role = server is null ? Role.None : Role.KmsServer;
+        bool isPermitted = ByPermission.TryGetValue(permission, out Row? row) && row.Permits(role);
+        return isPermitted ? Outcome.Ok : Refusals.NotAKmsServer;
+    }
 
     internal sealed record Row(Permission Permission, bool Nobody, bool Admin, bool CryptoUser, bool ApplianceUser, QuorumService Service)
     {

@@ -45,7 +45,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         bool takesAnyKey = !state.Membership.CanAllRead(FormRecord.OnDemand);
         Mandate? requested = requests.Permit(OperationTextOf(login!, named), service)
             ?? (takesAnyKey ? requests.Permit(OperationTextOf(login!, named with { Key = null }), service) : null);
-        return requested is null ? passed.Cause : InLogin(login!, requested);
+        return requested is null ? passed.Cause : BindToLogin(login!, requested);
     }
 
     /// <summary>Like <see cref="Admit(CallingInstance, Permission, NamedOperation?)"/>, but opens a request if approvals are missing.</summary>
@@ -76,7 +76,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         );
         if (requested.IsOk)
         {
-            return InLogin(login!, requested.Value);
+            return BindToLogin(login!, requested.Value);
         }
 
         if (requested.Rv == Rv.FunctionRejected)
@@ -118,7 +118,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         );
         if (requested.IsOk)
         {
-            return InLogin(login, requested.Value);
+            return BindToLogin(login, requested.Value);
         }
 
         return requested.Rv == Rv.FunctionRejected ? new Cause(Rv.FunctionRejected, $"Quorum Failed: {requested.Cause.Text}") : requested.Cause;
@@ -214,7 +214,16 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     )
     {
         ObjectHandle handle = key?.Handle ?? ObjectHandle.None;
-        return tokens.Take(caller, login, service, handle, token => IsAccepted(token) && CountGood(token, key) >= required, judgeOnly, out approval, operation)
+        return tokens.Take(
+            caller,
+            login,
+            service,
+            handle,
+            token => IsAccepted(token) && CountValidSigners(token, key) >= required,
+            judgeOnly,
+            out approval,
+            operation
+        )
             ? Outcome.Ok
             : Refusals.QuorumNeeded;
     }
@@ -270,8 +279,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return Refusals.ApprovalWrong;
         }
 
-        byte[] value = new byte[SignerKey.ValueSize];
-        Digest.Compute(DigestAlgorithm.Sha256, approvalData.Span, value);
+        byte[] signedHash = SignerKey.ValueOf(approvalData.Span);
         var signers = new Dictionary<UserId, UserRecord>();
         foreach (ApprovalSignature signature in signatures)
         {
@@ -284,7 +292,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
                 return Refusals.ApproverWrong;
             }
 
-            if (!SignerKey.Verify(user.TokenKey, value, signature.Signature.Span))
+            if (!SignerKey.Verify(user.TokenKey, signedHash, signature.Signature.Span))
             {
                 return Refusals.ApprovalWrong;
             }
@@ -350,7 +358,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return user is { Locked: true } ? Refusals.UserLocked : replaced;
     }
 
-    private Mandate InLogin(Login login, Mandate requested) =>
+    private Mandate BindToLogin(Login login, Mandate requested) =>
         new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp);
 
     // Checks in the transaction whether a permission is still valid.
@@ -380,11 +388,11 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
         foreach ((UserId signer, _) in token?.Signers ?? [])
         {
-            _ = state.Users.Find(signer) is { } user ? view.Version(user.Path) : null;
+            _ = state.Users.Find(signer) is { } user ? view.Version(user.Path) : null; // depends on the signer's record
         }
 
         int required = Required(service, key);
-        return required < 2 || (token is not null && IsAccepted(token) && CountGood(token, key) >= required) ? null : Refusals.QuorumNeeded;
+        return required < 2 || (token is not null && IsAccepted(token) && CountValidSigners(token, key) >= required) ? null : Refusals.QuorumNeeded;
     }
 
     // Admins approve operations of the admins' services. Operations with a key are approved by its owner and by users with whom it is
@@ -392,6 +400,6 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     private static bool MayApprove(UserRecord user, HsmObject? key) =>
         user.Approves && (key is null ? user.Role == Role.Admin : key.Owner == user.Id || key.SharedWith.Contains(user.Id));
 
-    private int CountGood(QuorumToken token, HsmObject? key) =>
+    private int CountValidSigners(QuorumToken token, HsmObject? key) =>
         token.Signers.Count(signer => state.Users.Find(signer.User) is { } user && MayApprove(user, key) && user.TokenKey.Span.SequenceEqual(signer.Key.Span));
 }

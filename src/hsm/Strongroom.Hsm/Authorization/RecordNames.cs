@@ -19,16 +19,14 @@ internal sealed class RecordNames(UserTable users, LastingKeys keys)
     public string Of(HsmObject item, ReadOnlySpan<byte> components)
     {
         // The owner chooses the label. A line feed in it would add an operation to the request.
-        string label = string.Concat(
-            Encoding
-                .UTF8.GetString(item.Attributes.Get(AttributeType.Label))
-                .Take(MaxLabelLength)
-                .Select(letter => letter is >= ' ' and <= '~' and not '"' ? letter : '?')
-        );
+        string chosenLabel = Encoding.UTF8.GetString(item.Attributes.Get(AttributeType.Label));
+        string label = string.Concat(chosenLabel.Take(MaxLabelLength).Select(letter => IsPlain(letter) ? letter : '?'));
         string kind = item.Has(ObjectFlags.Trusted) ? "trusted key" : "key";
         string fingerprint = Fingerprint(ObjectRecord.Write(item with { Sealed = null }), components);
         return $"the {kind} 0x{item.Handle.Value:x16} \"{label}\" of {users.Find(item.Owner)?.Name ?? "a deleted user"} (fingerprint {fingerprint})";
     }
+
+    private static bool IsPlain(char letter) => letter is >= ' ' and <= '~' and not '"';
 
     // Requests can be listed without a login. A plain hash would let anybody test guesses of a short secret.
     private string Fingerprint(ReadOnlySpan<byte> record, ReadOnlySpan<byte> secret)

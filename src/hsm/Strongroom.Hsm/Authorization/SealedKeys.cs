@@ -40,8 +40,8 @@ internal sealed class SealedKeys : IDisposable
     /// <exception cref="FormatException">The encrypted data is not the key of this object. The store is damaged.</exception>
     public KeyMaterial Open(HsmObject item)
     {
-        using SecretBuffer components = SealerOf(item.Handle)
-            .OpenSecret(PathOf(item.Handle), item.Sealed ?? throw new FormatException($"The key {item.Handle} has no key bytes."));
+        byte[] encrypted = item.Sealed ?? throw new FormatException($"The key {item.Handle} has no key bytes.");
+        using SecretBuffer components = SealerOf(item.Handle).OpenSecret(PathOf(item.Handle), encrypted);
         return KeyEncoding.Open(components.Span);
     }
 

@@ -10,12 +10,13 @@ internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView s
     /// <param name="marked">The object as it would be stored.</param>
     public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, HsmObject marked)
     {
-        if (!state.Objects.TryGet(marked.Handle, out HsmObject? seen))
+        if (!state.Objects.TryGet(marked.Handle, out HsmObject? shown))
         {
             return Refusals.ObjectUnknown;
         }
 
-        string operationText = $"{(marked.Has(ObjectFlags.Trusted) ? "trust" : "stop trusting")} {names.Of(seen, [])}{Describe(caller, seen)}";
+        string verb = marked.Has(ObjectFlags.Trusted) ? "trust" : "stop trusting";
+        string operationText = $"{verb} {names.Of(shown, [])}{Describe(caller, shown)}";
         Outcome<Mandate> admitted = await gate.AdmitAsync(caller, Permission.SetTrusted, operation: null, operationText);
         if (!admitted.IsOk || gate.Required(QuorumService.Cluster, null) < 2)
         {
@@ -23,10 +24,10 @@ internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView s
         }
 
         Mandate approved = admitted.Value;
-        return new Mandate(view => HasChanged(seen) ? Refusals.KeyChangedMeanwhile : approved.Refuse(view), approved.End, approved.UseUp);
+        return new Mandate(view => HasChanged(shown) ? Refusals.KeyChangedMeanwhile : approved.Refuse(view), approved.End, approved.UseUp);
     }
 
-    private bool HasChanged(HsmObject seen) => state.Objects.TryGet(seen.Handle, out HsmObject? now) && names.Of(now, []) != names.Of(seen, []);
+    private bool HasChanged(HsmObject shown) => state.Objects.TryGet(shown.Handle, out HsmObject? current) && names.Of(current, []) != names.Of(shown, []);
 
     private string Describe(CallingInstance caller, HsmObject item)
     {

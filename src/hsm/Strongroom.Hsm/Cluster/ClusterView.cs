@@ -88,7 +88,7 @@ internal sealed class ClusterView(Clock clock)
     public IReadOnlyList<string> ExpiredRequests(int limit)
     {
         TimeSpan now = clock.Now.SinceBoot;
-        return [.. DoneRequests.Where(one => now - one.Value > RecentCreations.Kept).Take(limit).Select(one => one.Key)];
+        return [.. DoneRequests.Where(request => now - request.Value > RecentCreations.Kept).Take(limit).Select(request => request.Key)];
     }
 
     public void RaiseMtlsChanged() => MtlsChanged?.Invoke();

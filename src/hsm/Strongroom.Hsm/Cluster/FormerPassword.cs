@@ -1,5 +1,6 @@
 using System.Formats.Cbor;
 using Strongroom.Hsm.Users;
+using Strongroom.Store;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Cluster;
@@ -37,19 +38,19 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
             reader.ReadUInt64(),
             DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64())
         );
-        return former.Successor == user.Generation && now < former.Until && former.Until - now <= MaxOverlap + TimeSpan.FromHours(1) ? former : null;
+        bool isInOverlap = now < former.Until && former.Until - now <= MaxOverlap + TimeSpan.FromHours(1);
+        return former.Successor == user.Generation && isInOverlap ? former : null;
     }
 
     public Change Put(string user)
     {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(5);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(Hash.Span);
-        writer.WriteUInt64(Generation);
-        writer.WriteUInt64(Successor);
-        writer.WriteInt64(Until.ToUnixTimeSeconds());
-        writer.WriteEndArray();
-        return Change.Put(Prefix + user, writer.Encode());
+        byte[] content = RecordCbor.Write(5, Format, writer =>
+        {
+            writer.WriteByteString(Hash.Span);
+            writer.WriteUInt64(Generation);
+            writer.WriteUInt64(Successor);
+            writer.WriteInt64(Until.ToUnixTimeSeconds());
+        });
+        return Change.Put(Prefix + user, content);
     }
 }

@@ -13,11 +13,17 @@ public static class UnusedCluster
     public static async Task<bool> MatchesAsync(IReadOnlyList<StoredRecord> records, ClusterKeys keys, CancellationToken cancel)
     {
         await StoreCopy.VerifyAsync(AsyncEnumerable.Repeat(records, 1), keys, cancel);
-        return records.All(record =>
-            record.Path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal)
-                ? UserRecord.Read(record.Path, Open(record)).Role == Role.UnactivatedAdmin
-                : record.Path != CertificateRecord.Path || CertificateRecord.Read(Open(record)).Certificate.Length == 0
-        );
+        return records.All(IsUntouched);
+
+        bool IsUntouched(StoredRecord record)
+        {
+            if (record.Path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
+            {
+                return UserRecord.Read(record.Path, Open(record)).Role == Role.UnactivatedAdmin;
+            }
+
+            return record.Path != CertificateRecord.Path || CertificateRecord.Read(Open(record)).Certificate.Length == 0;
+        }
 
         ReadOnlyMemory<byte> Open(StoredRecord record) => SealedStore.Open(keys, record.Path, record.Value);
     }

@@ -17,11 +17,11 @@ internal sealed class InnerSecrets(ClusterKeys keys, SealedKeys sealedKeys)
     public static ulong EpochNeededBy(object? prepared, ulong sealedUnder) =>
         prepared switch
         {
-            HsmObject { Sealed: { } key } => Older(key, sealedUnder),
-            ClusterCertificate certificate => Older(certificate.SealedKey, sealedUnder),
-            NextKeyRecord next => Older(next.SealedKey, sealedUnder),
-            KmsSecret secret => Older(secret.Sealed, sealedUnder),
-            RotationRecord rotation => Older(rotation.Lasting, sealedUnder),
+            HsmObject { Sealed: { } key } => OlderEpoch(key, sealedUnder),
+            ClusterCertificate certificate => OlderEpoch(certificate.SealedKey, sealedUnder),
+            NextKeyRecord next => OlderEpoch(next.SealedKey, sealedUnder),
+            KmsSecret secret => OlderEpoch(secret.Sealed, sealedUnder),
+            RotationRecord rotation => OlderEpoch(rotation.Lasting, sealedUnder),
             EpochKey => ulong.MaxValue, // It must stay readable for HSMs that have only the old key. OldKeys deletes it.
             _ => sealedUnder,
         };
@@ -39,7 +39,7 @@ internal sealed class InnerSecrets(ClusterKeys keys, SealedKeys sealedKeys)
             _ => throw new InvalidOperationException($"The secret in {record.Path} can't be encrypted again."),
         };
 
-    private static ulong Older(ReadOnlyMemory<byte> secret, ulong epoch)
+    private static ulong OlderEpoch(ReadOnlyMemory<byte> secret, ulong epoch)
     {
         try
         {

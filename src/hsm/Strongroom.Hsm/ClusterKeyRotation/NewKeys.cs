@@ -33,7 +33,7 @@ internal sealed class NewKeys(
         && passed.Look().Since(rotation.Begun) >= TimeSpan.FromDays(rotation.Days);
 
     /// <summary>Whether this HSM still has to report that it has stored the newest key.</summary>
-    public bool MustConfirm => _membership.Members.ContainsKey(hsm) && (_membership.Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1) < keys.CurrentEpoch;
+    public bool MustConfirm => _membership.Members.ContainsKey(hsm) && _membership.ConfirmedEpochOf(hsm) < keys.CurrentEpoch;
 
     private DateTimeOffset Now => passed.Look().Wall;
 
@@ -42,25 +42,18 @@ internal sealed class NewKeys(
     /// <param name="changed">A member whose record the same commit replaces.</param>
     public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
     {
-        EpochKey key = drawEpochKey(keys.CurrentEpoch + 1, [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]);
+        var members = _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member);
+        EpochKey key = drawEpochKey(keys.CurrentEpoch + 1, [.. members]);
         RotationRecord rotation = lasting.RecordOrFirst(Now);
-        return
-        [
-            Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
-            {
-                Epoch = view.Position.Epoch,
-            },
-            RotationRecord.Put(
-                rotation with
-                {
-                    Epoch = key.Epoch,
-                    Begun = Now,
-                    OrderedEpoch = isOrdered ? key.Epoch : rotation.OrderedEpoch,
-                    MinTokenEpoch = state.Kms.NewestEpoch + 1,
-                }
-            ),
-            .. isOrdered ? (Change[])[Change.Delete(NextKeyRecord.Path)] : [],
-        ];
+        RotationRecord next = rotation with
+        {
+            Epoch = key.Epoch,
+            Begun = Now,
+            OrderedEpoch = isOrdered ? key.Epoch : rotation.OrderedEpoch,
+            MinTokenEpoch = state.Kms.NewestEpoch + 1,
+        };
+        Change[] changes = [EpochRecord.Put(key, sealedUnder: view.Position.Epoch), RotationRecord.Put(next)];
+        return isOrdered ? [.. changes, Change.Delete(NextKeyRecord.Path)] : changes;
     }
 
     public Change[] Schedule(int days) => [RotationRecord.Put(lasting.RecordOrFirst(Now) with { Days = days })];
@@ -70,13 +63,19 @@ internal sealed class NewKeys(
     {
         RotationRecord rotation = lasting.RecordOrFirst(Now);
         rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
-        IEnumerable<string> gone = rotation.Holders.Keys.Except(_membership.Members.Keys);
-        return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(gone).SetItem(hsm, epoch) })];
+        IEnumerable<string> removed = rotation.Holders.Keys.Except(_membership.Members.Keys);
+        return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(removed).SetItem(hsm, epoch) })];
     }
 
     /// <summary>Ends the tickets that the owner of a leaked key could create.</summary>
-    public Change[] EndOldTickets() =>
-        _membership.Rotation is { } rotation && rotation.TicketEpoch < rotation.OrderedEpoch && passed.Look().Since(rotation.Begun) >= OldTicketsLast
-            ? [RotationRecord.Put(rotation with { TicketEpoch = rotation.OrderedEpoch })]
-            : [];
+    public Change[] EndOldTickets()
+    {
+        if (_membership.Rotation is not { } rotation || rotation.TicketEpoch >= rotation.OrderedEpoch)
+        {
+            return [];
+        }
+
+        bool isDue = passed.Look().Since(rotation.Begun) >= OldTicketsLast;
+        return isDue ? [RotationRecord.Put(rotation with { TicketEpoch = rotation.OrderedEpoch })] : [];
+    }
 }

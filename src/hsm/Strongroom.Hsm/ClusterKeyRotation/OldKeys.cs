@@ -17,18 +17,14 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
     private TimeSpan Period => state.Settings.KmsRetention;
 
     /// <summary>When the last of the old keys can be destroyed; null if there are none, or if their first period has not begun.</summary>
-    public DateTimeOffset? KeptUntil =>
-        state.Membership.Rotation?.Retiring is [.., var last] && last.Before == keys.CurrentEpoch ? last.Since + ((last.IsUnused ? 1 : 2) * Period) : null;
+    public DateTimeOffset? KeptUntil => state.Membership.Rotation?.Retiring is [.., var last] && last.Before == keys.CurrentEpoch ? EndOf(last) : null;
 
     /// <summary>The epoch before which this HSM must destroy its keys now; null if there are no such keys.</summary>
-    public ulong? DueBefore =>
-        state.Membership.Rotation is { OldestEpoch: var oldest } && keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any()
-            ? oldest
-            : null;
+    public ulong? DueBefore => state.Membership.Rotation?.OldestEpoch is { } oldest && IsDue(oldest) ? oldest : null;
 
     /// <summary>Returns the members that have not confirmed the key of an epoch.</summary>
     public IEnumerable<string> Lacking(ulong epoch) =>
-        state.Membership.Members.Keys.Where(hsm => (state.Membership.Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1) < epoch).Order(StringComparer.Ordinal);
+        state.Membership.Members.Keys.Where(hsm => state.Membership.ConfirmedEpochOf(hsm) < epoch).Order(StringComparer.Ordinal);
 
     /// <summary>Returns the changes of the next step that is due, or none.</summary>
     public Change[] NextStep()
@@ -40,7 +36,8 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
 
         TimeRecord now = passed.Look();
         ulong newest = keys.CurrentEpoch;
-        if (newest > Math.Max(1, rotation.OldestEpoch) && !rotation.Retiring.Exists(old => old.Before == newest) && IsReached(newest))
+        bool hasOldKeys = newest > Math.Max(1, rotation.OldestEpoch);
+        if (hasOldKeys && !rotation.Retiring.Exists(old => old.Before == newest) && IsReached(newest))
         {
             return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Add(new(newest, now.Wall, IsUnused: false)) })];
         }
@@ -63,6 +60,10 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
 
         bool IsOver(Retirement old) => now.IsOver(old.Since + Period, Period);
     }
+
+    private DateTimeOffset EndOf(Retirement old) => old.Since + (old.IsUnused ? Period : 2 * Period);
+
+    private bool IsDue(ulong oldest) => keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any();
 
     // A confirmation is a commit in that epoch. So the head, and the records of all later epochs, need no earlier key either.
     private bool IsReached(ulong epoch) => records.CountBefore(epoch) == 0 && !Lacking(epoch).Any();

@@ -31,7 +31,6 @@ internal sealed class RotationWork(
     // Replaced by the loop before each round, completed by any thread.
     private volatile TaskCompletionSource _wake = new();
 
-    /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
         while (true)

@@ -8,7 +8,6 @@ namespace Strongroom.Hsm.Identifiers;
 /// <param name="role">None if nobody is logged in.</param>
 public sealed class AuditSubject(string user, Role role, InstanceKey instance, string address)
 {
-    /// <summary>The HSM itself.</summary>
     public static AuditSubject Hsm { get; } = new("", Role.None, default, "");
 
     public string User { get; } = user;

@@ -29,13 +29,12 @@ public sealed record KmsKeyId
     public static bool TryParse(string text, [NotNullWhen(true)] out KmsKeyId? id)
     {
         bool isMultiRegion = text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal);
-        id = Guid.TryParseExact(isMultiRegion ? text[MultiRegionPrefix.Length..] : text, isMultiRegion ? "N" : "D", out Guid number)
-            ? new KmsKeyId(isMultiRegion, number)
-            : null;
+        string digits = isMultiRegion ? text[MultiRegionPrefix.Length..] : text;
+        string format = isMultiRegion ? "N" : "D";
+        id = Guid.TryParseExact(digits, format, out Guid number) ? new KmsKeyId(isMultiRegion, number) : null;
         return id is not null && id.ToString() == text;
     }
 
-    /// <summary>Writes the binary form.</summary>
     public void Write(Span<byte> output)
     {
         output[0] = IsMultiRegion ? (byte)1 : (byte)0;

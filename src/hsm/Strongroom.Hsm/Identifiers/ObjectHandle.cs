@@ -9,7 +9,6 @@ public readonly record struct ObjectHandle(ulong Value) : IComparable<ObjectHand
 {
     private const ulong SessionBit = 1UL << 62;
 
-    /// <summary>No object.</summary>
     public static ObjectHandle None => default;
 
     /// <summary>Whether the object exists only for one instance on one HSM.</summary>

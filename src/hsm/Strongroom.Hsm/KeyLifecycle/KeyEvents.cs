@@ -12,7 +12,7 @@ namespace Strongroom.Hsm.KeyLifecycle;
 internal sealed class KeyEvents(ClusterView state, Journal journal)
 {
     /// <summary>Returns null for session objects, and for objects that are not keys.</summary>
-    public HsmObject? Find(ObjectHandle handle) => state.Objects.TryGet(handle, out HsmObject? item) && item.IsKey ? item : null;
+    public HsmObject? Find(ObjectHandle handle) => state.Objects.Find(handle) is { IsKey: true } key ? key : null;
 
     /// <summary>Logs a creation. If the new key is shared, each of its users gets an event too.</summary>
     /// <param name="made">The new object; None if the creation has failed.</param>
@@ -20,26 +20,26 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
     public void Created(CallingInstance caller, in AuditEvent e, ObjectHandle made, ObjectHandle publicKey = default)
     {
         HsmObject? key = Find(made);
-        HsmObject? half = Find(publicKey);
+        HsmObject? publicHalf = Find(publicKey);
         string?[] facts =
         [
             key is null ? null : LabelOf(key),
-            half is null ? null : $"public {LabelOf(half)}",
+            publicHalf is null ? null : $"public {LabelOf(publicHalf)}",
             key is { TakesApprovals: true } ? $"use quorum {key.UseQuorum}, management quorum {key.HighestQuorum}" : null,
             key?.Has(ObjectFlags.Trusted) == true ? "CKA_TRUSTED=true" : null,
             e.Detail,
         ];
         journal.Management(caller, e with { Detail = string.Join(", ", facts.OfType<string>()) });
-        foreach (HsmObject item in new[] { key, half }.OfType<HsmObject>())
+        foreach (HsmObject item in new[] { key, publicHalf }.OfType<HsmObject>())
         {
             if (state.Users.Find(item.Owner) is { } owner && (owner.Name, owner.Role) != (e.Subject.User, e.Subject.Role))
             {
-                Name(caller, e, Events.GiveKey, item, owner);
+                LogUser(caller, e, Events.GiveKey, item, owner);
             }
 
             foreach (UserRecord user in item.SharedWith.Select(state.Users.Find).OfType<UserRecord>())
             {
-                Name(caller, e, Events.ShareKey, item, user);
+                LogUser(caller, e, Events.ShareKey, item, user);
             }
         }
     }
@@ -48,18 +48,19 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
     /// <param name="before">From <see cref="Find"/>, before the operation.</param>
     public void Changed(CallingInstance caller, in AuditEvent e, HsmObject? before)
     {
-        string? labels = null;
+        string? detail = e.Detail;
         if (before is not null)
         {
-            string now = LabelOf(Find(before.Handle) ?? before);
-            labels = now == LabelOf(before) ? now : $"{now}, former {LabelOf(before)}";
+            string current = LabelOf(Find(before.Handle) ?? before);
+            string labels = current == LabelOf(before) ? current : $"{current}, former {LabelOf(before)}";
+            detail = detail is null ? labels : $"{labels}: {detail}";
         }
 
-        journal.Management(caller, e with { Detail = labels is null || e.Detail is null ? labels ?? e.Detail : $"{labels}: {e.Detail}" });
+        journal.Management(caller, e with { Detail = detail });
     }
 
     private static string LabelOf(HsmObject key) => KeyLabel.Of(key.Attributes.Get(AttributeType.Label));
 
-    private void Name(CallingInstance caller, in AuditEvent creation, KeyUserEvent kind, HsmObject key, UserRecord user) =>
+    private void LogUser(CallingInstance caller, in AuditEvent creation, KeyUserEvent kind, HsmObject key, UserRecord user) =>
         journal.Management(caller, kind.Of(creation.Subject, Rv.Ok, key.Handle, user.Name, user.Role, "at its creation", session: creation.Session));
 }

@@ -109,7 +109,7 @@ internal sealed partial class KeyMaker
             caller,
             session,
             creation,
-            () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate).Then<NewObject[]>(one => new[] { one }),
+            () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate).Then<NewObject[]>(key => new[] { key }),
             KeyTerms.None,
             cancel
         );
@@ -143,17 +143,18 @@ internal sealed partial class KeyMaker
         return MakeOneAsync(caller, session, creation, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
     }
 
-    private Outcome<NewObject> Copy(CallingInstance caller, ObjectHandle source, RawAttribute[] raw) =>
-        Template
-            .Decode(raw)
-            .Then(template =>
-                ring.Copy(source, caller)
-                    .Then(lease =>
-                    {
-                        using KeyLease key = lease;
-                        return Alteration.Copy(key.Object, template).Then<NewObject>(copy => NewObject.CopyOf(copy, key));
-                    })
-            );
+    private Outcome<NewObject> Copy(CallingInstance caller, ObjectHandle source, RawAttribute[] raw)
+    {
+        Outcome<Template> template = Template.Decode(raw);
+        Outcome<KeyLease> lease = template.IsOk ? ring.Copy(source, caller) : template.Cause;
+        if (!lease.IsOk)
+        {
+            return lease.Cause;
+        }
+
+        using KeyLease key = lease.Value;
+        return Alteration.Copy(key.Object, template.Value).Then<NewObject>(copy => NewObject.CopyOf(copy, key));
+    }
 
     private Outcome<NewObject> Unwrap(Mechanism mechanism, MechanismCall call, KeyLease key, ReadOnlyMemory<byte> wrapped, RawAttribute[] raw) =>
         Merge(raw, AttributeType.UnwrapTemplate, key.Object)
@@ -194,29 +195,30 @@ internal sealed partial class KeyMaker
             return Refusals.TemplateOfKeyViolated;
         }
 
-        return Template
-            .DecodeNew(raw)
-            .Then<NewObject>(template =>
-            {
-                if ((template.Class ?? ObjectClass.Data) != ObjectClass.Data)
-                {
-                    return Refusals.MechanismMakesOtherKind;
-                }
+        Outcome<Template> template = Template.DecodeNew(raw);
+        if (!template.IsOk)
+        {
+            return template.Cause;
+        }
 
-                int? length = template.Number(AttributeType.ValueLen) is { } asked ? (int)Math.Min(asked, int.MaxValue) : null;
-                Outcome<KeyMaterial> derived = mechanism.Derive(call, key.Material, new KeyTarget(ObjectClass.SecretKey, KeyType.GenericSecret, length), mode);
-                if (!derived.IsOk)
-                {
-                    return derived.Cause;
-                }
+        if (template.Value.Class is not (null or ObjectClass.Data))
+        {
+            return Refusals.MechanismMakesOtherKind;
+        }
 
-                using KeyMaterial secret = derived.Value;
-                return Create([
-                    .. raw.Where(attribute => attribute.Type is not (AttributeType.ValueLen or AttributeType.Class)),
-                    new RawAttribute(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.Data)),
-                    new RawAttribute(AttributeType.Value, ((SecretKey)secret).Value.ToArray()),
-                ]);
-            });
+        var target = new KeyTarget(ObjectClass.SecretKey, KeyType.GenericSecret, LengthIn(template.Value));
+        Outcome<KeyMaterial> derived = mechanism.Derive(call, key.Material, target, mode);
+        if (!derived.IsOk)
+        {
+            return derived.Cause;
+        }
+
+        using KeyMaterial secret = derived.Value;
+        return Create([
+            .. raw.Where(attribute => attribute.Type is not (AttributeType.ValueLen or AttributeType.Class)),
+            new RawAttribute(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.Data)),
+            new RawAttribute(AttributeType.Value, ((SecretKey)secret).Value.ToArray()),
+        ]);
     }
 
     // Creates an object with another key, if the caller may use that key for this. If the creation is refused, the key's approval can be
@@ -260,22 +262,24 @@ internal sealed partial class KeyMaker
     }
 
     // Checks the template of a derived or shared secret. The default key type is a generic secret.
-    private static Outcome<CheckedTemplate> CheckSecret(RawAttribute[] raw, AttributeType asking, params ReadOnlySpan<HsmObject?> keys) =>
-        Merge(raw, asking, keys).Then(merged => CheckedTemplate.From(merged, Origin.Derive, (ObjectClass.SecretKey, merged.KeyType ?? KeyType.GenericSecret)));
+    private static Outcome<CheckedTemplate> CheckSecret(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys) =>
+        Merge(raw, templateType, keys)
+            .Then(merged => CheckedTemplate.From(merged, Origin.Derive, (ObjectClass.SecretKey, merged.KeyType ?? KeyType.GenericSecret)));
 
-    private static KeyTarget TargetOf(CheckedTemplate template) =>
-        new(template.Class, template.KeyType!.Value, template.Source.Number(AttributeType.ValueLen) is { } length ? (int)Math.Min(length, int.MaxValue) : null);
+    private static KeyTarget TargetOf(CheckedTemplate template) => new(template.Class, template.KeyType!.Value, LengthIn(template.Source));
+
+    private static int? LengthIn(Template template) => template.Number(AttributeType.ValueLen) is { } length ? (int)Math.Min(length, int.MaxValue) : null;
 
     // Adds the attributes that the used keys require for every key that is created with them.
-    private static Outcome<Template> Merge(RawAttribute[] raw, AttributeType asking, params ReadOnlySpan<HsmObject?> keys)
+    private static Outcome<Template> Merge(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys)
     {
         Outcome<Template> template = Template.DecodeNew(raw);
         foreach (HsmObject? key in keys)
         {
-            template =
-                template.IsOk && key is not null && key.Attributes.TryGet(asking, out ReadOnlyMemory<byte> asked)
-                    ? template.Value.MergedWith(asked.Span)
-                    : template;
+            if (template.IsOk && key is not null && key.Attributes.TryGet(templateType, out ReadOnlyMemory<byte> required))
+            {
+                template = template.Value.MergedWith(required.Span);
+            }
         }
 
         return template;

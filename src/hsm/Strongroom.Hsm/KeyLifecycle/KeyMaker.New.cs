@@ -109,18 +109,23 @@ internal sealed partial class KeyMaker
             return Refusals.MechanismUnknown;
         }
 
-        return Template
-            .DecodeNew(raw)
-            .Then(given =>
-                (mechanism.GeneratesTypeOfTemplate ? given.KeyType : mechanism.GeneratedType) is { } keyType
-                    ? CheckedTemplate.From(given, Origin.Generate, (ObjectClass.SecretKey, keyType))
-                    : Refusals.AttributeMissing.On(AttributeType.KeyType)
-            )
-            .Then(template =>
-                mechanism
-                    .GenerateKey(call, raw, mode)
-                    .Then(material => mechanism.GeneratesFromPassword ? NewObject.Of(template, material) : NewObject.Generated(template, material, mechanism))
-            );
+        return Template.DecodeNew(raw).Then(CheckTemplate).Then(GenerateFrom);
+
+        Outcome<CheckedTemplate> CheckTemplate(Template given)
+        {
+            KeyType? keyType = mechanism.GeneratesTypeOfTemplate ? given.KeyType : mechanism.GeneratedType;
+            return keyType is null
+                ? Refusals.AttributeMissing.On(AttributeType.KeyType)
+                : CheckedTemplate.From(given, Origin.Generate, (ObjectClass.SecretKey, keyType.Value));
+        }
+
+        Outcome<NewObject> GenerateFrom(CheckedTemplate template)
+        {
+            Outcome<KeyMaterial> generated = mechanism.GenerateKey(call, raw, mode);
+            return mechanism.GeneratesFromPassword
+                ? generated.Then(material => NewObject.Of(template, material))
+                : generated.Then(material => NewObject.Generated(template, material, mechanism));
+        }
     }
 
     private Outcome<NewObject[]> GeneratePair(MechanismCall call, RawAttribute[] rawPublic, RawAttribute[] rawPrivate)
@@ -143,7 +148,7 @@ internal sealed partial class KeyMaker
     private static Outcome<NewObject[]> PairOf(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
     {
         // The key that must be released if the other half is refused or throws.
-        IDisposable? other = pair.Private;
+        IDisposable? toRelease = pair.Private;
         try
         {
             Outcome<NewObject> publicKey = NewObject.Generated(publicTemplate, pair.Public, mechanism);
@@ -152,19 +157,19 @@ internal sealed partial class KeyMaker
                 return publicKey.Cause;
             }
 
-            other = publicKey.Value;
+            toRelease = publicKey.Value;
             Outcome<NewObject> privateKey = NewObject.Generated(privateTemplate, pair.Private, mechanism);
             if (!privateKey.IsOk)
             {
                 return privateKey.Cause;
             }
 
-            other = null;
+            toRelease = null;
             return new[] { publicKey.Value, privateKey.Value };
         }
         finally
         {
-            other?.Dispose();
+            toRelease?.Dispose();
         }
     }
 

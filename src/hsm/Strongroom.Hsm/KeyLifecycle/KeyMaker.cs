@@ -29,8 +29,10 @@ internal sealed partial class KeyMaker(
         CancellationToken cancel
     )
     {
-        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => make().Then<NewObject[]>(one => new[] { one }), terms, cancel);
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, MakeArray, terms, cancel);
         return made.IsOk ? made.Value.First : made.Cause;
+
+        Outcome<NewObject[]> MakeArray() => make().Then<NewObject[]>(item => new[] { item });
     }
 
     // Generating an RSA key blocks the calling thread for seconds. The listener therefore runs these requests outside its reading loop.
@@ -60,7 +62,7 @@ internal sealed partial class KeyMaker(
             return shares.Cause;
         }
 
-        if (!IsPossible(terms.ManageQuorum, shares.Value.Length) || !IsPossible(terms.UseQuorum, shares.Value.Length))
+        if (!IsValidQuorum(terms.ManageQuorum, shares.Value.Length) || !IsValidQuorum(terms.UseQuorum, shares.Value.Length))
         {
             return Refusals.QuorumValue;
         }
@@ -75,17 +77,17 @@ internal sealed partial class KeyMaker(
         {
             (bool Token, ObjectKeeper.Build Build)[] parts =
             [
-                .. made.Value.Select(one => (one.IsToken, one.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
+                .. made.Value.Select(item => (item.IsToken, item.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
             ];
             Cause? needsTokenKeys = parts.Any(part => !part.Token) ? RefuseSessionKey() : null;
-            Outcome<RecentCreations.Result> kept = needsTokenKeys
+            Outcome<RecentCreations.Result> stored = needsTokenKeys
                 ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
-            Array.ForEach(made.Value, one => one.End(kept.Cause));
-            return kept;
+            Array.ForEach(made.Value, item => item.End(stored.Cause));
+            return stored;
         }
         finally
         {
-            Array.ForEach(made.Value, one => one.Dispose());
+            Array.ForEach(made.Value, item => item.Dispose());
         }
 
         Cause? RefuseSessionKey()
@@ -100,7 +102,7 @@ internal sealed partial class KeyMaker(
     }
 
     // As in CloudHSM: 2 to 8, and at most the number of users of the key.
-    private static bool IsPossible(int quorum, int shares) => quorum == 0 || (quorum is >= 2 and <= 8 && quorum <= 1 + shares);
+    private static bool IsValidQuorum(int quorum, int shares) => quorum == 0 || (quorum is >= 2 and <= 8 && quorum <= 1 + shares);
 
     private static Outcome<T> MakeWithinArena<T>(Func<Outcome<T>> make)
     {

@@ -14,26 +14,23 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Share, cancel);
 
-    /// <summary>Withdraws a share.</summary>
     public ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Unshare, cancel);
 
     /// <summary>Returns the owner and users of a key, and how many approvals it needs.</summary>
     public Outcome<KeyInfo> Describe(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<HsmObject> item = ring.Describe(handle, caller);
-        if (!item.IsOk)
+        Outcome<HsmObject> described = ring.Describe(handle, caller);
+        if (!described.IsOk)
         {
-            return item.Cause;
+            return described.Cause;
         }
 
         // A key's record may still have the id of a deleted user; it is ignored.
-        string[] shared = [.. item.Value.SharedWith.Select(users.Find).OfType<UserRecord>().Select(user => user.Name).Order(StringComparer.Ordinal)];
-        return new KeyInfo(users.Find(item.Value.Owner)?.Name ?? "", shared, item.Value.HighestQuorum, item.Value.UseQuorum)
-        {
-            Created = item.Value.Created,
-            UnusedFor = ring.UnusedFor(item.Value),
-        };
+        HsmObject key = described.Value;
+        string[] shared = [.. key.SharedWith.Select(users.Find).OfType<UserRecord>().Select(user => user.Name).Order(StringComparer.Ordinal)];
+        string owner = users.Find(key.Owner)?.Name ?? "";
+        return new KeyInfo(owner, shared, key.HighestQuorum, key.UseQuorum) { Created = key.Created, UnusedFor = ring.UnusedFor(key) };
     }
 
     /// <summary>Returns the crypto-users with these names, each only once.</summary>
@@ -42,7 +39,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         var found = new List<UserRecord>(names.Count);
         foreach (string name in names)
         {
-            if (Find(name) is not { } user)
+            if (users.FindTyped(Role.CryptoUser, name) is not { } user)
             {
                 return Refusals.ShareUserUnknown;
             }
@@ -71,8 +68,8 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     {
         // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
         // approvals of a key never changes.
-        Outcome<HsmObject> judged = Judge(caller, handle, name, change, null);
-        Outcome<Mandate> permitted = judged.IsOk ? ring.Manage(judged.Value, caller) : judged.Cause;
+        Outcome<HsmObject> preview = ApplyChange(caller, handle, name, change, null);
+        Outcome<Mandate> permitted = preview.IsOk ? ring.Manage(preview.Value, caller) : preview.Cause;
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -82,7 +79,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             permitted.Value,
             view =>
             {
-                Outcome<HsmObject> changed = Judge(caller, handle, name, change, view);
+                Outcome<HsmObject> changed = ApplyChange(caller, handle, name, change, view);
                 return changed.IsOk
                     ? Proposal.Write(Outcome.Ok, Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value)))
                     : Proposal.Refuse(changed.WithoutValue());
@@ -93,7 +90,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         return done;
     }
 
-    private Outcome<HsmObject> Judge(
+    private Outcome<HsmObject> ApplyChange(
         CallingInstance caller,
         ObjectHandle handle,
         string name,
@@ -107,7 +104,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             return item;
         }
 
-        if (Find(name) is not { } user)
+        if (users.FindTyped(Role.CryptoUser, name) is not { } user)
         {
             return Refusals.ShareUserUnknown;
         }
@@ -139,17 +136,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             return Refusals.NotShared;
         }
 
-        return item.SharedWith.Length < item.HighestQuorum
-            ? Refusals.QuorumNeedsUser
-            : item with
-            {
-                SharedWith = [.. item.SharedWith.Where(other => other != user.Id)],
-            };
-    }
-
-    private UserRecord? Find(string name)
-    {
-        Outcome<string> normal = UserNames.Normalize(name);
-        return normal.IsOk ? users.Find(Role.CryptoUser, normal.Value) : null;
+        UserId[] others = [.. item.SharedWith.Where(other => other != user.Id)];
+        return item.SharedWith.Length < item.HighestQuorum ? Refusals.QuorumNeedsUser : item with { SharedWith = others };
     }
 }

@@ -27,19 +27,19 @@ internal sealed class KeyStatements(KeyRing ring)
     /// <summary>Returns the statement. Only the key's users can get one.</summary>
     public Outcome<byte[]> Write(CallingInstance caller, ObjectHandle handle, Setting setting, ReadOnlySpan<byte> nonce)
     {
-        Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
-        if (!seen.IsOk)
+        Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+        if (!visible.IsOk)
         {
-            return seen.Cause;
+            return visible.Cause;
         }
 
-        HsmObject item = seen.Value.Object;
+        HsmObject item = visible.Value.Object;
         if (!item.IsKey)
         {
             return Refusals.NotAKey;
         }
 
-        if (seen.Value.Standing <= Standing.Admin)
+        if (visible.Value.Standing <= Standing.Admin)
         {
             return Refusals.RoleMayNot;
         }
@@ -90,7 +90,7 @@ internal sealed class KeyStatements(KeyRing ring)
         json.WriteStartObject("attributes");
         foreach (AttributeType type in ObjectRules.Of(item.Class, item.KeyType)!.Keys.Order())
         {
-            if (IsTold(type, item) && OpenAttributes.TryRead(item, type, out ReadOnlyMemory<byte> value) && value.Length > 0)
+            if (IsListed(type, item) && OpenAttributes.TryRead(item, type, out ReadOnlyMemory<byte> value) && value.Length > 0)
             {
                 WriteAttribute(json, type, value.Span);
             }
@@ -108,7 +108,7 @@ internal sealed class KeyStatements(KeyRing ring)
     }
 
     // The public key has its own field. A key that was not generated here has no generating mechanism.
-    private static bool IsTold(AttributeType type, HsmObject item) =>
+    private static bool IsListed(AttributeType type, HsmObject item) =>
         type switch
         {
             AttributeType.PublicKeyInfo or AttributeType.UniqueId => false,

@@ -11,21 +11,23 @@ internal sealed class NewObject : IDisposable
 {
     private const int CheckValueSize = 3;
 
-    private readonly HsmObject _shape;
+    private readonly HsmObject _draft;
     private readonly KeyMaterial? _material;
     private readonly List<TakenApproval> _approvals = [];
 
-    private NewObject(HsmObject shape, KeyMaterial? material)
+    private NewObject(HsmObject draft, KeyMaterial? material)
     {
-        _shape = shape;
+        _draft = draft;
         _material = material;
     }
 
-    public bool IsToken => _shape.Has(ObjectFlags.Token);
+    public bool IsToken => _draft.Has(ObjectFlags.Token);
 
-    /// <summary>Creates a certificate or data object.</summary>
-    public static Outcome<NewObject> WithoutKey(CheckedTemplate template) =>
-        template.Class == ObjectClass.Certificate && AddCertificateAttributes(template) is { } refusal ? refusal : new NewObject(Shape(template), null);
+    public static Outcome<NewObject> WithoutKey(CheckedTemplate template)
+    {
+        Cause? refusal = template.Class == ObjectClass.Certificate ? AddCertificateAttributes(template) : null;
+        return refusal is null ? new NewObject(DraftOf(template), null) : refusal;
+    }
 
     /// <summary>Creates an imported key. Takes ownership of the material, even if it refuses.</summary>
     public static Outcome<NewObject> Of(CheckedTemplate template, KeyMaterial material) => Complete(template, material);
@@ -73,27 +75,26 @@ internal sealed class NewObject : IDisposable
     public ObjectKeeper.Build BuilderFor(UserId owner, SealedKeys sealedKeys, UserRecord[] shares, KeyTerms terms) =>
         handle =>
         {
-            HsmObject item = _shape with
+            HsmObject item = _draft with
             {
                 Handle = handle,
                 Owner = owner,
                 Version = 0,
                 Sealed = _material is null ? null : sealedKeys.Seal(handle, _material),
             };
-            return _shape.Class is ObjectClass.SecretKey or ObjectClass.PrivateKey
-                ? item with
-                {
-                    SharedWith = [.. shares.Select(user => user.Id)],
-                    ManageQuorum = terms.ManageQuorum,
-                    UseQuorum = terms.UseQuorum,
-                }
-                : item;
+            if (_draft.Class is not (ObjectClass.SecretKey or ObjectClass.PrivateKey))
+            {
+                return item;
+            }
+
+            UserId[] users = [.. shares.Select(user => user.Id)];
+            return item with { SharedWith = users, ManageQuorum = terms.ManageQuorum, UseQuorum = terms.UseQuorum };
         };
 
     /// <summary>Returns the value of a secret key in pinned memory, if its owner could read it after it was stored.</summary>
     public Outcome<byte[]> Reveal(KeyRing ring, SealedKeys sealedKeys)
     {
-        if (_material is not SecretKey key || !ring.OwnerMayRead(_shape with { Sealed = sealedKeys.Seal(_shape.Handle, key) }))
+        if (_material is not SecretKey key || !ring.OwnerMayRead(_draft with { Sealed = sealedKeys.Seal(_draft.Handle, key) }))
         {
             return Refusals.Secret;
         }
@@ -115,7 +116,7 @@ internal sealed class NewObject : IDisposable
                 return refusal;
             }
 
-            return new NewObject(Shape(template, origin), material.TryRetain() ? material : null);
+            return new NewObject(DraftOf(template, origin), material.TryRetain() ? material : null);
         }
     }
 
@@ -123,34 +124,26 @@ internal sealed class NewObject : IDisposable
     private static Cause? AddKeyAttributes(CheckedTemplate template, KeyMaterial material)
     {
         var rules = ObjectRules.Of(template.Class, template.KeyType)!;
-        foreach (RawAttribute told in material.PublicAttributes())
+        foreach ((AttributeType type, ReadOnlyMemory<byte> computed, _) in material.PublicAttributes())
         {
-            if (
-                told.Type == AttributeType.PublicKeyInfo
-                && template.Source.TryGet(told.Type, out ReadOnlyMemory<byte> info)
-                && !info.IsEmpty
-                && !info.Span.SequenceEqual(told.Value.Span)
-            )
+            bool differs = template.Source.TryGet(type, out var given) && !given.Span.SequenceEqual(computed.Span);
+            if (type == AttributeType.PublicKeyInfo && differs && !given.IsEmpty)
             {
-                return Refusals.AttributeContradictsKey.On(told.Type);
+                return Refusals.AttributeContradictsKey.On(type);
             }
 
-            if (!rules.ContainsKey(told.Type) || told.Type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits)
+            if (!rules.ContainsKey(type) || type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits)
             {
                 continue;
             }
 
             // Points have two encodings and curves several names, so the bytes can differ. The import has already compared their meaning.
-            if (
-                told.Type is not (AttributeType.EcPoint or AttributeType.EcParams)
-                && template.Source.TryGet(told.Type, out ReadOnlyMemory<byte> given)
-                && !given.Span.SequenceEqual(told.Value.Span)
-            )
+            if (differs && type is not (AttributeType.EcPoint or AttributeType.EcParams))
             {
-                return Refusals.AttributeContradictsKey.On(told.Type);
+                return Refusals.AttributeContradictsKey.On(type);
             }
 
-            template.Values[told.Type] = told.Value;
+            template.Values[type] = computed;
         }
 
         return AddCheckValue(template, material.CheckValue());
@@ -161,7 +154,9 @@ internal sealed class NewObject : IDisposable
     private static Cause? AddCertificateAttributes(CheckedTemplate template)
     {
         ReadOnlyMemory<byte> value = template.Source.Values[AttributeType.Value];
-        if (IsEmpty(AttributeType.Url) ? value.IsEmpty : IsEmpty(AttributeType.HashOfSubjectPublicKey) || IsEmpty(AttributeType.HashOfIssuerPublicKey))
+        bool lacksHash = IsEmpty(AttributeType.HashOfSubjectPublicKey) || IsEmpty(AttributeType.HashOfIssuerPublicKey);
+        bool isIncomplete = IsEmpty(AttributeType.Url) ? value.IsEmpty : lacksHash;
+        if (isIncomplete)
         {
             return Refusals.CertificateNowhere;
         }
@@ -179,12 +174,13 @@ internal sealed class NewObject : IDisposable
         bool isGiven = template.Source.TryGet(AttributeType.CheckValue, out ReadOnlyMemory<byte> given);
         if (isGiven && given.Length > 0 && !given.Span.SequenceEqual(computed))
         {
-            return (computed is null && template.KeyType == KeyType.Des3 ? Refusals.NoCheckValueInProvider : Refusals.AttributeContradictsKey).On(
-                AttributeType.CheckValue
-            );
+            bool isUnknown = computed is null && template.KeyType == KeyType.Des3;
+            Cause refusal = isUnknown ? Refusals.NoCheckValueInProvider : Refusals.AttributeContradictsKey;
+            return refusal.On(AttributeType.CheckValue);
         }
 
-        if (computed is not null && !(isGiven && given.IsEmpty))
+        bool isDeclined = isGiven && given.IsEmpty;
+        if (computed is not null && !isDeclined)
         {
             template.Values[AttributeType.CheckValue] = computed;
         }
@@ -192,7 +188,7 @@ internal sealed class NewObject : IDisposable
         return null;
     }
 
-    private static HsmObject Shape(CheckedTemplate template, ObjectFlags origin = ObjectFlags.None) =>
+    private static HsmObject DraftOf(CheckedTemplate template, ObjectFlags origin = ObjectFlags.None) =>
         new()
         {
             Handle = ObjectHandle.None,

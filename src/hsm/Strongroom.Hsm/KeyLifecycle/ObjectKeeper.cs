@@ -66,8 +66,8 @@ internal sealed class ObjectKeeper(
         }
 
         var result = default(RecentCreations.Result);
-        var stored = new List<HsmObject>(parts.Length);
-        var kept = new List<HsmObject>(parts.Length);
+        var tokenItems = new List<HsmObject>(parts.Length);
+        var sessionItems = new List<HsmObject>(parts.Length);
         for (int part = 0; part < parts.Length; part++)
         {
             ObjectHandle handle = parts[part].Token ? FreeHandle(creationId, part) : handles.ForSession();
@@ -78,25 +78,26 @@ internal sealed class ObjectKeeper(
                 Created = clock.Wall,
                 Session = parts[part].Token ? default : session,
             };
-            (parts[part].Token ? stored : kept).Add(item);
+            List<HsmObject> destination = parts[part].Token ? tokenItems : sessionItems;
+            destination.Add(item);
             result = result.With(part, handle);
         }
 
-        if (caller.Objects.Count + kept.Count > SessionLimits.ObjectsPerInstance)
+        if (caller.Objects.Count + sessionItems.Count > SessionLimits.ObjectsPerInstance)
         {
             return Refusals.TooManyObjects;
         }
 
-        if (stored.Count > 0)
+        if (tokenItems.Count > 0)
         {
-            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, stored, login, shares, isUnique, cancel);
+            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, tokenItems, login, shares, isUnique, cancel);
             if (!committed.IsOk || !committed.Value.IsNew)
             {
                 return committed;
             }
         }
 
-        return kept.TrueForAll(caller.Objects.TryPut) ? result with { IsNew = true } : Refusals.TooManyObjects;
+        return sessionItems.TrueForAll(caller.Objects.TryPut) ? result with { IsNew = true } : Refusals.TooManyObjects;
     }
 
     /// <summary>Stops a request from storing token objects. Returns what it has already created, if anything.</summary>
@@ -117,7 +118,7 @@ internal sealed class ObjectKeeper(
             view =>
             {
                 view.DependOnAll(ObjectRecord.Prefix);
-                return Proposal.Refuse<Outcome<RecentCreations.Result>>(TryRecall(caller, creation, out RecentCreations.Result made) ? made : default);
+                return Answer(TryRecall(caller, creation, out RecentCreations.Result made) ? made : default);
             },
             cancel
         );
@@ -149,9 +150,9 @@ internal sealed class ObjectKeeper(
         }
 
         Mandate? approved = null;
-        if (JudgeDestruction(caller, session, handle) is { IsOk: true, Value: var known } && NeedsApprovalsToDestroy(known))
+        if (CheckDestruction(caller, session, handle) is { IsOk: true, Value: var target } && NeedsApprovalsToDestroy(target))
         {
-            Outcome<Mandate> permitted = ring.Manage(known, caller);
+            Outcome<Mandate> permitted = ring.Manage(target, caller);
             if (!permitted.IsOk)
             {
                 return permitted.Cause;
@@ -168,24 +169,25 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse(Outcome.Ok);
                 }
 
-                if (!IsGood(view, login))
+                if (!IsLoginValid(view, login))
                 {
                     return Proposal.Refuse<Outcome>(Refusals.LoginEnded);
                 }
 
                 DependOnOtherHalf(view, handle);
-                Outcome<HsmObject> item = JudgeDestruction(caller, session, handle);
+                Outcome<HsmObject> item = CheckDestruction(caller, session, handle);
                 if (!item.IsOk)
                 {
                     return Proposal.Refuse(item.WithoutValue());
                 }
 
-                if (NeedsApprovalsToDestroy(item.Value) && (approved is null ? Refusals.QuorumNeeded : approved.Refuse(view)) is { } refusal)
+                Cause? RefuseApproval() => approved is null ? Refusals.QuorumNeeded : approved.Refuse(view);
+                if (NeedsApprovalsToDestroy(item.Value) && RefuseApproval() is { } refusal)
                 {
                     return Proposal.Refuse<Outcome>(refusal);
                 }
 
-                return Proposal.Write(Outcome.Ok, Change.Delete(ObjectRecord.PathOf(handle)), Remember(creationId, handle));
+                return Proposal.Write(Outcome.Ok, Change.Delete(ObjectRecord.PathOf(handle)), RecordAsDone(creationId, handle));
             },
             cancel
         );
@@ -197,7 +199,6 @@ internal sealed class ObjectKeeper(
     /// <param name="creation">Identifies a repeated request. Without it, an HSM that was stopped for some time could repeat a change that
     /// another HSM has already made, and overwrite a later change of another client. Null if the client does not number its
     /// requests.</param>
-    /// <param name="template">The new attributes.</param>
     /// <param name="cancel">Stops waiting. The object may be changed after this.</param>
     public async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
@@ -210,7 +211,7 @@ internal sealed class ObjectKeeper(
     {
         if (handle.IsSession)
         {
-            Outcome<HsmObject> changed = JudgeChange(caller, session, handle, template);
+            Outcome<HsmObject> changed = ApplyChange(caller, session, handle, template);
             return changed.IsOk && !caller.Objects.TryPut(changed.Value) ? Refusals.TooManyObjects : changed.WithoutValue();
         }
 
@@ -222,14 +223,14 @@ internal sealed class ObjectKeeper(
 
         // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
         // approvals of a key never changes.
-        Outcome<HsmObject> judged = JudgeChange(caller, session, handle, template);
-        if (!judged.IsOk)
+        Outcome<HsmObject> preview = ApplyChange(caller, session, handle, template);
+        if (!preview.IsOk)
         {
-            return judged.Cause;
+            return preview.Cause;
         }
 
-        Outcome<Mandate> permitted =
-            logins.Current(caller)?.Role == Role.Admin ? await trust.AdmitAsync(caller, judged.Value) : ring.Manage(judged.Value, caller);
+        bool isAdmin = logins.Current(caller)?.Role == Role.Admin;
+        Outcome<Mandate> permitted = isAdmin ? await trust.AdmitAsync(caller, preview.Value) : ring.Manage(preview.Value, caller);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -249,14 +250,14 @@ internal sealed class ObjectKeeper(
                 }
 
                 DependOnOtherHalf(view, handle);
-                Outcome<HsmObject> changed = JudgeChange(caller, session, handle, template);
+                Outcome<HsmObject> changed = ApplyChange(caller, session, handle, template);
                 if (!changed.IsOk)
                 {
                     return Proposal.Refuse(changed.WithoutValue());
                 }
 
                 Change[] changes = [Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value)), .. permitted.Value.UseUp(view)];
-                return Proposal.Write(Outcome.Ok, creationId is { } done ? [.. changes, Remember(done, handle)] : changes);
+                return Proposal.Write(Outcome.Ok, creationId is { } id ? [.. changes, RecordAsDone(id, handle)] : changes);
             },
             cancel
         );
@@ -269,7 +270,7 @@ internal sealed class ObjectKeeper(
     private void DependOnOtherHalf(ISealedView view, ObjectHandle handle)
     {
         view.Version(ClusterSettings.Path);
-        if (settings().WrapWithTrusted && objects.TryGet(handle, out HsmObject? item) && item.KeyType == KeyType.Rsa)
+        if (settings().WrapWithTrusted && objects.Find(handle) is { KeyType: KeyType.Rsa })
         {
             view.DependOnAll(ObjectRecord.Prefix);
         }
@@ -281,13 +282,13 @@ internal sealed class ObjectKeeper(
     private bool IsDone(CreationId? creationId, ObjectHandle handle) =>
         creationId is { } id && recent.TryGet(id, out RecentCreations.Result done) && done.First == handle;
 
-    private Change Remember(CreationId creationId, ObjectHandle handle)
+    private Change RecordAsDone(CreationId creationId, ObjectHandle handle)
     {
         var done = new DoneRequest(creationId, handle, clock.Wall);
         return Change.Put(done.Path, done.Write());
     }
 
-    private Outcome<HsmObject> JudgeDestruction(CallingInstance caller, SessionId session, ObjectHandle handle)
+    private Outcome<HsmObject> CheckDestruction(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
         Outcome<HsmObject> item = ring.Own(handle, caller, Permission.DestroyObjects);
         if (!item.IsOk)
@@ -303,10 +304,10 @@ internal sealed class ObjectKeeper(
         return item.Value.Has(ObjectFlags.Destroyable) ? ring.Destroyed(item.Value) : Refusals.NotDestroyable;
     }
 
-    private Outcome<HsmObject> JudgeChange(CallingInstance caller, SessionId session, ObjectHandle handle, Template template)
+    private Outcome<HsmObject> ApplyChange(CallingInstance caller, SessionId session, ObjectHandle handle, Template template)
     {
-        bool admin = logins.Current(caller)?.Role == Role.Admin;
-        Outcome<HsmObject> item = admin ? ring.Trust(handle, caller) : ring.Own(handle, caller, Permission.SetAttributes);
+        bool isAdmin = logins.Current(caller)?.Role == Role.Admin;
+        Outcome<HsmObject> item = isAdmin ? ring.Trust(handle, caller) : ring.Own(handle, caller, Permission.SetAttributes);
         if (!item.IsOk)
         {
             return item;
@@ -317,7 +318,7 @@ internal sealed class ObjectKeeper(
             return Refusals.SessionReadOnly;
         }
 
-        return admin
+        return isAdmin
             ? Alteration.SetByAdmin(item.Value, template).Then(changed => ring.Marked(item.Value, changed))
             : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
     }
@@ -347,57 +348,61 @@ internal sealed class ObjectKeeper(
     )
     {
         Change[] changes = [.. items.Select(ObjectRecord.Prepare)];
-        RecentCreations.Result result = items.Aggregate(default(RecentCreations.Result), (all, item) => all.With(item.CreationPart, item.Handle));
-        return await committer.TryAsync<RecentCreations.Result>(
-            view =>
+        RecentCreations.Result result = default;
+        foreach (HsmObject item in items)
+        {
+            result = result.With(item.CreationPart, item.Handle);
+        }
+
+        return await committer.TryAsync<RecentCreations.Result>(Propose, cancel);
+
+        Proposal<Outcome<RecentCreations.Result>> Propose(ISealedView view)
+        {
+            // If a repeated request arrived while the first one was in progress, the result is found here.
+            if (recent.TryGet(creationId, out RecentCreations.Result earlier))
             {
-                // If a repeated request arrived while the first one was in progress, the result is found here.
-                if (recent.TryGet(creationId, out RecentCreations.Result earlier))
-                {
-                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(earlier);
-                }
+                return Answer(earlier);
+            }
 
-                // A repeated request is recognised even after ten minutes, because its handle is derived from the request.
-                if (items.TrueForAll(item => objects.TryGet(item.Handle, out HsmObject? made) && made.Creation == creationId))
-                {
-                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(result);
-                }
+            // A repeated request is recognised even after ten minutes, because its handle is derived from the request.
+            if (items.TrueForAll(item => objects.Find(item.Handle)?.Creation == creationId))
+            {
+                return Answer(result);
+            }
 
-                if (items.Exists(item => objects.TryGet(item.Handle, out _)))
-                {
-                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CommitUnknown);
-                }
+            if (items.Exists(item => objects.TryGet(item.Handle, out _)))
+            {
+                return Answer(Refusals.CommitUnknown);
+            }
 
-                if (caller.Cancelled.TryGet(creationId, out earlier) && earlier.IsCancelled)
-                {
-                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CreationCancelled);
-                }
+            if (caller.Cancelled.TryGet(creationId, out earlier) && earlier.IsCancelled)
+            {
+                return Answer(Refusals.CreationCancelled);
+            }
 
-                if (isUnique)
+            if (isUnique)
+            {
+                view.DependOnAll(ObjectRecord.Prefix);
+                if (objects.HasNamesake(items[^1]))
                 {
-                    view.DependOnAll(ObjectRecord.Prefix);
-                    if (objects.HasNamesake(items[^1]))
-                    {
-                        return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LabelInUse);
-                    }
+                    return Answer(Refusals.LabelInUse);
                 }
+            }
 
-                bool isGood = IsGood(view, login);
-                if (Array.Exists(shares, user => view.Version(user.Path) is null))
-                {
-                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.ShareUserUnknown);
-                }
+            bool isLoggedIn = IsLoginValid(view, login);
+            if (Array.Exists(shares, user => view.Version(user.Path) is null))
+            {
+                return Answer(Refusals.ShareUserUnknown);
+            }
 
-                return isGood
-                    ? Proposal.Write<Outcome<RecentCreations.Result>>(result with { IsNew = true }, changes)
-                    : Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LoginEnded);
-            },
-            cancel
-        );
+            return isLoggedIn ? Proposal.Write<Outcome<RecentCreations.Result>>(result with { IsNew = true }, changes) : Answer(Refusals.LoginEnded);
+        }
     }
 
+    private static Proposal<Outcome<RecentCreations.Result>> Answer(Outcome<RecentCreations.Result> answer) => Proposal.Refuse(answer);
+
     // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.
-    private bool IsGood(ISealedView view, Login login)
+    private bool IsLoginValid(ISealedView view, Login login)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));
         return logins.IsGood(login);
@@ -405,7 +410,7 @@ internal sealed class ObjectKeeper(
 
     private Outcome DestroyInInstance(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<HsmObject> item = JudgeDestruction(caller, default, handle);
+        Outcome<HsmObject> item = CheckDestruction(caller, default, handle);
         if (item.IsOk)
         {
             caller.Objects.Remove(handle);

@@ -42,8 +42,8 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
                     DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
                     reader.ReadByteString()
                 );
-                address =
-                    read.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(read.Cluster, Kind, signed) && IsOnCurve(read.Point.Span) ? read : null;
+                bool isSigned = read.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(read.Cluster, Kind, signed);
+                address = isSigned && IsOnCurve(read.Point.Span) ? read : null;
             }
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)

@@ -10,7 +10,6 @@ namespace Strongroom.Hsm.KeyPartners;
 /// </summary>
 /// <param name="Sender">The public key that identifies the sending cluster to its partners.</param>
 /// <param name="To">The address from the receiver, without its point.</param>
-/// <param name="Key">Id of the key.</param>
 /// <param name="Details">Data about the key from the sender's KMS for the receiver's KMS.</param>
 /// <param name="Envelope">The key material, encrypted for the point of the address.</param>
 internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, string Key, ReadOnlyMemory<byte> Details, ReadOnlyMemory<byte> Envelope)

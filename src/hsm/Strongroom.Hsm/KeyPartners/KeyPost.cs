@@ -30,13 +30,11 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     /// <summary>Creates a new signed address of this cluster.</summary>
     public (byte[] Address, DateTimeOffset Until) MakeAddress()
     {
-        using EvpKey drawn = EvpKey.GenerateEc(EcCurve.P384);
-        using SecretBuffer key = drawn.ToPkcs8();
+        using EvpKey addressKey = EvpKey.GenerateEc(EcCurve.P384);
+        using SecretBuffer key = addressKey.ToPkcs8();
         var until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + AddressLives).ToUnixTimeSeconds());
-        return (
-            _signature.Sign(KeyAddress.Kind, new KeyAddress(PublicKey, drawn.ReadPoint(), until, secrets.SealImport(AddressName, key.Span)).Write()),
-            until
-        );
+        var address = new KeyAddress(PublicKey, addressKey.ReadPoint(), until, secrets.SealImport(AddressName, key.Span));
+        return (_signature.Sign(KeyAddress.Kind, address.Write()), until);
     }
 
     /// <summary>Returns the partner with this public key, or null if it is not enrolled.</summary>
@@ -75,16 +73,17 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return to.Cluster.Span.SequenceEqual(PublicKey) ? Refusals.KeyPartnerSelf : Refusals.KeyPartnerUnknown;
         }
 
-        return Gather(caller, id, tokens)
-            .Then(secret =>
-            {
-                using (secret)
-                {
-                    var parcel = new KeyParcel(PublicKey, to, id.ToString(), details, default);
-                    parcel = parcel with { Envelope = KeyEnvelope.Seal(to.Point.Span, parcel.Purpose, secret.Span) };
-                    return (Outcome<(ReadOnlyMemory<byte>, KeyPartner)>)(_signature.Sign(KeyParcel.Kind, parcel.Write()), partner);
-                }
-            });
+        Outcome<SecretBuffer> gathered = ConcatenateKeys(caller, id, tokens);
+        if (!gathered.IsOk)
+        {
+            return gathered.Cause;
+        }
+
+        using SecretBuffer secret = gathered.Value;
+        var parcel = new KeyParcel(PublicKey, to, id.ToString(), details, default);
+        parcel = parcel with { Envelope = KeyEnvelope.Seal(to.Point.Span, parcel.Purpose, secret.Span) };
+        ReadOnlyMemory<byte> signed = _signature.Sign(KeyParcel.Kind, parcel.Write());
+        return (signed, partner);
     }
 
     /// <summary>Decrypts a parcel and encrypts the key for this cluster.</summary>
@@ -125,14 +124,14 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             using EvpKey? key = EvpKey.FromPkcs8(opened.Span);
             return key is null ? null : KeyEnvelope.TryOpen(key, parcel.Purpose, parcel.Envelope.Span);
         }
-        catch (Exception gone) when (gone is FormatException or UnknownEpochException)
+        catch (Exception failure) when (failure is FormatException or UnknownEpochException)
         {
             return null;
         }
     }
 
     // Returns the decrypted tokens one after the other, each with its length in front.
-    private Outcome<SecretBuffer> Gather(CallingInstance caller, KmsKeyId id, IReadOnlyList<ReadOnlyMemory<byte>> tokens)
+    private Outcome<SecretBuffer> ConcatenateKeys(CallingInstance caller, KmsKeyId id, IReadOnlyList<ReadOnlyMemory<byte>> tokens)
     {
         using SecretBuffer gathered = SecretBuffer.Allocate(MaxSecretLength);
         int length = 0;
@@ -163,22 +162,24 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     private Outcome<ReceivedKey> Seal(KmsKeyId id, SecretBuffer secret)
     {
         var tokens = new List<MadeToken>();
-        (string Spec, string Usage)? kind = null;
+        (string Spec, string Usage)? firstKind = null;
         try
         {
-            for (int at = 0; at < secret.Length; )
+            int at = 0;
+            while (at < secret.Length)
             {
                 ReadOnlySpan<byte> encoded = secret.Span.Slice(at + LengthSize, BinaryPrimitives.ReadInt32BigEndian(secret.Span[at..]));
                 at += LengthSize + encoded.Length;
                 KeyToken token = KeyToken.Decode(id, encoded);
                 using KeyMaterial key = token.Key;
-                kind ??= (token.Spec.Name, token.Usage);
+                firstKind ??= (token.Spec.Name, token.Usage);
                 if (maker.Find(token.Spec.Name, token.Usage) is { IsOk: false } refusal)
                 {
                     return refusal.Cause;
                 }
 
-                if (kind != (token.Spec.Name, token.Usage) || key.Class != token.Spec.Class || key.Type != token.Spec.Type || !token.Spec.Fits(key))
+                bool isOfSpec = key.Class == token.Spec.Class && key.Type == token.Spec.Type;
+                if (firstKind != (token.Spec.Name, token.Usage) || !isOfSpec || !token.Spec.Fits(key))
                 {
                     return Refusals.KeyParcelWrong;
                 }
@@ -191,6 +192,6 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return Refusals.KeyParcelNewer;
         }
 
-        return kind is (string spec, string usage) ? new ReceivedKey(id, spec, usage, default, tokens) : Refusals.KeyParcelWrong;
+        return firstKind is (string spec, string usage) ? new ReceivedKey(id, spec, usage, default, tokens) : Refusals.KeyParcelWrong;
     }
 }

@@ -1,7 +1,6 @@
 namespace Strongroom.Hsm.Keys;
 
 /// <summary>A private or public key in libcrypto.</summary>
-/// <param name="objectClass">Private or public.</param>
 /// <param name="evp">The key. This object takes ownership of it.</param>
 public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMaterial
 {
@@ -9,10 +8,8 @@ public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMa
 
     public override int Bits => evp.Bits;
 
-    /// <summary>Whether this is a private key.</summary>
     public bool IsPrivate => objectClass == ObjectClass.PrivateKey;
 
-    /// <summary>The key object of libcrypto.</summary>
     internal EvpKey Evp => evp;
 
     public override Outcome<SecretBuffer> EncodeForWrapping() => IsPrivate ? evp.ToPkcs8() : KeyRefusals.NotWrappable;
@@ -21,10 +18,12 @@ public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMa
     /// As in CloudHSM: the first 3 bytes of a SHA-1 of the public key. It uses SubjectPublicKeyInfo, so that both keys of a pair have the
     /// same value.
     /// </summary>
-    public override byte[]? CheckValue()
+    public override byte[]? CheckValue() => CheckValueOf(evp.SubjectPublicKeyInfo());
+
+    internal static byte[] CheckValueOf(ReadOnlySpan<byte> publicKeyInfo)
     {
         Span<byte> digest = stackalloc byte[20];
-        Digest.Compute(DigestAlgorithm.Sha1, evp.SubjectPublicKeyInfo(), digest);
+        Digest.Compute(DigestAlgorithm.Sha1, publicKeyInfo, digest);
         return digest[..3].ToArray();
     }
 

@@ -4,33 +4,33 @@ namespace Strongroom.Hsm.Keys;
 // template contains a point, it must be the same.
 internal static class EcImport
 {
-    public static Outcome<EcCurve> FindCurve(ReadOnlySpan<RawAttribute> template)
+    public static Outcome<EcCurve> FindCurve(ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
         if (!template.TryFind(AttributeType.EcParams, out var oid))
         {
             return KeyRefusals.ComponentMissing.On(AttributeType.EcParams);
         }
 
-        return EcCurve.FromOid(oid) is { } curve ? curve : KeyRefusals.CurveUnknown.On(AttributeType.EcParams);
+        if (EcCurve.FromOid(oid) is not { } curve)
+        {
+            return KeyRefusals.CurveUnknown.On(AttributeType.EcParams);
+        }
+
+        return mode == ClusterMode.Fips && !curve.Approved ? KeyRefusals.CurveNotApproved.On(AttributeType.EcParams) : curve;
     }
 
     public static Outcome<KeyMaterial> FromTemplate(ObjectClass objectClass, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
-        var curve = FindCurve(template);
+        var curve = FindCurve(template, mode);
         if (!curve.IsOk)
         {
             return curve.Cause;
         }
 
-        if (mode == ClusterMode.Fips && !curve.Value.Approved)
-        {
-            return KeyRefusals.CurveNotApproved.On(AttributeType.EcParams);
-        }
-
-        return objectClass == ObjectClass.PublicKey ? Public(curve.Value, template) : Private(curve.Value, template);
+        return objectClass == ObjectClass.PublicKey ? ImportPublic(curve.Value, template) : ImportPrivate(curve.Value, template);
     }
 
-    private static Outcome<KeyMaterial> Public(EcCurve curve, ReadOnlySpan<RawAttribute> template)
+    private static Outcome<KeyMaterial> ImportPublic(EcCurve curve, ReadOnlySpan<RawAttribute> template)
     {
         if (!template.TryFind(AttributeType.EcPoint, out var value))
         {
@@ -46,7 +46,7 @@ internal static class EcImport
         return new EcKey(ObjectClass.PublicKey, key);
     }
 
-    private static Outcome<KeyMaterial> Private(EcCurve curve, ReadOnlySpan<RawAttribute> template)
+    private static Outcome<KeyMaterial> ImportPrivate(EcCurve curve, ReadOnlySpan<RawAttribute> template)
     {
         if (!template.TryFind(AttributeType.Value, out var value))
         {

@@ -11,7 +11,10 @@ public static class EcPoint
     private const byte Uncompressed = 0x04;
 
     public static byte[] ToOctetString(ReadOnlySpan<byte> point) =>
-        point.Length < 128 ? [OctetString, (byte)point.Length, .. point] : [OctetString, 0x81, checked((byte)point.Length), .. point];
+        // In DER, a length from 128 to 255 has the prefix 0x81.
+        point.Length < 128
+            ? [OctetString, (byte)point.Length, .. point]
+            : [OctetString, 0x81, checked((byte)point.Length), .. point];
 
     /// <summary>Extracts the point.</summary>
     /// <returns>The uncompressed point. Empty if the value has none of these forms, if a compressed point is not on the curve, or if the
@@ -33,7 +36,8 @@ public static class EcPoint
             return value;
         }
 
-        if (value.Length == curve.PointSize && value[0] is 0x06 or 0x07 && ((value[0] ^ value[^1]) & 1) == 0)
+        bool isHybrid = value.Length == curve.PointSize && value[0] is 0x06 or 0x07;
+        if (isHybrid && ((value[0] ^ value[^1]) & 1) == 0)
         {
             return (byte[])[Uncompressed, .. value[1..]];
         }

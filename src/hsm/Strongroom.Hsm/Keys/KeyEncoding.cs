@@ -29,33 +29,34 @@ public static class KeyEncoding
         var objectClass = (ObjectClass)encoded[1];
         var type = (KeyType)BinaryPrimitives.ReadUInt16LittleEndian(encoded[2..]);
         var parts = new Parts(encoded);
+        byte number = encoded[4]; // of the curve or the parameter set
         return (objectClass, type, parts.Count) switch
         {
             (ObjectClass.SecretKey, _, 1) => new SecretKey(type, SecretBuffer.CopyOf(parts[0])),
-            (ObjectClass.PublicKey, KeyType.Rsa, 2) => new RsaKey(ObjectClass.PublicKey, EvpKey.OpenRsaPublic(parts[0], parts[1])),
+            (ObjectClass.PublicKey, KeyType.Rsa, 2) => new RsaKey(objectClass, EvpKey.OpenRsaPublic(parts[0], parts[1])),
             (ObjectClass.PrivateKey, KeyType.Rsa, 8) => new RsaKey(
-                ObjectClass.PrivateKey,
+                objectClass,
                 EvpKey.OpenRsaPrivate(parts[0], parts[1], parts[2], parts[3], parts[4], parts[5], parts[6], parts[7])
             ),
-            (ObjectClass.PublicKey, KeyType.Ec, 1) => new EcKey(ObjectClass.PublicKey, EvpKey.OpenEcPublic(Curve(encoded[4]), parts[0])),
-            (ObjectClass.PrivateKey, KeyType.Ec, 2) => new EcKey(ObjectClass.PrivateKey, EvpKey.OpenEcPrivate(Curve(encoded[4]), parts[0], parts[1])),
+            (ObjectClass.PublicKey, KeyType.Ec, 1) => new EcKey(objectClass, EvpKey.OpenEcPublic(CurveOf(number), parts[0])),
+            (ObjectClass.PrivateKey, KeyType.Ec, 2) => new EcKey(objectClass, EvpKey.OpenEcPrivate(CurveOf(number), parts[0], parts[1])),
             (ObjectClass.PublicKey, KeyType.EcEdwards or KeyType.EcMontgomery, 1) => new RawKey(
-                ObjectClass.PublicKey,
-                EvpKey.OpenRawPublic(Raw(type, encoded[4]), parts[0])
+                objectClass,
+                EvpKey.OpenRawPublic(RawCurveOf(type, number), parts[0])
             ),
             (ObjectClass.PrivateKey, KeyType.EcEdwards or KeyType.EcMontgomery, 1) => new RawKey(
-                ObjectClass.PrivateKey,
-                EvpKey.OpenRawPrivate(Raw(type, encoded[4]), parts[0])
+                objectClass,
+                EvpKey.OpenRawPrivate(RawCurveOf(type, number), parts[0])
             ),
             (ObjectClass.PublicKey, KeyType.MlDsa or KeyType.MlKem, 1) => new PostQuantumKey(
-                ObjectClass.PublicKey,
-                Set(type, encoded[4]),
+                objectClass,
+                ParameterSetOf(type, number),
                 parts[0].ToArray(),
                 null
             ),
             (ObjectClass.PrivateKey, KeyType.MlDsa or KeyType.MlKem, 2) => new PostQuantumKey(
-                ObjectClass.PrivateKey,
-                Set(type, encoded[4]),
+                objectClass,
+                ParameterSetOf(type, number),
                 parts[1].ToArray(),
                 SecretBuffer.CopyOf(parts[0])
             ),
@@ -63,7 +64,6 @@ public static class KeyEncoding
         };
     }
 
-    /// <summary>Encodes a key.</summary>
     internal static SecretBuffer Write(ObjectClass objectClass, KeyType type, byte curve, params ReadOnlySpan<SecretBuffer> parts)
     {
         var size = HeaderSize + 2 * parts.Length;
@@ -90,15 +90,15 @@ public static class KeyEncoding
         return buffer.Move();
     }
 
-    private static RawCurve Raw(KeyType type, byte number)
+    private static RawCurve RawCurveOf(KeyType type, byte number)
     {
         var curve = type == KeyType.EcEdwards ? RawCurve.Ed25519 : RawCurve.X25519;
         return number == curve.Number ? curve : throw Malformed();
     }
 
-    private static PostQuantumParameterSet Set(KeyType type, byte number) => PostQuantumKey.FindSet(type, number) ?? throw Malformed();
+    private static PostQuantumParameterSet ParameterSetOf(KeyType type, byte number) => PostQuantumKey.FindSet(type, number) ?? throw Malformed();
 
-    private static EcCurve Curve(byte number) => EcCurve.FromNumber(number) ?? throw Malformed();
+    private static EcCurve CurveOf(byte number) => EcCurve.FromNumber(number) ?? throw Malformed();
 
     private static CryptoException Malformed() => new("The stored form of a key is malformed.");
 

@@ -11,8 +11,6 @@ public static class KeyImport
     private const int WrapBlock = 8;
 
     /// <summary>Creates a key from the components in a template.</summary>
-    /// <param name="objectClass">CKA_CLASS.</param>
-    /// <param name="type">CKA_KEY_TYPE.</param>
     /// <param name="template">The whole template. Attributes that are not components are ignored.</param>
     /// <param name="mode">The cluster's mode. FIPS mode refuses RSA exponents below 65537, and curves and key types that are not approved.
     /// Keys that are already stored can be opened in both modes.</param>
@@ -25,9 +23,7 @@ public static class KeyImport
     ) =>
         (objectClass, type) switch
         {
-            (ObjectClass.SecretKey, KeyType.Rsa or KeyType.Ec or KeyType.EcEdwards or KeyType.EcMontgomery or KeyType.MlDsa or KeyType.MlKem) =>
-                KeyRefusals.TypeUnknown,
-            (ObjectClass.SecretKey, _) => Secret(type, template),
+            (ObjectClass.SecretKey, _) => ImportSecret(type, template),
             (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.Rsa) => RsaImport.FromTemplate(objectClass, template, mode),
             (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.Ec) => EcImport.FromTemplate(objectClass, template, mode),
             (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.EcEdwards or KeyType.EcMontgomery) => RawImport.FromTemplate(
@@ -65,18 +61,14 @@ public static class KeyImport
             return KeyRefusals.WrappedInvalid;
         }
 
-        var actual = key switch
+        var actualType = key switch
         {
             { Raw: { } raw } => RawKey.TypeOf(raw),
             { Curve: null } => KeyType.Rsa,
             _ => KeyType.Ec,
         };
-        if (
-            type != actual
-            || (type == KeyType.Rsa && !RsaImport.IsAllowed(key, mode))
-            || (mode == ClusterMode.Fips && !IsCurveApproved(key))
-            || !key.IsConsistent()
-        )
+        bool isAllowed = type == actualType && (type != KeyType.Rsa || RsaImport.IsAllowed(key, mode));
+        if (!isAllowed || (mode == ClusterMode.Fips && !IsCurveApproved(key)) || !key.IsConsistent())
         {
             key.Dispose();
             return KeyRefusals.WrappedInvalid;
@@ -91,35 +83,16 @@ public static class KeyImport
     }
 
     /// <summary>Whether this HSM supports secret keys of this type.</summary>
-    public static bool IsSecretType(KeyType type) =>
-        type
-            is KeyType.Aes
-                or KeyType.Des3
-                or KeyType.GenericSecret
-                or KeyType.Sha1Hmac
-                or KeyType.Sha224Hmac
-                or KeyType.Sha256Hmac
-                or KeyType.Sha384Hmac
-                or KeyType.Sha512Hmac
-                or KeyType.Sha512_224Hmac
-                or KeyType.Sha512_256Hmac
-                or KeyType.Hkdf
-                or KeyType.DraftSha3_224Hmac
-                or KeyType.DraftSha3_256Hmac
-                or KeyType.DraftSha3_384Hmac
-                or KeyType.Sha3_224Hmac
-                or KeyType.Sha3_256Hmac
-                or KeyType.Sha3_384Hmac
-                or KeyType.Sha3_512Hmac;
+    public static bool IsSecretType(KeyType type) => ObjectRules.Of(ObjectClass.SecretKey, type) is not null;
 
     // SoftHSM 2.6 pads PKCS#8 with zeros to a multiple of 8 bytes before it wraps it with CKM_AES_KEY_WRAP_PAD. The DER length shows where
     // the key ends.
-    private static ReadOnlySpan<byte> WithoutPadding(ReadOnlySpan<byte> pkcs8) =>
-        AsnDecoder.TryReadEncodedValue(pkcs8, AsnEncodingRules.DER, out _, out _, out _, out int length)
-        && pkcs8.Length - length < WrapBlock
-        && !pkcs8[length..].ContainsAnyExcept((byte)0)
-            ? pkcs8[..length]
-            : pkcs8;
+    private static ReadOnlySpan<byte> WithoutPadding(ReadOnlySpan<byte> pkcs8)
+    {
+        bool isDer = AsnDecoder.TryReadEncodedValue(pkcs8, AsnEncodingRules.DER, out _, out _, out _, out int length);
+        bool isPadded = isDer && pkcs8.Length - length < WrapBlock && !pkcs8[length..].ContainsAnyExcept((byte)0);
+        return isPadded ? pkcs8[..length] : pkcs8;
+    }
 
     // A caller can wrap an AES-128 key with PKCS#7 padding, and unwrap it without. As a triple DES key, the result would have a known third
     // part. That is double DES, which a meet-in-the-middle attack breaks in about 2^57 steps.
@@ -128,7 +101,7 @@ public static class KeyImport
 
     private static bool IsCurveApproved(EvpKey key) => key.Curve is not { Approved: false } && key.Raw != RawCurve.X25519;
 
-    private static Outcome<KeyMaterial> Secret(KeyType type, ReadOnlySpan<RawAttribute> template)
+    private static Outcome<KeyMaterial> ImportSecret(KeyType type, ReadOnlySpan<RawAttribute> template)
     {
         if (!IsSecretType(type))
         {

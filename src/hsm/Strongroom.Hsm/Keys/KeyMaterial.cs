@@ -12,7 +12,6 @@ public abstract class KeyMaterial : IDisposable
 {
     private int _references = 1;
 
-    /// <summary>Secret, private or public key.</summary>
     public abstract ObjectClass Class { get; }
 
     public abstract KeyType Type { get; }
@@ -44,20 +43,19 @@ public abstract class KeyMaterial : IDisposable
     /// <summary>Returns CKA_CHECK_VALUE, 3 bytes; null if CloudHSM does not define one (generic secrets).</summary>
     public abstract byte[]? CheckValue();
 
-    /// <summary>Adds a reference.</summary>
     /// <returns>False if the last reference has already been released. Then open the key again.</returns>
     public bool TryRetain()
     {
-        var seen = Volatile.Read(ref _references);
-        while (seen > 0)
+        var count = Volatile.Read(ref _references);
+        while (count > 0)
         {
-            var before = Interlocked.CompareExchange(ref _references, seen + 1, seen);
-            if (before == seen)
+            var actual = Interlocked.CompareExchange(ref _references, count + 1, count);
+            if (actual == count)
             {
                 return true;
             }
 
-            seen = before;
+            count = actual;
         }
 
         return false;

@@ -2,11 +2,8 @@ using System.Buffers.Binary;
 
 namespace Strongroom.Hsm.Keys;
 
-/// <summary>Finds attributes of a template by type.</summary>
 internal static class KeyTemplate
 {
-    /// <summary>Returns the value of an attribute.</summary>
-    /// <returns>False if the template does not contain the attribute.</returns>
     public static bool TryFind(this ReadOnlySpan<RawAttribute> template, AttributeType type, out ReadOnlySpan<byte> value)
     {
         foreach (ref readonly var attribute in template)

@@ -53,27 +53,25 @@ internal static class PostQuantumImport
             return key;
         }
 
-        if (hasSeed)
-        {
-            return KeyRefusals.Inconsistent.On(AttributeType.Seed);
-        }
-
-        return KeyRefusals.ComponentInvalid.On(AttributeType.Value);
+        return hasSeed ? KeyRefusals.Inconsistent.On(AttributeType.Seed) : KeyRefusals.ComponentInvalid.On(AttributeType.Value);
     }
 
     /// <summary>Creates a private key from its seed, its expanded form, or both.</summary>
     /// <returns>Null if they are invalid.</returns>
     public static PostQuantumKey? Private(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
     {
-        if ((seed.IsEmpty || seed.Length == set.SeedSize) && (expanded.IsEmpty || expanded.Length == set.PrivateKeySize) && !(seed.IsEmpty && expanded.IsEmpty))
+        bool seedFits = seed.IsEmpty || seed.Length == set.SeedSize;
+        bool expandedFits = expanded.IsEmpty || expanded.Length == set.PrivateKeySize;
+        var secret = seed.IsEmpty ? expanded : seed;
+        if (!seedFits || !expandedFits || secret.IsEmpty)
         {
-            var secret = seed.IsEmpty ? expanded : seed;
-            return (seed.IsEmpty || expanded.IsEmpty || Expands(set, seed, expanded)) && set.PublicKeyOf(secret) is { } open
-                ? new PostQuantumKey(ObjectClass.PrivateKey, set, open, SecretBuffer.CopyOf(secret))
-                : null;
+            return null;
         }
 
-        return null;
+        bool isConsistent = seed.IsEmpty || expanded.IsEmpty || Expands(set, seed, expanded);
+        return isConsistent && set.PublicKeyOf(secret) is { } publicKey
+            ? new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, SecretBuffer.CopyOf(secret))
+            : null;
     }
 
     private static bool Expands(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)

@@ -6,7 +6,6 @@ namespace Strongroom.Hsm.Keys;
 /// An ML-DSA or ML-KEM key. A private key is stored as its seed, from which everything else is computed. If the seed is unknown, the
 /// expanded key is stored.
 /// </summary>
-/// <param name="objectClass">Private or public.</param>
 /// <param name="publicKey">The public key in the encoding of the standard.</param>
 /// <param name="secret">The seed or the expanded key, of which this object takes ownership. Null for a public key.</param>
 public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameterSet set, byte[] publicKey, SecretBuffer? secret) : KeyMaterial
@@ -34,8 +33,8 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
 
     public override SecretBuffer Encode()
     {
-        using var open = SecretBuffer.CopyOf(publicKey);
-        return secret is null ? KeyEncoding.Write(Class, Type, set.Number, open) : KeyEncoding.Write(Class, Type, set.Number, secret, open);
+        using var publicPart = SecretBuffer.CopyOf(publicKey);
+        return secret is null ? KeyEncoding.Write(Class, Type, set.Number, publicPart) : KeyEncoding.Write(Class, Type, set.Number, secret, publicPart);
     }
 
     public override Outcome<SecretBuffer> EncodeForWrapping() => secret is null ? KeyRefusals.NotWrappable : PostQuantumPkcs8.Write(set, secret.Span);
@@ -51,23 +50,19 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
 
     public override Outcome Read(AttributeType type, IBufferWriter<byte> output)
     {
-        if (secret is null || type is not (AttributeType.Value or AttributeType.Seed) || (type == AttributeType.Seed && secret.Length != set.SeedSize))
+        bool isComponent = type == AttributeType.Value || (type == AttributeType.Seed && secret?.Length == set.SeedSize);
+        if (secret is null || !isComponent)
         {
             return KeyRefusals.NoSuchComponent.On(type);
         }
 
-        using var read = type == AttributeType.Seed ? SecretBuffer.CopyOf(secret.Span) : set.Expand(secret.Span);
-        output.Write(read.Span);
+        using var component = type == AttributeType.Seed ? SecretBuffer.CopyOf(secret.Span) : set.Expand(secret.Span);
+        output.Write(component.Span);
         return Outcome.Ok;
     }
 
-    /// <summary>As for every key pair: the first 3 bytes of the SHA-1 of the public key's SubjectPublicKeyInfo.</summary>
-    public override byte[]? CheckValue()
-    {
-        Span<byte> digest = stackalloc byte[20];
-        Digest.Compute(DigestAlgorithm.Sha1, PostQuantumPkcs8.SubjectPublicKeyInfo(set, publicKey), digest);
-        return digest[..3].ToArray();
-    }
+    /// <inheritdoc cref="AsymmetricKey.CheckValue"/>
+    public override byte[]? CheckValue() => AsymmetricKey.CheckValueOf(PostQuantumPkcs8.SubjectPublicKeyInfo(set, publicKey));
 
     protected override void Clear() => secret?.Dispose();
 }

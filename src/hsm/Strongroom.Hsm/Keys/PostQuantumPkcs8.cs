@@ -38,12 +38,12 @@ internal static class PostQuantumPkcs8
     {
         try
         {
-            var info = Enter(encoded, out var after);
-            info = info[Integer(info)..];
-            var algorithm = Enter(info, out var rest).ToArray();
+            var info = ReadSequence(encoded, out var trailing);
+            info = info[LengthOfInteger(info)..];
+            var algorithm = ReadSequence(info, out var rest).ToArray();
             var set = Sets(type).FirstOrDefault(set => algorithm.SequenceEqual(set.Oid));
-            var key = AsnDecoder.TryReadPrimitiveOctetString(rest, AsnEncodingRules.DER, out var content, out _) ? content : default;
-            return set is null || !after.IsEmpty ? null : ReadChoice(set, key);
+            var key = TryReadOctets(rest, out var content, out _) ? content : default;
+            return set is null || !trailing.IsEmpty ? null : ReadChoice(set, key);
         }
         catch (AsnContentException)
         {
@@ -60,39 +60,41 @@ internal static class PostQuantumPkcs8
 
         if (choice[0] == SeedChoice)
         {
-            return Seed(choice, out var after) is { Length: > 0 } seed && after == choice.Length ? PostQuantumImport.Private(set, seed, default) : null;
+            return TryReadOctets(choice, out var seed, out var consumed, SeedTag) && !seed.IsEmpty && consumed == choice.Length
+                ? PostQuantumImport.Private(set, seed, default)
+                : null;
         }
 
         if (choice[0] == OctetString)
         {
-            return AsnDecoder.TryReadPrimitiveOctetString(choice, AsnEncodingRules.DER, out var expanded, out var after) && after == choice.Length
+            return TryReadOctets(choice, out var expanded, out var consumed) && consumed == choice.Length
                 ? PostQuantumImport.Private(set, default, expanded)
                 : null;
         }
 
-        var both = Enter(choice, out var rest);
+        var both = ReadSequence(choice, out var rest);
         return
             rest.IsEmpty
-            && AsnDecoder.TryReadPrimitiveOctetString(both, AsnEncodingRules.DER, out var first, out var next)
-            && AsnDecoder.TryReadPrimitiveOctetString(both[next..], AsnEncodingRules.DER, out var second, out var end)
-            && next + end == both.Length
-            ? PostQuantumImport.Private(set, first, second)
+            && TryReadOctets(both, out var seedPart, out var seedEnd)
+            && TryReadOctets(both[seedEnd..], out var expandedPart, out var expandedLength)
+            && seedEnd + expandedLength == both.Length
+            ? PostQuantumImport.Private(set, seedPart, expandedPart)
             : null;
     }
 
-    private static ReadOnlySpan<byte> Seed(ReadOnlySpan<byte> encoded, out int consumed) =>
-        AsnDecoder.TryReadPrimitiveOctetString(encoded, AsnEncodingRules.DER, out var seed, out consumed, SeedTag) ? seed : default;
+    private static bool TryReadOctets(ReadOnlySpan<byte> encoded, out ReadOnlySpan<byte> value, out int consumed, Asn1Tag? tag = null) =>
+        AsnDecoder.TryReadPrimitiveOctetString(encoded, AsnEncodingRules.DER, out value, out consumed, tag);
 
     private static IEnumerable<PostQuantumParameterSet> Sets(KeyType type) => type == KeyType.MlDsa ? MlDsaParameterSet.All : MlKemParameterSet.All;
 
-    private static ReadOnlySpan<byte> Enter(ReadOnlySpan<byte> encoded, out ReadOnlySpan<byte> rest)
+    private static ReadOnlySpan<byte> ReadSequence(ReadOnlySpan<byte> encoded, out ReadOnlySpan<byte> rest)
     {
         AsnDecoder.ReadSequence(encoded, AsnEncodingRules.DER, out var offset, out var length, out var consumed);
         rest = encoded[consumed..];
         return encoded.Slice(offset, length);
     }
 
-    private static int Integer(ReadOnlySpan<byte> encoded)
+    private static int LengthOfInteger(ReadOnlySpan<byte> encoded)
     {
         AsnDecoder.ReadIntegerBytes(encoded, AsnEncodingRules.DER, out var consumed);
         return consumed;

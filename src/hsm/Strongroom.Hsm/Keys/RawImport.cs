@@ -36,7 +36,7 @@ internal static class RawImport
             return KeyRefusals.ComponentMissing.On(component);
         }
 
-        return objectClass == ObjectClass.PublicKey ? Public(curve.Value, value) : Private(curve.Value, value, template);
+        return objectClass == ObjectClass.PublicKey ? ImportPublic(curve.Value, value) : ImportPrivate(curve.Value, value, template);
     }
 
     /// <summary>Returns the 32 bytes of a point, which may be in a DER OCTET STRING. Empty if the value has another form.</summary>
@@ -51,7 +51,7 @@ internal static class RawImport
         return isWrapped ? value[2..] : default;
     }
 
-    private static Outcome<KeyMaterial> Public(RawCurve curve, ReadOnlySpan<byte> value)
+    private static Outcome<KeyMaterial> ImportPublic(RawCurve curve, ReadOnlySpan<byte> value)
     {
         var point = PointOf(value);
         return !point.IsEmpty && EvpKey.TryOpenRawPublic(curve, point, out var key)
@@ -59,7 +59,7 @@ internal static class RawImport
             : KeyRefusals.ComponentInvalid.On(AttributeType.EcPoint);
     }
 
-    private static Outcome<KeyMaterial> Private(RawCurve curve, ReadOnlySpan<byte> value, ReadOnlySpan<RawAttribute> template)
+    private static Outcome<KeyMaterial> ImportPrivate(RawCurve curve, ReadOnlySpan<byte> value, ReadOnlySpan<RawAttribute> template)
     {
         if (value.Length != RawCurve.KeySize)
         {

@@ -9,7 +9,7 @@ internal static class RsaImport
     private const int MaxNumberLength = 1024;
 
     // Modulus, public exponent and private exponent.
-    private const int Required = 3;
+    private const int RequiredNumbers = 3;
 
     /// <summary>Whether CloudHSM supports this size: 2048 to 4096 in steps of 256, and 8192.</summary>
     /// <param name="bits">Length of the modulus, in bits.</param>
@@ -32,12 +32,12 @@ internal static class RsaImport
     {
         var significant = exponent.TrimStart((byte)0);
         ulong value = 0;
-        foreach (var octet in significant.Length <= 8 ? significant : default)
+        foreach (var octet in significant)
         {
             value = value << 8 | octet;
         }
 
-        return value >= smallest && (value & 1) == 1;
+        return significant.Length <= sizeof(ulong) && value >= smallest && (value & 1) == 1;
     }
 
     /// <summary>Whether size and exponent of an open key are allowed.</summary>
@@ -58,7 +58,7 @@ internal static class RsaImport
                 var attribute = RsaKey.Numbers[index].Attribute;
                 if (!template.TryFind(attribute, out var value))
                 {
-                    if (index < Required)
+                    if (index < RequiredNumbers)
                     {
                         return KeyRefusals.ComponentMissing.On(attribute);
                     }
@@ -97,7 +97,8 @@ internal static class RsaImport
             return KeyRefusals.ComponentInvalid.On(AttributeType.Modulus);
         }
 
-        if (Array.Exists(numbers, number => number is null) && !TryComplete(numbers, isLargerFirst: true) && !TryComplete(numbers, isLargerFirst: false))
+        bool isIncomplete = Array.Exists(numbers, number => number is null);
+        if (isIncomplete && !TryComplete(numbers, isLargerFirst: true) && !TryComplete(numbers, isLargerFirst: false))
         {
             return KeyRefusals.Inconsistent;
         }
@@ -147,17 +148,17 @@ internal static class RsaImport
             return false;
         }
 
-        var isSame = true;
+        var isConsistent = true;
         for (var index = 0; index < computed.Length; index++)
         {
-            isSame &= numbers[Required + index] is not { } given || CryptographicOperations.FixedTimeEquals(given.Span, computed[index].Span);
+            isConsistent &= numbers[RequiredNumbers + index] is not { } given || CryptographicOperations.FixedTimeEquals(given.Span, computed[index].Span);
         }
 
         for (var index = 0; index < computed.Length; index++)
         {
-            if (isSame && numbers[Required + index] is null)
+            if (isConsistent && numbers[RequiredNumbers + index] is null)
             {
-                numbers[Required + index] = computed[index];
+                numbers[RequiredNumbers + index] = computed[index];
             }
             else
             {
@@ -165,7 +166,7 @@ internal static class RsaImport
             }
         }
 
-        return isSame;
+        return isConsistent;
     }
 
     private static ulong MinExponentIn(ClusterMode mode) => mode == ClusterMode.Fips ? MinApprovedExponent : 3;

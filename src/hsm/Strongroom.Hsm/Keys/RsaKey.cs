@@ -38,7 +38,8 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
         using var end = BigEndian("n", Size);
         end.Span[^1] ^= 1; // subtracts 1, because a modulus is odd
         var significant = number.TrimStart((byte)0);
-        return (significant.Length > 1 || significant is [> 1]) && (significant.Length < end.Length || significant.SequenceCompareTo(end.Span) < 0);
+        bool isAboveOne = significant.Length > 1 || significant is [> 1];
+        return isAboveOne && (significant.Length < end.Length || significant.SequenceCompareTo(end.Span) < 0);
     }
 
     public override SecretBuffer Encode()

@@ -18,22 +18,21 @@ internal static class AcceptedKmsRecords
         KmsView kms = state.Kms;
 
         // The store is at least as new as its newest epoch.
-        DateTimeOffset copied = kms.Epochs.Values.Max(epoch => epoch.Begun) ?? DateTimeOffset.MinValue;
+        DateTimeOffset storeTime = kms.Epochs.Values.Max(epoch => epoch.Begun) ?? DateTimeOffset.MinValue;
         DateTimeOffset end = now + KeyTokenRing.MaxWait;
         await Task.WhenAll([
-            .. kms.Epochs.Keys.Select(number =>
-                RewriteAsync(KmsRecords.PathOfEpoch(number), () =>
-                    kms.Epochs.GetValueOrDefault(number) is { } epoch && epoch.Used < now ? KmsRecords.Write(epoch with { Used = now }) : null
-                )
-            ),
-            .. kms.Ends.Keys.Select(key =>
-                RewriteAsync(KmsRecords.PathOfEnd(key), () =>
-                    kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > copied && deletion.At < end
-                        ? Write(deletion with { At = end })
-                        : null
-                )
-            ),
+            .. kms.Epochs.Keys.Select(number => RewriteAsync(KmsRecords.PathOfEpoch(number), () => MarkAsUsed(number))),
+            .. kms.Ends.Keys.Select(key => RewriteAsync(KmsRecords.PathOfEnd(key), () => Postpone(key))),
         ]);
+
+        // These two return the record's new content, or null if it needs no change.
+        byte[]? MarkAsUsed(ulong number) =>
+            kms.Epochs.GetValueOrDefault(number) is { } epoch && epoch.Used < now ? KmsRecords.Write(epoch with { Used = now }) : null;
+
+        byte[]? Postpone(string key) =>
+            kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > storeTime && deletion.At < end
+                ? Write(deletion with { At = end })
+                : null;
 
         byte[] Write(ScheduledDeletion deletion) =>
             state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);

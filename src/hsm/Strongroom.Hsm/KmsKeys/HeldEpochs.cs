@@ -56,15 +56,10 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
         // gives up its key. The holders' records describe that key.
         bool replaces = Array.Exists(unlisted, store.Epochs.ContainsKey);
         DateTimeOffset? begun = replaces || !CanSeal ? now : null;
-        return Proposal.Write(
-            Outcome.Ok,
-            [
-                .. unlisted.Select(number =>
-                    Change.Put(KmsRecords.PathOfEpoch(number), KmsRecords.Write(new TokenEpoch(number, keys.CheckOf(number), begun, now)))
-                ),
-                .. store.Holders.Keys.Where(_ => replaces).Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm))),
-            ]
-        );
+        var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckOf(number), begun, now));
+        var puts = epochs.Select(epoch => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch)));
+        var deletes = store.Holders.Keys.Where(_ => replaces).Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm)));
+        return Proposal.Write(Outcome.Ok, [.. puts, .. deletes]);
     }
 
     private bool HasKeyOf(ulong number) => store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
@@ -72,12 +67,11 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     private IEnumerable<ulong> Unlisted()
     {
         ulong oldest = OldestListed;
-        return keys
-            .Kept.Where(number =>
-                store.Epochs.TryGetValue(number, out TokenEpoch? listed)
-                    ? listed.Begun is null && !Has(listed)
-                    : number > oldest && !store.Secrets.ContainsKey(number)
-            )
-            .Order();
+        return keys.Kept.Where(IsUnlisted).Order();
+
+        bool IsUnlisted(ulong number) =>
+            store.Epochs.TryGetValue(number, out TokenEpoch? listed)
+                ? listed.Begun is null && !Has(listed)
+                : number > oldest && !store.Secrets.ContainsKey(number);
     }
 }

@@ -44,19 +44,20 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
-    public static KeyAlgorithm? Find(string name, KeyToken token, Use use) =>
-        Array.Find(All, algorithm => algorithm.Name == name) is { } known
-        && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(use == Use.Verify ? known.VerifiesFor ?? name : name)
-            ? known
-            : null;
+    public static KeyAlgorithm? Find(string name, KeyToken token, Use use)
+    {
+        KeyAlgorithm? found = Array.Find(All, algorithm => algorithm.Name == name);
+        string listedName = use == Use.Verify ? found?.VerifiesFor ?? name : name;
+        return found is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? found : null;
+    }
 
     private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
     {
-        Span<byte> made = stackalloc byte[hash.Size];
-        Hmac.Compute(hash, ((SecretKey)key).Value, data, made);
+        Span<byte> computed = stackalloc byte[hash.Size];
+        Hmac.Compute(hash, ((SecretKey)key).Value, data, computed);
         if (use == Use.Sign)
         {
-            output.Write(made);
+            output.Write(computed);
             return Outcome.Ok;
         }
 
@@ -65,7 +66,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Refusals.KmsAlgorithm;
         }
 
-        bool isValid = System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(made, mac);
+        bool isValid = System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(computed, mac);
         return isValid ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
@@ -107,22 +108,8 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Refusals.KmsAlgorithm;
         }
 
-        bool isWellFormed = isEcdsa ? TryPlain(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain);
+        bool isWellFormed = isEcdsa ? EcdsaSignature.TryFromDer(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain);
         return isWellFormed && evp.Verify(scheme, digest, plain) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
-    }
-
-    private static bool TryPlain(ReadOnlySpan<byte> der, Span<byte> plain)
-    {
-        try
-        {
-            EcdsaSignature.FromDer(der, plain);
-            return true;
-        }
-        catch (CryptoException)
-        {
-            // The bytes are not a DER sequence of two integers, so they are not a valid signature.
-            return false;
-        }
     }
 
     private static Outcome SignWhole(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
@@ -177,31 +164,32 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
     private static Outcome SignMlDsa(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
-        var held = (PostQuantumKey)key;
-        var set = (MlDsaParameterSet)held.Set;
+        var mlDsa = (PostQuantumKey)key;
+        var set = (MlDsaParameterSet)mlDsa.Set;
         if (isDigest && data.Length != MlDsa.RepresentativeSize)
         {
             return MechanismRefusals.DataLength;
         }
 
-        switch (use)
+        if (use == Use.Sign)
         {
-            case Use.Sign:
-                output.Write(
-                    isDigest
-                        ? MlDsa.SignRepresentative(set, held.Secret, deterministic: false, data)
-                        : MlDsa.Sign(set, held.Secret, default, deterministic: false, data)
-                );
-                return Outcome.Ok;
-            case Use.Verify:
-                return (
-                    isDigest ? MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature) : MlDsa.Verify(set, held.PublicKey, default, data, signature)
-                )
-                    ? Outcome.Ok
-                    : MechanismRefusals.SignatureInvalid;
-            default:
-                return Refusals.KmsAlgorithm;
+            output.Write(
+                isDigest
+                    ? MlDsa.SignRepresentative(set, mlDsa.Secret, deterministic: false, data)
+                    : MlDsa.Sign(set, mlDsa.Secret, default, deterministic: false, data)
+            );
+            return Outcome.Ok;
         }
+
+        if (use != Use.Verify)
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        bool isValid = isDigest
+            ? MlDsa.VerifyRepresentative(set, mlDsa.PublicKey, data, signature)
+            : MlDsa.Verify(set, mlDsa.PublicKey, default, data, signature);
+        return isValid ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
     private static Outcome Oaep(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
@@ -244,12 +232,12 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
     private static Outcome Encapsulate(Use use, KeyMaterial key, ReadOnlySpan<byte> ciphertext, IBufferWriter<byte> output)
     {
-        var held = (PostQuantumKey)key;
-        var set = (MlKemParameterSet)held.Set;
+        var mlKem = (PostQuantumKey)key;
+        var set = (MlKemParameterSet)mlKem.Set;
         if (use == Use.Encapsulate)
         {
-            Span<byte> made = output.GetSpan(set.CiphertextSize)[..set.CiphertextSize];
-            using SecretBuffer shared = MlKem.Encapsulate(set, held.PublicKey, made)
+            Span<byte> newCiphertext = output.GetSpan(set.CiphertextSize)[..set.CiphertextSize];
+            using SecretBuffer shared = MlKem.Encapsulate(set, mlKem.PublicKey, newCiphertext)
                 ?? throw new CryptoException("A stored ML-KEM key has no valid public key.");
             output.Advance(set.CiphertextSize);
             output.Write(shared.Span);
@@ -266,8 +254,8 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return MechanismRefusals.EncryptedDataLength;
         }
 
-        using SecretBuffer found = MlKem.Decapsulate(set, held.Secret, ciphertext);
-        output.Write(found.Span);
+        using SecretBuffer secret = MlKem.Decapsulate(set, mlKem.Secret, ciphertext);
+        output.Write(secret.Span);
         return Outcome.Ok;
     }
 }

@@ -8,10 +8,6 @@ namespace Strongroom.Hsm.KmsKeys;
 internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, Predicate<KeyMaterial> Fits, Func<KeyMaterial> Generate)
 {
     public const string EncryptDecrypt = KmsKeySpec.EncryptDecrypt;
-    public const string SignVerify = KmsKeySpec.SignVerify;
-    public const string GenerateVerifyMac = KmsKeySpec.GenerateVerifyMac;
-    public const string KeyAgreement = KmsKeySpec.KeyAgreement;
-    public const string EncapsulateDecapsulate = KmsKeySpec.EncapsulateDecapsulate;
 
     private static readonly byte[] F4 = [1, 0, 1];
 
@@ -24,7 +20,6 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
     /// </summary>
     public bool IsApproved { get; private init; } = true;
 
-    /// <summary>Returns the type with this name, or null.</summary>
     public static KeySpec? Find(string name) => Array.Find(All, spec => spec.Name == name);
 
     private static KeySpec Of(KmsKeySpec row) =>
@@ -51,9 +46,9 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
         };
 
     private static KeySpec PostQuantum(KmsKeySpec row, KeyType type, PostQuantumParameterSet set) =>
-        Private(row, type, key => key is PostQuantumKey held && held.Set == set, () => Generated(set));
+        Private(row, type, key => key is PostQuantumKey postQuantum && postQuantum.Set == set, () => GenerateFromSeed(set));
 
-    private static PostQuantumKey Generated(PostQuantumParameterSet set)
+    private static PostQuantumKey GenerateFromSeed(PostQuantumParameterSet set)
     {
         using SecretBuffer seed = SecretBuffer.Random(set.SeedSize);
         byte[] publicKey = set.PublicKeyOf(seed.Span)!;

@@ -21,7 +21,6 @@ internal sealed record KeyToken(KmsKeyId Id, KeySpec Spec, string Usage, ReadOnl
     /// <summary>The epoch whose key encrypts the token.</summary>
     public ulong Epoch { get; init; }
 
-    /// <summary>Returns the content to encrypt.</summary>
     public SecretBuffer Encode()
     {
         using SecretBuffer key = Key.Encode();
@@ -49,8 +48,8 @@ internal sealed record KeyToken(KmsKeyId Id, KeySpec Spec, string Usage, ReadOnl
         }
 
         ReadOnlySpan<byte> rest = encoded[1..];
-        string spec = Text(ref rest);
-        string usage = Text(ref rest);
+        string spec = ReadText(ref rest);
+        string usage = ReadText(ref rest);
         return new KeyToken(
             id,
             KeySpec.Find(spec) ?? throw new FormatException($"This version does not know keys of the spec {spec}."),
@@ -67,7 +66,7 @@ internal sealed record KeyToken(KmsKeyId Id, KeySpec Spec, string Usage, ReadOnl
     // Without this, the record would print its members.
     public override string ToString() => Id.ToString();
 
-    private static string Text(ref ReadOnlySpan<byte> rest)
+    private static string ReadText(ref ReadOnlySpan<byte> rest)
     {
         int length = rest[0];
         string text = Encoding.ASCII.GetString(rest.Slice(1, length));

@@ -31,11 +31,11 @@ internal sealed class KeyTokenKeys : IDisposable
     {
         _cluster = cluster;
         _file = file;
-        using SecretBuffer? kept = file.Read();
+        using SecretBuffer? stored = file.Read();
         _opened = new Opened(cluster);
-        if (kept is not null)
+        if (stored is not null)
         {
-            _opened.Add(kept.Span);
+            _opened.Add(stored.Span);
         }
     }
 
@@ -57,7 +57,8 @@ internal sealed class KeyTokenKeys : IDisposable
     public bool Keeps(ulong epoch) => _opened.Kept.Contains(epoch);
 
     /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
-    public bool Has(ulong epoch, ReadOnlyMemory<byte> check) => _opened.Checks.GetValueOrDefault(epoch) is { } own && own.AsSpan().SequenceEqual(check.Span);
+    public bool Has(ulong epoch, ReadOnlyMemory<byte> check) =>
+        _opened.Checks.GetValueOrDefault(epoch) is { } ownCheck && ownCheck.AsSpan().SequenceEqual(check.Span);
 
     /// <summary>Returns the value that identifies this HSM's key of an epoch.</summary>
     public ReadOnlyMemory<byte> CheckOf(ulong epoch) => _opened.Checks[epoch];
@@ -100,9 +101,9 @@ internal sealed class KeyTokenKeys : IDisposable
     {
         lock (_changing)
         {
-            using SecretBuffer? kept = _file.Read();
-            ImmutableHashSet<ulong> replaced = [.. Numbers(sent)];
-            Write(kept is null ? default : kept.Span, number => !replaced.Contains(number), sent);
+            using SecretBuffer? stored = _file.Read();
+            ImmutableHashSet<ulong> replaced = [.. EpochsIn(sent)];
+            Write(stored is null ? default : stored.Span, number => !replaced.Contains(number), sent);
         }
     }
 
@@ -113,13 +114,13 @@ internal sealed class KeyTokenKeys : IDisposable
     {
         lock (_changing)
         {
-            using SecretBuffer? kept = _file.Read();
-            if (kept is null || !Numbers(kept.Span).Any(number => isGone(number)))
+            using SecretBuffer? stored = _file.Read();
+            if (stored is null || !EpochsIn(stored.Span).Any(number => isGone(number)))
             {
                 return false;
             }
 
-            Write(kept.Span, number => !isGone(number), [Format]);
+            Write(stored.Span, number => !isGone(number), [Format]);
             return true;
         }
     }
@@ -133,7 +134,7 @@ internal sealed class KeyTokenKeys : IDisposable
         _opened.Dispose();
     }
 
-    private static List<ulong> Numbers(ReadOnlySpan<byte> keys)
+    private static List<ulong> EpochsIn(ReadOnlySpan<byte> keys)
     {
         if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1)
         {
@@ -150,25 +151,25 @@ internal sealed class KeyTokenKeys : IDisposable
     }
 
     // Writes the file first. Otherwise a token could be encrypted under a key that is lost in a crash.
-    private void Write(ReadOnlySpan<byte> kept, Predicate<ulong> stays, ReadOnlySpan<byte> added)
+    private void Write(ReadOnlySpan<byte> stored, Predicate<ulong> stays, ReadOnlySpan<byte> added)
     {
-        using SecretBuffer all = SecretBuffer.Allocate(Math.Max(1, kept.Length) + added.Length - 1);
-        all.Span[0] = Format;
+        using SecretBuffer content = SecretBuffer.Allocate(Math.Max(1, stored.Length) + added.Length - 1);
+        content.Span[0] = Format;
         int length = 1;
-        for (int at = 1; at < kept.Length; at += EntrySize)
+        for (int at = 1; at < stored.Length; at += EntrySize)
         {
-            if (stays(BinaryPrimitives.ReadUInt64BigEndian(kept[at..])))
+            if (stays(BinaryPrimitives.ReadUInt64BigEndian(stored[at..])))
             {
-                kept.Slice(at, EntrySize).CopyTo(all.Span[length..]);
+                stored.Slice(at, EntrySize).CopyTo(content.Span[length..]);
                 length += EntrySize;
             }
         }
 
-        added[1..].CopyTo(all.Span[length..]);
+        added[1..].CopyTo(content.Span[length..]);
         length += added.Length - 1;
-        _file.Write(all.Span[..length]);
+        _file.Write(content.Span[..length]);
         var opened = new Opened(_cluster);
-        opened.Add(all.Span[..length]);
+        opened.Add(content.Span[..length]);
         _replaced?.Dispose();
         _replaced = _opened;
         _opened = opened;
@@ -196,7 +197,7 @@ internal sealed class KeyTokenKeys : IDisposable
 
         public void Add(ReadOnlySpan<byte> keys)
         {
-            List<ulong> numbers = Numbers(keys);
+            List<ulong> numbers = EpochsIn(keys);
             Kept = [.. numbers];
             for (int i = 0; i < numbers.Count; i++)
             {

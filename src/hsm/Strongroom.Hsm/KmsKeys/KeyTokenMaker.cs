@@ -19,13 +19,12 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     // The same time as in AWS.
     private static readonly TimeSpan ImportWithin = TimeSpan.FromHours(24);
 
-    /// <summary>Generates a key.</summary>
     public Outcome<MadeToken> Make(KmsKeyId id, string spec, string usage) =>
         Find(spec, usage)
-            .Then(kind =>
+            .Then<MadeToken>(kind =>
             {
                 using KeyMaterial key = kind.Generate();
-                return (Outcome<MadeToken>)Seal(id, kind, usage, key);
+                return Seal(id, kind, usage, key);
             });
 
     /// <summary>
@@ -41,11 +40,11 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
 
         using KeyMaterial pair = kind.Generate();
         using SecretBuffer encoded = pair.Encode();
-        using SecretBuffer waiting = SecretBuffer.Allocate(ExpirySize + encoded.Length);
+        using SecretBuffer content = SecretBuffer.Allocate(ExpirySize + encoded.Length);
         DateTimeOffset until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + ImportWithin).ToUnixTimeSeconds());
-        BinaryPrimitives.WriteInt64BigEndian(waiting.Span, until.ToUnixTimeSeconds());
-        encoded.Span.CopyTo(waiting.Span[ExpirySize..]);
-        return new ImportKey(secrets.SealImport(id.ToString(), waiting.Span), PublicKeyOf(pair), until);
+        BinaryPrimitives.WriteInt64BigEndian(content.Span, until.ToUnixTimeSeconds());
+        encoded.Span.CopyTo(content.Span[ExpirySize..]);
+        return new ImportKey(secrets.SealImport(id.ToString(), content.Span), PublicKeyOf(pair), until);
     }
 
     /// <summary>Unwraps imported key material and returns it as a token.</summary>
@@ -63,7 +62,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     {
         if (algorithm == NotWrapped && importToken.IsEmpty)
         {
-            return Import(kind => KeyImport.FromUnwrapped(kind.Class, kind.Type, wrapped.Span, mode));
+            return Import(id, spec, usage, kind => KeyImport.FromUnwrapped(kind.Class, kind.Type, wrapped.Span, mode));
         }
 
         Outcome<KeyMaterial> opened = OpenImport(id, importToken);
@@ -72,21 +71,8 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
             return opened.Cause;
         }
 
-        using KeyMaterial under = opened.Value;
-        return Import(kind => Unwrap(kind, under, algorithm, wrapped.Span));
-
-        Outcome<MadeToken> Import(Func<KeySpec, Outcome<KeyMaterial>> read) =>
-            Find(spec, usage)
-                .Then(kind =>
-                    read(kind)
-                        .Then(key =>
-                        {
-                            using (key)
-                            {
-                                return kind.Fits(key) ? Seal(id, kind, usage, key) : (Outcome<MadeToken>)Refusals.KmsImportWrong;
-                            }
-                        })
-                );
+        using KeyMaterial unwrappingKey = opened.Value;
+        return Import(id, spec, usage, kind => Unwrap(kind, unwrappingKey, algorithm, wrapped.Span));
     }
 
     /// <summary>Returns the SubjectPublicKeyInfo of a key pair; empty for symmetric and HMAC keys.</summary>
@@ -97,9 +83,22 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
 
     /// <summary>Returns the type of key with this name, if the cluster's mode allows it and it can have this usage.</summary>
     public Outcome<KeySpec> Find(string spec, string usage) =>
-        KeySpec.Find(spec) is not { } kind || kind.Row.AlgorithmsFor(usage).Length == 0 || (mode == ClusterMode.Fips && !kind.IsApproved)
-            ? Refusals.KmsKeySpec
-            : kind;
+        KeySpec.Find(spec) is { } kind && kind.Row.AlgorithmsFor(usage).Length > 0 && IsAllowed(kind) ? kind : Refusals.KmsKeySpec;
+
+    private bool IsAllowed(KeySpec kind) => mode != ClusterMode.Fips || kind.IsApproved;
+
+    private Outcome<MadeToken> Import(KmsKeyId id, string spec, string usage, Func<KeySpec, Outcome<KeyMaterial>> read)
+    {
+        Outcome<KeySpec> kind = Find(spec, usage);
+        Outcome<KeyMaterial> made = kind.Then(read);
+        if (!made.IsOk)
+        {
+            return made.Cause;
+        }
+
+        using KeyMaterial key = made.Value;
+        return kind.Value.Fits(key) ? Seal(id, kind.Value, usage, key) : Refusals.KmsImportWrong;
+    }
 
     private MadeToken Seal(KmsKeyId id, KeySpec spec, string usage, KeyMaterial key)
     {
@@ -124,9 +123,9 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     {
         try
         {
-            using SecretBuffer waiting = secrets.Epochs.Imports.OpenSecret(id.ToString(), importToken);
-            return DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(waiting.Span)) > clock.Wall
-                ? KeyEncoding.Open(waiting.Span[ExpirySize..])
+            using SecretBuffer content = secrets.Epochs.Imports.OpenSecret(id.ToString(), importToken);
+            return DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(content.Span)) > clock.Wall
+                ? KeyEncoding.Open(content.Span[ExpirySize..])
                 : Refusals.KmsImportExpired;
         }
         catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
@@ -135,32 +134,24 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         }
     }
 
-    private Outcome<KeyMaterial> Unwrap(KeySpec kind, KeyMaterial under, string algorithm, ReadOnlySpan<byte> wrapped)
+    private Outcome<KeyMaterial> Unwrap(KeySpec kind, KeyMaterial unwrappingKey, string algorithm, ReadOnlySpan<byte> wrapped)
     {
         (ulong hash, ulong mgf) = algorithm.EndsWith("SHA_1", StringComparison.Ordinal) ? (Ckm.Sha1, Ckg.Mgf1Sha1) : (Ckm.Sha256, Ckg.Mgf1Sha256);
-        MechanismCall? call = algorithm switch
+        var oaep = new MechanismCall(Ckm.RsaPkcsOaep, ParameterShape.Oaep, Hash: hash, Mgf: mgf);
+        var rsaAes = new MechanismCall(Ckm.RsaAesKeyWrap, ParameterShape.RsaAesWrap, Bits: 256, Hash: hash, Mgf: mgf);
+        MechanismCall? chosen = algorithm switch
         {
-            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when kind.Type != KeyType.Rsa => new MechanismCall(
-                Ckm.RsaPkcsOaep,
-                ParameterShape.Oaep,
-                Hash: hash,
-                Mgf: mgf
-            ),
-            "RSA_AES_KEY_WRAP_SHA_1" or "RSA_AES_KEY_WRAP_SHA_256" => new MechanismCall(
-                Ckm.RsaAesKeyWrap,
-                ParameterShape.RsaAesWrap,
-                Bits: 256,
-                Hash: hash,
-                Mgf: mgf
-            ),
+            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when kind.Type != KeyType.Rsa => oaep,
+            "RSA_AES_KEY_WRAP_SHA_1" or "RSA_AES_KEY_WRAP_SHA_256" => rsaAes,
             _ => null,
         };
-        if (call is not { } known)
+        if (chosen is not { } call)
         {
             return Refusals.KmsAlgorithm;
         }
 
-        Outcome<KeyMaterial> key = MechanismCatalog.Find(known.Number, Use.Unwrap)!.Unwrap(known, under, wrapped, new KeyTarget(kind.Class, kind.Type), mode);
+        Mechanism mechanism = MechanismCatalog.Find(call.Number, Use.Unwrap)!;
+        Outcome<KeyMaterial> key = mechanism.Unwrap(call, unwrappingKey, wrapped, new KeyTarget(kind.Class, kind.Type), mode);
         return key.IsOk ? key : Refusals.KmsImportWrong;
     }
 }

@@ -19,9 +19,10 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     /// <summary>The longest waiting period before a key is deleted.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromDays(30);
 
-    private readonly OpenedCache<SealedName, KeyToken> _live = new(Capacity);
-    private readonly ConcurrentDictionary<ulong, bool> _used = new();
-    private readonly HeldEpochs _held = new(state.Kms, secrets.Epochs);
+    // By the hash of the encrypted token. With the id as key, a caller could get another key by giving a wrong id.
+    private readonly OpenedCache<Sha256Name, KeyToken> _live = new(Capacity);
+    private readonly ConcurrentDictionary<ulong, bool> _usedEpochs = new();
+    private readonly HeldEpochs _heldEpochs = new(state.Kms, secrets.Epochs);
 
     /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
     public Outcome Admit(CallingInstance caller)
@@ -39,7 +40,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             return Refusals.NotAKmsServer;
         }
 
-        return _held.CanSeal ? permitted : Refusals.KmsKeysComing;
+        return _heldEpochs.CanSeal ? permitted : Refusals.KmsKeysComing;
     }
 
     /// <summary>
@@ -65,7 +66,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     }
 
     /// <summary>Returns the epochs before the newest one whose tokens were used since the last call.</summary>
-    public IReadOnlyList<ulong> TakeUsed() => [.. _used.Keys.Where(epoch => _used.TryRemove(epoch, out _))];
+    public IReadOnlyList<ulong> TakeUsed() => [.. _usedEpochs.Keys.Where(epoch => _usedEpochs.TryRemove(epoch, out _))];
 
     /// <summary>Returns the key of a token, with a reference that the caller must release.</summary>
     /// <param name="id">The key to which the token must belong.</param>
@@ -115,12 +116,12 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
     private Outcome<KeyToken> Open(KmsKeyId id, ReadOnlyMemory<byte> token)
     {
-        SealedName name = SealedName.Of(token.Span);
+        Sha256Name name = Sha256Name.Of(token.Span);
         if (_live.Retain(name) is { } live)
         {
             if (live.Id == id && secrets.Epochs.Has(live.Epoch))
             {
-                return Used(live);
+                return MarkEpochAsUsed(live);
             }
 
             live.Release();
@@ -133,7 +134,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             KeyToken opened = KeyToken.Decode(id, encoded.Span) with { Epoch = Sealer.EpochOf(token) };
             opened.TryRetain();
             _live.Keep(name, opened);
-            return Used(opened);
+            return MarkEpochAsUsed(opened);
         }
         catch (UnknownEpochException) when (state.Kms.Epochs.GetValueOrDefault(Sealer.EpochOf(token)) is { Begun: null })
         {
@@ -146,11 +147,11 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     }
 
     // Remembers the epoch of a used token, so that this epoch is kept.
-    private KeyToken Used(KeyToken token)
+    private KeyToken MarkEpochAsUsed(KeyToken token)
     {
         if (token.Epoch != state.Kms.SealingEpoch)
         {
-            _used[token.Epoch] = true;
+            _usedEpochs[token.Epoch] = true;
         }
 
         return token;

@@ -24,7 +24,15 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
 
     /// <summary>Generates the first secrets of a cluster that has none yet.</summary>
     /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the domain keys in the store.</param>
-    public IEnumerable<Change> Draw(bool withEpoch) => !view.Secrets.ContainsKey(0) ? [Draw(0), .. withEpoch ? [Draw(1)] : Array.Empty<Change>()] : [];
+    public IEnumerable<Change> Draw(bool withEpoch)
+    {
+        if (view.Secrets.ContainsKey(0))
+        {
+            return [];
+        }
+
+        return withEpoch ? [Draw(0), Draw(1)] : [Draw(0)];
+    }
 
     /// <summary>Opens secrets that are new in the cluster. Fast if there are none.</summary>
     /// <returns>False if the cluster has no secrets, because no KMS server was ever enrolled.</returns>

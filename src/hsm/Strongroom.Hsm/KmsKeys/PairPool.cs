@@ -7,10 +7,9 @@ namespace Strongroom.Hsm.KmsKeys;
 /// RSA key pairs that were generated in advance, because generating one takes from tenths of a second to several seconds. After the first
 /// request for a size, pairs of this size are kept ready. Each pair is used only once.
 /// </summary>
-/// <param name="generate">Generates a key pair.</param>
 internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposable
 {
-    private const int Ahead = 4;
+    private const int PairsInStock = 4;
     private const int PauseMilliseconds = 20;
 
     private readonly ConcurrentDictionary<string, ConcurrentQueue<KeyMaterial>> _ready = new();
@@ -34,7 +33,7 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
         }
 
         ConcurrentQueue<KeyMaterial> ready = _ready.GetOrAdd(spec.Name, _ => new ConcurrentQueue<KeyMaterial>());
-        KeyMaterial pair = ready.TryDequeue(out KeyMaterial? made) ? made : GenerateForCaller(spec);
+        KeyMaterial pair = ready.TryDequeue(out KeyMaterial? stocked) ? stocked : GenerateForCaller(spec);
         if (Interlocked.Exchange(ref _filling, 1) == 0)
         {
             new Thread(Fill) { IsBackground = true, Name = "RSA pairs" }.Start();
@@ -78,7 +77,7 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
         {
             try
             {
-                while (Lacking() is { Value: { } ready, Key: var name })
+                while (FindSpecInShortSupply() is { } name)
                 {
                     Thread.Sleep(PauseMilliseconds);
                     if (Volatile.Read(ref _waitingCallers) > 0)
@@ -86,7 +85,7 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
                         continue;
                     }
 
-                    ready.Enqueue(generate(KeySpec.Find(name)!));
+                    _ready[name].Enqueue(generate(KeySpec.Find(name)!));
                     if (_isClosed)
                     {
                         Dispose();
@@ -101,8 +100,8 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
             }
 
             Volatile.Write(ref _filling, 0);
-        } while (Lacking().Key is not null && Interlocked.Exchange(ref _filling, 1) == 0);
+        } while (FindSpecInShortSupply() is not null && Interlocked.Exchange(ref _filling, 1) == 0);
     }
 
-    private KeyValuePair<string, ConcurrentQueue<KeyMaterial>> Lacking() => _isClosed ? default : _ready.FirstOrDefault(kind => kind.Value.Count < Ahead);
+    private string? FindSpecInShortSupply() => _isClosed ? null : _ready.FirstOrDefault(kind => kind.Value.Count < PairsInStock).Key;
 }

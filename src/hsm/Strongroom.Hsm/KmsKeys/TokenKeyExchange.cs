@@ -12,11 +12,11 @@ namespace Strongroom.Hsm.KmsKeys;
 internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView state, KeyTokenKeys keys, Committer committer) : IDisposable
 {
     private readonly HeldEpochs _held = new(state.Kms, keys);
-    private EvpKey? _question;
+    private EvpKey? _requestKey;
 
     /// <summary>Returns the members that lack the key of an epoch.</summary>
     public IEnumerable<string> Lacking(ulong epoch) =>
-        state.Membership.Members.Keys.Where(member => !(state.Kms.Holders.GetValueOrDefault(member)?.Newest >= epoch)).Order(StringComparer.Ordinal);
+        state.Membership.Members.Keys.Where(member => !state.Kms.HasKey(member, epoch)).Order(StringComparer.Ordinal);
 
     /// <summary>Whether this HSM's record says that it has stored the key of an epoch.</summary>
     public bool HasConfirmed(ulong epoch) => !Lacking(epoch).Contains(hsm);
@@ -25,62 +25,59 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     /// <returns>Whether a step was taken.</returns>
     public async ValueTask<bool> FollowAsync(CancellationToken cancel)
     {
-        KeyHolder own = state.Kms.Holders.GetValueOrDefault(hsm) ?? new KeyHolder(hsm, 0, default, default);
-        if (!_held.HasNewest && _question is { } question && own.Asks.Span.SequenceEqual(question.ReadPoint()))
+        KeyHolder stored = state.Kms.Holders.GetValueOrDefault(hsm) ?? new KeyHolder(hsm, 0, default, default);
+        if (!_held.HasNewest && _requestKey is { } requestKey && stored.Asks.Span.SequenceEqual(requestKey.ReadPoint()))
         {
-            return Take(question, own.Answer);
+            return TakeAnswer(requestKey, stored.Answer);
         }
 
         KeyHolder wanted;
         if (_held.HasNewest)
         {
-            Forget();
+            ForgetRequestKey();
             wanted = new KeyHolder(hsm, state.Kms.NewestEpoch, default, default);
         }
         else
         {
-            _question ??= EvpKey.GenerateEc(EcCurve.P384);
-            wanted = new KeyHolder(hsm, _held.Newest, _question.ReadPoint(), default);
+            _requestKey ??= EvpKey.GenerateEc(EcCurve.P384);
+            wanted = new KeyHolder(hsm, _held.Newest, _requestKey.ReadPoint(), default);
         }
 
-        return !IsSame(own, wanted) && await WriteAsync(wanted, _ => true, cancel);
+        return !IsSame(stored, wanted) && await WriteAsync(wanted, _ => true, cancel);
     }
 
     /// <summary>Sends the keys to an HSM that requests them.</summary>
     /// <returns>Whether a request was answered.</returns>
     public async ValueTask<bool> AnswerAsync(CancellationToken cancel)
     {
-        if (
-            !_held.HasNewest
-            || state.Kms.Holders.Values.FirstOrDefault(other =>
-                other is { Asks.IsEmpty: false, Answer.IsEmpty: true } && other.Hsm != hsm && state.Membership.Members.ContainsKey(other.Hsm)
-            )
-                is not { } asking
-        )
+        if (!_held.HasNewest || state.Kms.Holders.Values.FirstOrDefault(WaitsForAnswer) is not { } asking)
         {
             return false;
         }
 
-        using SecretBuffer? all = keys.Copy();
-        return all is not null
-            && await WriteAsync(
-                asking with
-                {
-                    Answer = KeyEnvelope.Seal(asking.Asks.Span, Purpose(asking.Hsm), all.Span),
-                },
-                now => now is { Answer.IsEmpty: true } && now.Asks.Span.SequenceEqual(asking.Asks.Span),
-                cancel
-            );
+        using SecretBuffer? domainKeys = keys.Copy();
+        if (domainKeys is null)
+        {
+            return false;
+        }
+
+        KeyHolder answered = asking with { Answer = KeyEnvelope.Seal(asking.Asks.Span, Purpose(asking.Hsm), domainKeys.Span) };
+        return await WriteAsync(answered, IsStillAsking, cancel);
+
+        bool IsStillAsking(KeyHolder? current) => current is { Answer.IsEmpty: true } && current.Asks.Span.SequenceEqual(asking.Asks.Span);
+
+        bool WaitsForAnswer(KeyHolder other) =>
+            other is { Asks.IsEmpty: false, Answer.IsEmpty: true } && other.Hsm != hsm && state.Membership.Members.ContainsKey(other.Hsm);
     }
 
-    public void Dispose() => Forget();
+    public void Dispose() => ForgetRequestKey();
 
     private static bool IsSame(KeyHolder one, KeyHolder other) =>
         one.Newest == other.Newest && one.Asks.Span.SequenceEqual(other.Asks.Span) && one.Answer.Span.SequenceEqual(other.Answer.Span);
 
     private string Purpose(string receiver) => $"kms epochs of {cluster} for {receiver}";
 
-    private bool Take(EvpKey question, ReadOnlyMemory<byte> answer)
+    private bool TakeAnswer(EvpKey requestKey, ReadOnlyMemory<byte> answer)
     {
         if (answer.IsEmpty)
         {
@@ -88,7 +85,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         }
 
         // If a new epoch has started meanwhile, or the answer can't be decrypted, a new request is needed.
-        using (SecretBuffer? sent = KeyEnvelope.TryOpen(question, Purpose(hsm), answer.Span))
+        using (SecretBuffer? sent = KeyEnvelope.TryOpen(requestKey, Purpose(hsm), answer.Span))
         {
             if (sent is not null)
             {
@@ -96,14 +93,14 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             }
         }
 
-        Forget();
+        ForgetRequestKey();
         return true;
     }
 
-    private void Forget()
+    private void ForgetRequestKey()
     {
-        _question?.Dispose();
-        _question = null;
+        _requestKey?.Dispose();
+        _requestKey = null;
     }
 
     private async ValueTask<bool> WriteAsync(KeyHolder holder, Func<KeyHolder?, bool> isDue, CancellationToken cancel)
@@ -113,8 +110,8 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         Outcome done = await committer.TryAsync(
             view =>
             {
-                KeyHolder? now = view.Version(path) is null ? null : state.Kms.Holders.GetValueOrDefault(holder.Hsm);
-                written = isDue(now);
+                KeyHolder? current = view.Version(path) is null ? null : state.Kms.Holders.GetValueOrDefault(holder.Hsm);
+                written = isDue(current);
                 return written ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(holder))) : Proposal.Refuse(Outcome.Ok);
             },
             cancel

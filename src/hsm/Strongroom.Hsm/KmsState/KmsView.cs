@@ -52,6 +52,9 @@ internal sealed class KmsView
     /// <summary>Called when an HSM may have to do something for the epochs, on the thread that applies commits.</summary>
     public Action Changed { get; set; } = () => { };
 
+    /// <summary>Whether an HSM has reported that it has the key of an epoch.</summary>
+    public bool HasKey(string hsm, ulong epoch) => Holders.GetValueOrDefault(hsm)?.Newest >= epoch;
+
     /// <summary>Returns the server that has this instance key, or has it as its next one.</summary>
     public EnrolledKmsServer? ServerWith(InstanceKey key) => _serversByKey.GetValueOrDefault(key);
 
@@ -100,11 +103,10 @@ internal sealed class KmsView
                 return false;
         }
 
-        Follow();
+        UpdateEpochs();
         return true;
     }
 
-    /// <summary>Removes the record with this path.</summary>
     public void Remove(string path)
     {
         string name = KmsRecords.NameIn(path);
@@ -134,7 +136,7 @@ internal sealed class KmsView
         {
             Secrets.TryRemove(epoch, out _);
             Epochs.TryRemove(epoch, out _);
-            Follow();
+            UpdateEpochs();
         }
     }
 
@@ -150,13 +152,11 @@ internal sealed class KmsView
         _serversByKey = byKey;
     }
 
-    private void Follow()
+    private void UpdateEpochs()
     {
         Volatile.Write(ref _newestInStore, Secrets.Keys.DefaultIfEmpty().Max());
-        Volatile.Write(
-            ref _sealing,
-            Epochs.Values.Where(epoch => epoch.Begun is not null).Select(epoch => epoch.Number).Concat(Secrets.Keys).DefaultIfEmpty().Max()
-        );
+        var begun = Epochs.Values.Where(epoch => epoch.Begun is not null).Select(epoch => epoch.Number);
+        Volatile.Write(ref _sealing, begun.Concat(Secrets.Keys).DefaultIfEmpty().Max());
         Changed();
     }
 }

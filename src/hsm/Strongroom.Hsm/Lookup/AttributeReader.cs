@@ -11,7 +11,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     private const int MaxPrefetchBytes = 160 << 10;
 
     /// <summary>The attributes that an admin may read of private data objects and certificates. An admin reads all attributes of a key that are not secret.</summary>
-    private static readonly AttributeType[] Naming =
+    private static readonly AttributeType[] NamingAttributes =
     [
         AttributeType.Class,
         AttributeType.KeyType,
@@ -26,8 +26,8 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
 
     public Outcome<AttributeReading[]> Read(CallingInstance caller, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
-        Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
-        return seen.IsOk ? Read(caller, seen.Value.Object, seen.Value.Standing, types) : seen.Cause;
+        Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+        return visible.IsOk ? Read(caller, visible.Value.Object, visible.Value.Standing, types) : visible.Cause;
     }
 
     /// <summary>Reads attributes of several objects. No secret value is read, so the caller may cache the result and nothing is logged.</summary>
@@ -38,12 +38,15 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         foreach (ulong number in handles)
         {
             var handle = new ObjectHandle(number);
-            if (ring.See(handle, caller) is not { IsOk: true, Value: var (item, standing) })
+            Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+            if (!visible.IsOk)
             {
                 continue;
             }
 
-            AttributeReading[] readings = Read(caller, item, standing, Array.FindAll(types, type => !MayBeRevealed(item, type)));
+            (HsmObject item, Standing standing) = visible.Value;
+            AttributeType[] withoutSecrets = Array.FindAll(types, type => !MayBeRevealed(item, type));
+            AttributeReading[] readings = Read(caller, item, standing, withoutSecrets);
             bytes += readings.Sum(reading => reading.Size);
             if (bytes > MaxPrefetchBytes)
             {
@@ -59,8 +62,8 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     /// <summary>Returns the size of an object in the store, in bytes.</summary>
     public Outcome<ulong> SizeOf(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
-        return seen.IsOk ? (ulong)ObjectRecord.Write(seen.Value.Object).Length : seen.Cause;
+        Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+        return visible.IsOk ? (ulong)ObjectRecord.Write(visible.Value.Object).Length : visible.Cause;
     }
 
     private static bool MayBeRevealed(HsmObject item, AttributeType type) =>
@@ -84,7 +87,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
             return new(type, Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null);
         }
 
-        bool isHidden = standing == Standing.Admin && !item.IsKey && !Naming.Contains(type);
+        bool isHidden = standing == Standing.Admin && !item.IsKey && !NamingAttributes.Contains(type);
         return isHidden ? Refuse(type, Rv.AttributeSensitive) : ReadOne(caller, item, type);
     }
 

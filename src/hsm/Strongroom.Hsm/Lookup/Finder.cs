@@ -36,39 +36,37 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         return Find(HasOwnNamesake(search) ? search.Where(item => search.IsOwn(item) || search.IsShared(item)) : search, after, limit);
     }
 
-    private static bool Names(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
+    private static bool HasValue(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
 
     private bool HasOwnNamesake(Search search) =>
         search.Login is { Role: Role.CryptoUser }
-        && (Names(search.Narrow, AttributeType.Label) || Names(search.Narrow, AttributeType.Id))
+        && (HasValue(search.Narrow, AttributeType.Label) || HasValue(search.Narrow, AttributeType.Id))
         && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
 
     // If the last object of the previous page is gone, it counts as an own one. So a shared object may be repeated, but
     // none is skipped.
     private List<ObjectHandle> FindOwnFirst(Search search, ObjectHandle after, int limit)
     {
-        Search shared = search.Where(item => !search.IsOwn(item) && search.IsShared(item));
-        if (objects.TryGet(after, out HsmObject? last) && !search.IsOwn(last) && search.IsShared(last))
+        bool IsOnlyShared(HsmObject item) => !search.IsOwn(item) && search.IsShared(item);
+        Search shared = search.Where(IsOnlyShared);
+        if (objects.TryGet(after, out HsmObject? last) && IsOnlyShared(last))
         {
             return Find(shared, after, limit);
         }
 
-        List<ObjectHandle> own = Find(search.Where(search.IsOwn), after, limit);
-        return own.Count >= limit ? own : [.. own, .. Find(shared, ObjectHandle.None, limit)];
+        List<ObjectHandle> owned = Find(search.Where(search.IsOwn), after, limit);
+        return owned.Count >= limit ? owned : [.. owned, .. Find(shared, ObjectHandle.None, limit)];
     }
 
     private List<ObjectHandle> Find(Search search, ObjectHandle after, int limit)
     {
         var found = new List<ObjectHandle>();
-        (CallingInstance caller, Login? login, Template narrow, Predicate<HsmObject> matches) = search;
-        foreach (ObjectIndex index in IndexesFor(login))
+        foreach (ObjectIndex index in IndexesFor(search.Login))
         {
-            Collect(index, narrow, matches, after, limit, found, (ObjectHandle handle, out HsmObject? item) => objects.TryGet(handle, out item));
+            Collect(index, search, after, limit, found, objects.Find);
         }
 
-        Collect(caller.Objects.Index, narrow, matches, after, limit, found, (ObjectHandle handle, out HsmObject? item) =>
-            caller.Objects.TryGet(handle, out item) && Standings.Of(login, item) != Standing.None
-        );
+        Collect(search.Caller.Objects.Index, search, after, limit, found, search.FindVisibleSessionObject);
 
         found.Sort();
         return found;
@@ -76,26 +74,16 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
 
     private static bool IsShown(HsmObject item, KeyType[]? keyTypes) => keyTypes is null || item.KeyType is not { } type || keyTypes.Contains(type);
 
-    private delegate bool Lookup(ObjectHandle handle, out HsmObject? item);
-
-    private static void Collect(
-        ObjectIndex index,
-        Template narrow,
-        Predicate<HsmObject> matches,
-        ObjectHandle after,
-        int limit,
-        List<ObjectHandle> found,
-        Lookup lookup
-    )
+    private static void Collect(ObjectIndex index, Search search, ObjectHandle after, int limit, List<ObjectHandle> found, Func<ObjectHandle, HsmObject?> find)
     {
         Span<ObjectHandle> candidates = stackalloc ObjectHandle[256];
         int left = limit;
         while (left > 0)
         {
-            int count = index.Next(narrow, after, candidates);
+            int count = index.Next(search.Narrow, after, candidates);
             foreach (ObjectHandle handle in candidates[..count])
             {
-                if (left > 0 && lookup(handle, out HsmObject? item) && item is not null && matches(item))
+                if (left > 0 && find(handle) is { } item && search.Matches(item))
                 {
                     found.Add(handle);
                     left--;
@@ -117,29 +105,23 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         login?.Role switch
         {
             Role.Admin or Role.Auditor when Permissions.Check(login, Permission.ListAllObjects).IsOk => objects.All(),
-            Role.CryptoUser => Present(
+            Role.CryptoUser => FindIndexes(
                 new Viewer(Viewer.Kind.Everyone),
                 new Viewer(Viewer.Kind.CryptoUsers),
                 new Viewer(Viewer.Kind.Owner, login.User),
                 new Viewer(Viewer.Kind.Shared, login.User)
             ),
-            _ => Present(new Viewer(Viewer.Kind.Everyone)),
+            _ => FindIndexes(new Viewer(Viewer.Kind.Everyone)),
         };
 
-    private IEnumerable<ObjectIndex> Present(params Viewer[] viewers)
-    {
-        foreach (Viewer viewer in viewers)
-        {
-            if (objects.IndexOf(viewer) is { } index)
-            {
-                yield return index;
-            }
-        }
-    }
+    private IEnumerable<ObjectIndex> FindIndexes(params Viewer[] viewers) => viewers.Select(objects.IndexOf).OfType<ObjectIndex>();
 
     private sealed record Search(CallingInstance Caller, Login? Login, Template Narrow, Predicate<HsmObject> Matches)
     {
         public Search Where(Predicate<HsmObject> condition) => this with { Matches = item => condition(item) && Matches(item) };
+
+        public HsmObject? FindVisibleSessionObject(ObjectHandle handle) =>
+            Caller.Objects.Find(handle) is { } item && Standings.Of(Login, item) != Standing.None ? item : null;
 
         public bool IsOwn(HsmObject item) => Standings.Of(Login, item) == Standing.Owner;
 

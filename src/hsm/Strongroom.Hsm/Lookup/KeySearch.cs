@@ -11,20 +11,14 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
 
     /// <summary>Returns one page.</summary>
     /// <param name="after">None, or the last handle of the previous page.</param>
-    /// <param name="skip">Number of matches to skip.</param>
     /// <param name="limit">0 to 4096.</param>
     /// <param name="count">Whether to count all matches. This examines every candidate.</param>
-    /// <param name="types">Attributes to read of each found key.</param>
     public KeySearchPage Search(CallingInstance caller, KeyQuery query, ObjectHandle after, int skip, int limit, bool count, ReadOnlySpan<AttributeType> types)
     {
         limit = Math.Clamp(limit, 0, ClusterLimits.MaxSearchPage);
-        List<ObjectHandle> found = finder.Find(
-            caller,
-            query.Necessary,
-            query.Matches,
-            count ? ObjectHandle.None : after,
-            count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue)
-        );
+        int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue);
+        ObjectHandle start = count ? ObjectHandle.None : after;
+        List<ObjectHandle> found = finder.Find(caller, query.Necessary, query.Matches, start, needed);
         int first = 0;
         if (count && after != ObjectHandle.None)
         {

@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms;
 /// The family of ECB and CBC (SP 800-38A), with and without padding. The parameter of CBC is the IV of one block, which the caller chooses.
 /// The ciphertext is not authenticated.
 /// </summary>
-public abstract class BlockCipherMechanism : CipherMechanism
+public abstract class BlockCipherMechanism(ulong number, string name) : CipherMechanism(number, name)
 {
     public sealed override KeySizes KeySizes => KeyType == KeyType.Des3 ? KeySizes.Des3 : KeySizes.Aes;
 
@@ -17,7 +17,6 @@ public abstract class BlockCipherMechanism : CipherMechanism
 
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt;
 
-    /// <summary>The cipher and its mode.</summary>
     protected abstract CipherAlgorithm Cipher { get; }
 
     /// <summary>Whether PKCS#7 padding is added and removed.</summary>

@@ -8,12 +8,11 @@ namespace Strongroom.Hsm.Mechanisms;
 /// one whole input. Every failed decryption gives the same refusal (CKR_ENCRYPTED_DATA_INVALID or CKR_WRAPPED_KEY_INVALID), so that the
 /// caller learns nothing about the cause.
 /// </summary>
-public abstract class CipherMechanism : Mechanism
+public abstract class CipherMechanism(ulong number, string name) : Mechanism(number, name)
 {
     /// <summary>How many bytes more than the input a decryption may need while it runs.</summary>
     private const int Slack = 32;
 
-    /// <summary>The key type that the cipher needs.</summary>
     protected virtual KeyType KeyType => KeyType.Aes;
 
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType;
@@ -34,8 +33,6 @@ public abstract class CipherMechanism : Mechanism
     protected abstract DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output);
 
     /// <summary>Decrypts a whole input, whose length was checked.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="data">Ciphertext.</param>
     /// <param name="output">Must be 32 bytes longer than the input.</param>
     /// <param name="written">Length of the plaintext, in bytes.</param>
     protected abstract bool TryDecrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, Span<byte> output, out int written);

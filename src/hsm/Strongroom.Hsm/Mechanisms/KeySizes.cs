@@ -1,8 +1,6 @@
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>The key sizes for C_GetMechanismInfo, in the unit that PKCS#11 defines for the mechanism. All zero if a mechanism has no key.</summary>
-/// <param name="Min">The smallest key size.</param>
-/// <param name="Max">The largest key size.</param>
 /// <param name="UnitBits">Bits of the unit: 8 for mechanisms that count bytes (AES), 1 for those that count bits (RSA, EC).</param>
 public readonly record struct KeySizes(int Min, int Max, int UnitBits)
 {

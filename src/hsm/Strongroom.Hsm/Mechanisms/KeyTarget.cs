@@ -3,8 +3,6 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>The class, type and length that the template requires for an unwrapped or derived key.</summary>
-/// <param name="Class">CKA_CLASS.</param>
-/// <param name="Type">CKA_KEY_TYPE.</param>
 /// <param name="Length">CKA_VALUE_LEN in bytes; null if the template does not contain it.</param>
 public readonly record struct KeyTarget(ObjectClass Class, KeyType Type, int? Length = null)
 {
@@ -25,7 +23,8 @@ public readonly record struct KeyTarget(ObjectClass Class, KeyType Type, int? Le
             return MechanismRefusals.NoNewDes3Key;
         }
 
-        if ((Length ?? (Type == KeyType.Des3 ? Des3Length : natural)) is not { } length)
+        int? defaultLength = Type == KeyType.Des3 ? Des3Length : natural;
+        if ((Length ?? defaultLength) is not { } length)
         {
             return KeyRefusals.ComponentMissing.On(AttributeType.ValueLen);
         }

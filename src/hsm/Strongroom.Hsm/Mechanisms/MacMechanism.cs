@@ -9,7 +9,7 @@ namespace Strongroom.Hsm.Mechanisms;
 /// the whole code. Other mechanisms return the whole code. In FIPS mode the result must have at least 32 bits (SP 800-107 5.3.3, SP 800-38B
 /// A.2).
 /// </summary>
-public abstract class MacMechanism : Mechanism
+public abstract class MacMechanism(ulong number, string name) : Mechanism(number, name)
 {
     private const ulong MinApprovedLength = 4;
     private const int MaxCodeLength = 64;
@@ -21,18 +21,19 @@ public abstract class MacMechanism : Mechanism
     public sealed override bool Multipart => true;
 
     /// <summary>Whether the caller chooses the length.</summary>
-    protected virtual bool IsGeneral => false;
+    protected abstract bool IsGeneral { get; }
 
     /// <summary>Length of the whole code, in bytes.</summary>
     protected abstract int FullSize { get; }
 
-    /// <summary>Starts a computation.</summary>
     protected abstract MacStream Start(SecretKey key);
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        !IsGeneral || (call.Bits is { } size && size >= (mode == ClusterMode.Fips ? MinApprovedLength : 1) && size <= (ulong)FullSize)
-            ? Outcome.Ok
-            : MechanismRefusals.MacLength;
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        ulong minLength = mode == ClusterMode.Fips ? MinApprovedLength : 1;
+        bool isValid = !IsGeneral || (call.Bits >= minLength && call.Bits <= (ulong)FullSize);
+        return isValid ? Outcome.Ok : MechanismRefusals.MacLength;
+    }
 
     protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(SizeOf(call), 0, 1, 0);
 
@@ -48,14 +49,14 @@ public abstract class MacMechanism : Mechanism
     {
         using var mac = Start((SecretKey)key!);
         mac.Update(data);
-        var done = Deliver(use, mac, SizeOf(call), signature, output);
+        var done = SignOrVerify(use, mac, SizeOf(call), signature, output);
         return done.IsOk ? DrawnIv.None : done.Cause;
     }
 
     protected sealed override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode) =>
         new MacOperation(use, Start((SecretKey)key!), SizeOf(call));
 
-    private static Outcome Deliver(Use use, MacStream mac, int size, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    private static Outcome SignOrVerify(Use use, MacStream mac, int size, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
         Span<byte> whole = stackalloc byte[MaxCodeLength];
         mac.Finish(whole);
@@ -85,7 +86,7 @@ public abstract class MacMechanism : Mechanism
             return Outcome.Ok;
         }
 
-        public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output) => Deliver(use, mac, size, signature, output);
+        public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output) => SignOrVerify(use, mac, size, signature, output);
 
         public override void Dispose() => mac.Dispose();
     }

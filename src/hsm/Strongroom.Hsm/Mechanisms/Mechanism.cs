@@ -8,13 +8,12 @@ namespace Strongroom.Hsm.Mechanisms;
 /// the same operation. So no subclass can forget these checks.
 /// The Policy classes have already decided whether the caller may use the key. This class knows neither users nor attributes.
 /// </summary>
-public abstract class Mechanism : MechanismDescription
+public abstract class Mechanism(ulong number, string name) : MechanismDescription(number, name)
 {
     /// <summary>The minimum number of bits of a secret that is used to produce new output in FIPS mode (SP 800-131A).</summary>
     protected const int MinApprovedBits = 112;
 
     /// <summary>Checks an operation before it starts, and returns how long its output will be.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="key">The key; null for a digest.</param>
     public Outcome<OutputLength> Check(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
@@ -43,23 +42,22 @@ public abstract class Mechanism : MechanismDescription
             return MechanismRefusals.KeyNeeded;
         }
 
-        var judged = Accepts(use, key.Class, key.Type, key.Bits);
-        if (judged.IsOk && use == Use.Derive && mode == ClusterMode.Fips && key.Class == ObjectClass.SecretKey && key.Bits < MinApprovedBits)
+        if (Accepts(use, key.Class, key.Type, key.Bits) is { IsOk: false } refusal)
         {
-            judged = MechanismRefusals.WeakSecret; // a derived key can't be stronger than its base key
+            return refusal.Cause;
         }
 
-        if (judged.IsOk)
+        if (use == Use.Derive && mode == ClusterMode.Fips && key.Class == ObjectClass.SecretKey && key.Bits < MinApprovedBits)
         {
-            judged = CheckCall(use, call, key, mode);
+            return MechanismRefusals.WeakSecret; // a derived key can't be stronger than its base key
         }
 
-        return judged.IsOk ? LengthOf(use, call, key) : judged.Cause;
+        var accepted = CheckCall(use, call, key, mode);
+        return accepted.IsOk ? LengthOf(use, call, key) : accepted.Cause;
     }
 
     /// <summary>Runs a whole operation.</summary>
     /// <param name="use">A use that processes data.</param>
-    /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="key">The key; null for a digest. The caller must keep a reference until the method returns.</param>
     /// <param name="signature">The signature to verify; else empty.</param>
     /// <param name="output">Receives the result. Nothing is written if the operation is refused.</param>
@@ -79,8 +77,8 @@ public abstract class Mechanism : MechanismDescription
             return MechanismRefusals.NotForThisUse;
         }
 
-        var judged = Check(use, call, key, mode);
-        return judged.IsOk ? PerformChecked(use, call, key, mode, data, signature, output) : judged.Cause;
+        var accepted = Check(use, call, key, mode);
+        return accepted.IsOk ? PerformChecked(use, call, key, mode, data, signature, output) : accepted.Cause;
     }
 
     /// <summary>Starts an operation in parts. The operation keeps its own reference to the key.</summary>
@@ -91,43 +89,38 @@ public abstract class Mechanism : MechanismDescription
             return MechanismRefusals.NotForThisUse;
         }
 
-        var judged = Check(use, call, key, mode);
-        if (!judged.IsOk)
+        var accepted = Check(use, call, key, mode);
+        if (!accepted.IsOk)
         {
-            return judged.Cause;
+            return accepted.Cause;
         }
 
         return Multipart ? BeginChecked(use, call, key, mode) : MechanismRefusals.NotInParts;
     }
 
-    /// <summary>Generates a secret key.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="template">The caller's template. Only the attributes that the generation needs are read.</param>
     public Outcome<KeyMaterial> GenerateKey(in MechanismCall call, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
-        var judged = CheckGeneration(call, MechanismFlags.Generate, mode);
-        return judged.IsOk ? GenerateKeyChecked(call, template, mode) : judged.Cause;
+        var accepted = CheckGeneration(call, MechanismFlags.Generate, mode);
+        return accepted.IsOk ? GenerateKeyChecked(call, template, mode) : accepted.Cause;
     }
 
     /// <summary>Generates a key pair. For RSA this takes tenths of a second.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="publicTemplate">The caller's template for the public key, with size, exponent or curve.</param>
     /// <exception cref="Crypto.SelfTestException">The key pair can't verify its own signature. The HSM must stop.</exception>
     public Outcome<KeyPair> GenerateKeyPair(in MechanismCall call, ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
-        var judged = CheckGeneration(call, MechanismFlags.GenerateKeyPair, mode);
-        return judged.IsOk ? GenerateKeyPairChecked(publicTemplate, mode) : judged.Cause;
+        var accepted = CheckGeneration(call, MechanismFlags.GenerateKeyPair, mode);
+        return accepted.IsOk ? GenerateKeyPairChecked(publicTemplate, mode) : accepted.Cause;
     }
 
-    /// <summary>Wraps a key.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="key">The key to wrap. The caller must have checked that it may be wrapped.</param>
     public Outcome<WrappedKey> Wrap(in MechanismCall call, KeyMaterial wrappingKey, KeyMaterial key, ClusterMode mode)
     {
-        var judged = Check(Use.Wrap, call, wrappingKey, mode);
-        if (!judged.IsOk)
+        var accepted = Check(Use.Wrap, call, wrappingKey, mode);
+        if (!accepted.IsOk)
         {
-            return judged.Cause;
+            return accepted.Cause;
         }
 
         var encoded = key.EncodeForWrapping();
@@ -143,14 +136,12 @@ public abstract class Mechanism : MechanismDescription
     }
 
     /// <summary>Unwraps a key. Every error in the wrapped bytes gives the same refusal.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="target">The properties that the template requires.</param>
     public Outcome<KeyMaterial> Unwrap(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target, ClusterMode mode)
     {
-        var judged = Check(Use.Unwrap, call, unwrappingKey, mode);
-        if (!judged.IsOk)
+        var accepted = Check(Use.Unwrap, call, unwrappingKey, mode);
+        if (!accepted.IsOk)
         {
-            return judged.Cause;
+            return accepted.Cause;
         }
 
         var unwrapped = UnwrapChecked(call, unwrappingKey, mode, wrapped, target);
@@ -166,15 +157,12 @@ public abstract class Mechanism : MechanismDescription
     /// <summary>Returns the handle of a second key that the derivation uses, or null.</summary>
     public virtual ObjectHandle? OtherKeyOf(in MechanismCall call) => null;
 
-    /// <summary>Derives a secret key.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="target">The properties that the template requires.</param>
     public Outcome<KeyMaterial> Derive(in MechanismCall call, KeyMaterial baseKey, KeyTarget target, ClusterMode mode)
     {
-        var judged = Check(Use.Derive, call, baseKey, mode);
-        if (!judged.IsOk)
+        var accepted = Check(Use.Derive, call, baseKey, mode);
+        if (!accepted.IsOk)
         {
-            return judged.Cause;
+            return accepted.Cause;
         }
 
         var wanted = target.LengthOr(NaturalLength(call, baseKey), mode);
@@ -188,14 +176,11 @@ public abstract class Mechanism : MechanismDescription
     }
 
     /// <summary>Generates a shared secret for the owner of a private key.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="publicKey">The public key of the other party.</param>
-    /// <param name="target">The properties that the template requires.</param>
     /// <param name="ciphertext">The ciphertext from which the other party recovers the secret; empty if the operation is refused.</param>
     public Outcome<KeyMaterial> Encapsulate(in MechanismCall call, KeyMaterial publicKey, KeyTarget target, ClusterMode mode, out byte[] ciphertext)
     {
         ciphertext = [];
-        var length = CheckSharing(Use.Encapsulate, call, publicKey, target, mode);
+        var length = CheckSharedSecretLength(Use.Encapsulate, call, publicKey, target, mode);
         if (!length.IsOk)
         {
             return length.Cause;
@@ -205,12 +190,9 @@ public abstract class Mechanism : MechanismDescription
         return shared.IsOk ? BeginningOf(shared.Value, length.Value, target.Type) : shared.Cause;
     }
 
-    /// <summary>Recovers a shared secret from a ciphertext.</summary>
-    /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="target">The properties that the template requires.</param>
     public Outcome<KeyMaterial> Decapsulate(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext, KeyTarget target, ClusterMode mode)
     {
-        var length = CheckSharing(Use.Decapsulate, call, privateKey, target, mode);
+        var length = CheckSharedSecretLength(Use.Decapsulate, call, privateKey, target, mode);
         if (!length.IsOk)
         {
             return length.Cause;
@@ -274,6 +256,10 @@ public abstract class Mechanism : MechanismDescription
     protected virtual Outcome<Crypto.SecretBuffer> DecapsulateChecked(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) =>
         MechanismRefusals.NotForThisUse;
 
+    /// <summary>Returns the function that ends an operation in parts. The call must not refer to a request's memory.</summary>
+    private protected HeldBackOperation.Work WholeInputWork(Use use, MechanismCall call, ClusterMode mode) =>
+        (key, data, signature, output) => PerformChecked(use, call, key, mode, data, signature, output).WithoutValue();
+
     private static SecretKey BeginningOf(Crypto.SecretBuffer secret, int length, KeyType type)
     {
         if (length == secret.Length)
@@ -289,12 +275,12 @@ public abstract class Mechanism : MechanismDescription
 
     // A shared secret is used as the key without changes. If the template requires a shorter key, it is the beginning of the secret, as in
     // other vendors' HSMs.
-    private Outcome<int> CheckSharing(Use use, in MechanismCall call, KeyMaterial key, KeyTarget target, ClusterMode mode)
+    private Outcome<int> CheckSharedSecretLength(Use use, in MechanismCall call, KeyMaterial key, KeyTarget target, ClusterMode mode)
     {
-        var judged = Check(use, call, key, mode);
-        if (!judged.IsOk)
+        var accepted = Check(use, call, key, mode);
+        if (!accepted.IsOk)
         {
-            return judged.Cause;
+            return accepted.Cause;
         }
 
         var natural = NaturalLength(call, key);

@@ -1,24 +1,21 @@
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>The properties of a mechanism: its names, uses, keys and parameter. Everything that a subclass does not allow is refused.</summary>
-public abstract class MechanismDescription
+public abstract class MechanismDescription(ulong number, string name)
 {
     /// <summary>CK_MECHANISM_TYPE.</summary>
-    public abstract ulong Number { get; }
+    public ulong Number { get; } = number;
 
     /// <summary>The name in PKCS#11: CKM_….</summary>
-    public abstract string Name { get; }
+    public string Name { get; } = name;
 
-    /// <summary>The supported uses.</summary>
     public abstract MechanismFlags Flags { get; }
 
-    /// <summary>The supported key sizes.</summary>
     public abstract KeySizes KeySizes { get; }
 
     /// <summary>Whether a cluster in FIPS mode may use it.</summary>
     public virtual FipsApproval Approval => FipsApproval.Full;
 
-    /// <summary>The shape of its parameter.</summary>
     public virtual ParameterShape Shape => ParameterShape.None;
 
     /// <summary>Whether <see cref="Mechanism.Begin"/> is supported.</summary>
@@ -114,7 +111,6 @@ public abstract class MechanismDescription
     /// <summary>Whether it supports all of these uses.</summary>
     public bool Supports(MechanismFlags flags) => flags != MechanismFlags.None && (Flags & flags) == flags;
 
-    /// <summary>Returns the flag of a use.</summary>
     public static MechanismFlags FlagOf(Use use) =>
         use switch
         {

@@ -7,16 +7,15 @@ namespace Strongroom.Hsm.Mechanisms;
 /// An operation that gets its input in parts. Not thread-safe. Every refusal ends it. Dispose it after a refusal and after
 /// <see cref="Finish"/>.
 /// </summary>
-public abstract class Operation : IDisposable
+/// <param name="drawnIv">The IV, if the HSM generated one.</param>
+public abstract class Operation(DrawnIv drawnIv = default) : IDisposable
 {
-    /// <summary>The IV, if the HSM generated one.</summary>
-    public DrawnIv DrawnIv { get; protected init; }
+    public DrawnIv DrawnIv => drawnIv;
 
     /// <summary>After <see cref="Finish"/>: whether only the first pass has ended. Then all input must be sent again to get the output.</summary>
     public virtual bool GoesOn => false;
 
     /// <summary>Processes the next part.</summary>
-    /// <param name="data">Any length.</param>
     /// <param name="output">Receives the output that is already available.</param>
     public abstract Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output);
 

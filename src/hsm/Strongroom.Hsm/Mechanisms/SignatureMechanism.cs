@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms;
 /// The family of signatures with key pairs. The private key signs, the public key verifies. A subclass defines the signature scheme for a
 /// parameter, and which inputs it accepts.
 /// </summary>
-public abstract class SignatureMechanism : Mechanism
+public abstract class SignatureMechanism(ulong number, string name) : Mechanism(number, name)
 {
     public sealed override MechanismFlags Flags => MechanismFlags.Sign | MechanismFlags.Verify | MoreFlags;
 
@@ -18,7 +18,6 @@ public abstract class SignatureMechanism : Mechanism
     /// <summary>The hash function that the mechanism applies to its input; null if it signs the input itself.</summary>
     protected abstract DigestAlgorithm? Hash { get; }
 
-    /// <summary>The key type that the mechanism needs.</summary>
     protected abstract KeyType KeyType { get; }
 
     /// <summary>Flags in addition to sign and verify.</summary>
@@ -51,7 +50,7 @@ public abstract class SignatureMechanism : Mechanism
         IBufferWriter<byte> output
     )
     {
-        var pair = (AsymmetricKey)key!;
+        var asymmetric = (AsymmetricKey)key!;
         Span<byte> digest = stackalloc byte[DigestAlgorithm.MaxSize];
         scoped var input = data;
         if (Hash is { } hash)
@@ -61,22 +60,22 @@ public abstract class SignatureMechanism : Mechanism
         }
         else
         {
-            var (min, max) = InputLengths(call, pair);
+            var (min, max) = InputLengths(call, asymmetric);
             if (data.Length < min || data.Length > max)
             {
                 return MechanismRefusals.DataLength;
             }
         }
 
-        var done = use == Use.Sign ? Sign(pair, SchemeOf(call), input, output) : Verify(pair, SchemeOf(call), input, signature);
+        var done = use == Use.Sign ? Sign(asymmetric, SchemeOf(call), input, output) : Verify(asymmetric, SchemeOf(call), input, signature);
         return done.IsOk ? DrawnIv.None : done.Cause;
     }
 
     protected sealed override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         var scheme = SchemeOf(call);
-        return new HashedOperation(key!, Hash!, (held, digest, signature, output) =>
-            use == Use.Sign ? Sign((AsymmetricKey)held, scheme, digest, output) : Verify((AsymmetricKey)held, scheme, digest, signature)
+        return new HashedOperation(key!, Hash!, (retainedKey, digest, signature, output) =>
+            use == Use.Sign ? Sign((AsymmetricKey)retainedKey, scheme, digest, output) : Verify((AsymmetricKey)retainedKey, scheme, digest, signature)
         );
     }
 
@@ -94,11 +93,11 @@ public abstract class SignatureMechanism : Mechanism
         if (key is EcKey && signature.Length < size && signature.Length >= 2 && signature.Length % 2 == 0)
         {
             // Leading zeros of r and s may be missing (PKCS#11 3.2, 6.3.1). Java sends such signatures.
-            var whole = new byte[size];
+            var padded = new byte[size];
             var half = signature.Length / 2;
-            signature[..half].CopyTo(whole.AsSpan((size / 2) - half));
-            signature[half..].CopyTo(whole.AsSpan(size - half));
-            signature = whole;
+            signature[..half].CopyTo(padded.AsSpan((size / 2) - half));
+            signature[half..].CopyTo(padded.AsSpan(size - half));
+            signature = padded;
         }
 
         if (signature.Length != size)

@@ -26,14 +26,7 @@ internal static class SignedHashes
     // RFC 8017 9.2, note 1. Some programs leave out the parameter NULL.
     private static readonly (byte[] Prefix, int Size)[] DigestInfos =
     [
-        .. from hash in Approved
-        from parameter in (byte[][])
-            [
-                [0x05, 0x00],
-                [],
-            ]
-        let length = hash.Oid.Length + parameter.Length
-        select ((byte[])[0x30, (byte)(length + 4 + hash.Size), 0x30, (byte)length, .. hash.Oid, .. parameter, 0x04, (byte)hash.Size], hash.Size),
+        .. Approved.SelectMany(hash => new[] { DigestInfoOf(hash, [0x05, 0x00]), DigestInfoOf(hash, []) }),
     ];
 
     public static bool IsApprovedDigestInfo(ReadOnlySpan<byte> data)
@@ -53,12 +46,8 @@ internal static class SignedHashes
     public static bool IsApprovedBlock(ReadOnlySpan<byte> data, int keyBits)
     {
         ReadOnlySpan<byte> number = data.TrimStart((byte)0);
-        if (
-            number is [1, .. var padded]
-            && number.Length == ((keyBits + 7) / 8) - 1
-            && padded.TrimStart((byte)0xFF) is [0, .. var info]
-            && IsApprovedDigestInfo(info)
-        )
+        bool startsLikePkcs1 = number is [1, ..] && number.Length == ((keyBits + 7) / 8) - 1;
+        if (startsLikePkcs1 && number[1..].TrimStart((byte)0xFF) is [0, .. var info] && IsApprovedDigestInfo(info))
         {
             return true;
         }
@@ -94,6 +83,13 @@ internal static class SignedHashes
         int needed = Math.Min(keyBits, 512) / 8;
         int significant = data.TrimStart((byte)0).Length;
         return data.Length >= needed && (significant < ShortestHash || significant > needed - PaddingFrom);
+    }
+
+    private static (byte[] Prefix, int Size) DigestInfoOf(DigestAlgorithm hash, byte[] parameter)
+    {
+        byte[] algorithm = [0x30, (byte)(hash.Oid.Length + parameter.Length), .. hash.Oid, .. parameter];
+        byte[] prefix = [0x30, (byte)(algorithm.Length + 2 + hash.Size), .. algorithm, 0x04, (byte)hash.Size];
+        return (prefix, hash.Size);
     }
 
     // RFC 8017 9.1.1: the block begins with zeros, so the masked block begins with the mask. A salt is at most as long as the hash (FIPS 186-5, 5.4).

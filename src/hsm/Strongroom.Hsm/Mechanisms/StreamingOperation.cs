@@ -7,18 +7,18 @@ namespace Strongroom.Hsm.Mechanisms;
 internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int blockSize, ulong limit = ulong.MaxValue) : Operation
 {
     private const int Block = 16;
-    private ulong _left = limit;
-    private ulong _taken;
+    private ulong _bytesLeft = limit;
+    private ulong _bytesTaken;
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        if ((ulong)data.Length > _left)
+        if ((ulong)data.Length > _bytesLeft)
         {
             return encrypts ? MechanismRefusals.DataLength : MechanismRefusals.EncryptedDataLength;
         }
 
-        _left -= (ulong)data.Length;
-        _taken += (ulong)data.Length;
+        _bytesLeft -= (ulong)data.Length;
+        _bytesTaken += (ulong)data.Length;
         output.Advance(cipher.Update(data, output.Take(cipher.OutputBound(data.Length))));
         return Outcome.Ok;
     }
@@ -32,7 +32,7 @@ internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int
                 return MechanismRefusals.DataLength;
             }
 
-            bool isWholeBlocks = _taken != 0 && _taken % (ulong)blockSize == 0;
+            bool isWholeBlocks = _bytesTaken != 0 && _bytesTaken % (ulong)blockSize == 0;
             return isWholeBlocks ? MechanismRefusals.DecryptionFailed : MechanismRefusals.EncryptedDataLength;
         }
 

@@ -17,7 +17,6 @@ public sealed record EpochKey(ulong Epoch, string DrawnBy, bool EndsTickets, IRe
     /// <summary>The signature of the member that generated the key, over <see cref="Statement"/>, by its hardware identity.</summary>
     public ReadOnlyMemory<byte> Signature { get; init; }
 
-    /// <summary>Returns the data that is signed.</summary>
     public byte[] Statement(string cluster)
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);
@@ -34,7 +33,7 @@ public sealed record EpochKey(ulong Epoch, string DrawnBy, bool EndsTickets, IRe
         writer.WriteTextString(DrawnBy);
         writer.WriteBoolean(EndsTickets);
         writer.WriteStartArray(2 * Envelopes.Count);
-        foreach ((string hsm, ReadOnlyMemory<byte> envelope) in Envelopes.OrderBy(one => one.Key, StringComparer.Ordinal))
+        foreach ((string hsm, ReadOnlyMemory<byte> envelope) in Envelopes.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             writer.WriteTextString(hsm);
             writer.WriteByteString(envelope.Span);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Strongroom.Store;
+using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -16,6 +17,9 @@ internal static class EpochRecord
     private const int MaxMembers = 64;
 
     public static string PathOf(ulong epoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{epoch:d20}");
+
+    /// <param name="sealedUnder">The epoch whose key encrypts the record.</param>
+    public static Change Put(EpochKey key, ulong sealedUnder) => Change.Put(PathOf(key.Epoch), Write(key)) with { Epoch = sealedUnder };
 
     public static byte[] Write(EpochKey key) => RecordCbor.Write(3, Format, writer =>
         {

@@ -25,24 +25,21 @@ internal static class EpochStart
         CancellationToken cancel
     )
     {
-        CommitResult<bool> begun = await committer.CommitAsync(
-            view =>
-                Proposal.Write(
-                    true,
-                    [
-                        Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
-                        {
-                            Epoch = view.Position.Epoch,
-                        },
-                        .. Replace(membership, members, view.Position.Epoch),
-                        .. deleted.Except(members.Select(member => MemberRecord.PathOf(member.Hsm))).Select(Change.Delete),
-                    ]
-                ),
-            cancel
-        );
+        CommitResult<bool> begun = await committer.CommitAsync(view => Propose(view.Position.Epoch), cancel);
         if (begun.Status == ChangeStatus.Unknown)
         {
             throw new StoreAwayException("The store did not confirm that the new epoch has started");
+        }
+
+        Proposal<bool> Propose(ulong previousEpoch)
+        {
+            Change[] changes =
+            [
+                EpochRecord.Put(key, previousEpoch),
+                .. Replace(membership, members, previousEpoch),
+                .. deleted.Except(members.Select(member => MemberRecord.PathOf(member.Hsm))).Select(Change.Delete),
+            ];
+            return Proposal.Write(true, changes);
         }
     }
 
@@ -50,11 +47,12 @@ internal static class EpochStart
     private static IEnumerable<Change> Replace(MembershipView stored, IReadOnlyList<Member> members, ulong epoch) =>
         [
             .. members
-                .Where(member =>
-                    !(stored.Members.TryGetValue(member.Hsm, out Member? old) && MemberRecord.Write(old).SequenceEqual(MemberRecord.Write(member)))
-                )
+                .Where(member => !IsStored(stored, member))
                 .Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)) with { Epoch = epoch }),
             .. FormRecord.Raise(members, stored.WrittenForm),
             .. stored.Members.Keys.Except(members.Select(member => member.Hsm)).Select(other => Change.Delete(MemberRecord.PathOf(other))),
         ];
+
+    private static bool IsStored(MembershipView stored, Member member) =>
+        stored.Members.TryGetValue(member.Hsm, out Member? old) && MemberRecord.Write(old).SequenceEqual(MemberRecord.Write(member));
 }

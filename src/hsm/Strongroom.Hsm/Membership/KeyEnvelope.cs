@@ -16,24 +16,23 @@ public static class KeyEnvelope
     /// <summary>Encrypts a secret for the owner of a wrapping key.</summary>
     /// <param name="wrappingKey">the public point of the wrapping key</param>
     /// <param name="purpose">authenticated; decryption needs the same value</param>
-    /// <param name="secret">the data to encrypt</param>
     /// <exception cref="CryptographicException">the point is not on the curve</exception>
     public static byte[] Seal(ReadOnlySpan<byte> wrappingKey, string purpose, ReadOnlySpan<byte> secret)
     {
-        if (!EvpKey.TryOpenEcPublic(EcCurve.P384, wrappingKey, out EvpKey? theirs))
+        if (!EvpKey.TryOpenEcPublic(EcCurve.P384, wrappingKey, out EvpKey? receiverKey))
         {
             throw new CryptographicException("the wrapping key is not a point on P-384");
         }
 
-        using (theirs)
+        using (receiverKey)
         {
-            using EvpKey drawn = EvpKey.GenerateEc(EcCurve.P384);
+            using EvpKey ephemeralKey = EvpKey.GenerateEc(EcCurve.P384);
             byte[] envelope = new byte[Header + secret.Length + Aead.TagSize];
             envelope[0] = FormatVersion;
-            drawn.ReadPoint().CopyTo(envelope, 1);
+            ephemeralKey.ReadPoint().CopyTo(envelope, 1);
             Span<byte> nonce = envelope.AsSpan(Header - Aead.NonceSize, Aead.NonceSize);
             RandomSource.Fill(nonce);
-            using SecretBuffer key = Agree(drawn, theirs, envelope.AsSpan(1, EcCurve.P384.PointSize), wrappingKey, purpose);
+            using SecretBuffer key = Agree(ephemeralKey, receiverKey, envelope.AsSpan(1, EcCurve.P384.PointSize), wrappingKey, purpose);
             Aead.Seal(key.Span, nonce, Encoding.UTF8.GetBytes(purpose), secret, envelope.AsSpan(Header));
             return envelope;
         }
@@ -45,36 +44,25 @@ public static class KeyEnvelope
         if (
             envelope.Length < Header + Aead.TagSize
             || envelope[0] != FormatVersion
-            || !EvpKey.TryOpenEcPublic(EcCurve.P384, envelope.Slice(1, EcCurve.P384.PointSize), out EvpKey? drawn)
+            || !EvpKey.TryOpenEcPublic(EcCurve.P384, envelope.Slice(1, EcCurve.P384.PointSize), out EvpKey? ephemeralKey)
         )
         {
             return null;
         }
 
-        using (drawn)
+        using (ephemeralKey)
         {
-            using SecretBuffer key = Agree(wrappingKey, drawn, envelope.Slice(1, EcCurve.P384.PointSize), wrappingKey.ReadPoint(), purpose);
+            using SecretBuffer key = Agree(wrappingKey, ephemeralKey, envelope.Slice(1, EcCurve.P384.PointSize), wrappingKey.ReadPoint(), purpose);
             using SecretBuffer secret = SecretBuffer.Allocate(envelope.Length - Header - Aead.TagSize);
-            if (
-                Aead.TryOpen(
-                    key.Span,
-                    envelope.Slice(Header - Aead.NonceSize, Aead.NonceSize),
-                    Encoding.UTF8.GetBytes(purpose),
-                    envelope[Header..],
-                    secret.Span
-                )
-            )
-            {
-                return secret.Move();
-            }
-
-            return null;
+            ReadOnlySpan<byte> nonce = envelope.Slice(Header - Aead.NonceSize, Aead.NonceSize);
+            byte[] associated = Encoding.UTF8.GetBytes(purpose);
+            return Aead.TryOpen(key.Span, nonce, associated, envelope[Header..], secret.Span) ? secret.Move() : null;
         }
     }
 
-    private static SecretBuffer Agree(EvpKey own, EvpKey peer, ReadOnlySpan<byte> drawnPoint, ReadOnlySpan<byte> wrappingPoint, string purpose)
+    private static SecretBuffer Agree(EvpKey privateKey, EvpKey peer, ReadOnlySpan<byte> ephemeralPoint, ReadOnlySpan<byte> wrappingPoint, string purpose)
     {
-        using SecretBuffer shared = own.Agree(peer) ?? throw new CryptographicException("the two keys have no shared secret");
-        return Hkdf.DeriveKey(shared.Span, [.. drawnPoint, .. wrappingPoint], Encoding.UTF8.GetBytes($"strongroom envelope v1\0{purpose}"), Aead.KeySize);
+        using SecretBuffer shared = privateKey.Agree(peer) ?? throw new CryptographicException("the two keys have no shared secret");
+        return Hkdf.DeriveKey(shared.Span, [.. ephemeralPoint, .. wrappingPoint], Encoding.UTF8.GetBytes($"strongroom envelope v1\0{purpose}"), Aead.KeySize);
     }
 }

@@ -1,7 +1,6 @@
 namespace Strongroom.Hsm.Membership;
 
 /// <summary>An HSM of the cluster.</summary>
-/// <param name="Hsm">HSM id.</param>
 /// <param name="IdentityKey">The public key of its hardware identity, SubjectPublicKeyInfo.</param>
 /// <param name="WrappingKey">Its public point on P-384. The keys of new epochs are encrypted for it.</param>
 /// <param name="Admitted">When it joined the cluster.</param>

@@ -65,6 +65,9 @@ internal sealed class MembershipView
     /// </summary>
     public bool IsLeaving(Member member) => IsWithdrawn(member.IdentityKey);
 
+    /// <summary>The newest epoch whose key an HSM has stored. Every HSM has the first one.</summary>
+    public ulong ConfirmedEpochOf(string hsm) => Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1;
+
     public bool CanAllRead(int form) => !Members.IsEmpty && Members.Values.All(member => member.RecordForm >= form);
 
     public bool IsWithdrawn(string hsm) => _withdrawn.Values.Any(withdrawn => withdrawn.Hsm == hsm);

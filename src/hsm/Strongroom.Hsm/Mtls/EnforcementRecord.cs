@@ -6,7 +6,6 @@ namespace Strongroom.Hsm.Mtls;
 /// The record that states whether clients need a certificate: <c>[1, enforced]</c> under <c>mtls</c>. It does not exist until an admin sets
 /// it.
 /// </summary>
-/// <param name="IsEnforced">Whether clients need a certificate.</param>
 internal sealed record EnforcementRecord(bool IsEnforced)
 {
     public const string Path = "mtls";

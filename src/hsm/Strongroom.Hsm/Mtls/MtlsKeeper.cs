@@ -17,21 +17,14 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             mandate,
             view =>
             {
-                foreach (int each in Enumerable.Range(1, MaxAnchors))
-                {
-                    view.Version(TrustAnchorRecord.PathOf(each));
-                }
-
+                DependOnAnchors(view);
                 if (state.Anchors.Values.Any(anchor => anchor.Certificates == certificates))
                 {
                     return Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.AnchorThere);
                 }
 
                 int free = Enumerable.Range(1, MaxAnchors).FirstOrDefault(reference => !state.Anchors.ContainsKey(reference));
-                var anchor = new ClientTrustAnchor(free, certificates);
-                return free == 0
-                    ? Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors)
-                    : Proposal.Write<Outcome<ClientTrustAnchor>>(anchor, Change.Put(TrustAnchorRecord.PathOf(free), TrustAnchorRecord.Write(anchor)));
+                return free > 0 ? Write(new(free, certificates)) : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors);
             },
             cancel
         );
@@ -42,10 +35,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             mandate,
             view =>
                 state.Anchors.ContainsKey(anchor.Reference) && view.Version(TrustAnchorRecord.PathOf(anchor.Reference)) is not null
-                    ? Proposal.Write<Outcome<ClientTrustAnchor>>(
-                        anchor,
-                        Change.Put(TrustAnchorRecord.PathOf(anchor.Reference), TrustAnchorRecord.Write(anchor))
-                    )
+                    ? Write(anchor)
                     : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.AnchorUnknown),
             cancel
         );
@@ -57,11 +47,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             view =>
             {
                 view.Version(EnforcementRecord.Path);
-                foreach (int each in Enumerable.Range(1, MaxAnchors))
-                {
-                    view.Version(TrustAnchorRecord.PathOf(each));
-                }
-
+                DependOnAnchors(view);
                 if (!state.Anchors.ContainsKey(reference))
                 {
                     return Proposal.Refuse<Outcome>(Refusals.AnchorUnknown);
@@ -78,8 +64,6 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
         );
 
     /// <summary>Sets whether clients need a certificate.</summary>
-    /// <param name="mandate">Permission for this change.</param>
-    /// <param name="isEnforced">Whether clients need a certificate.</param>
     /// <param name="shown">The trust anchor of the caller's own certificate. It must still be registered.</param>
     public ValueTask<Outcome> EnforceAsync(Mandate mandate, bool isEnforced, ClientTrustAnchor shown, CancellationToken cancel) =>
         committer.TryAsync(
@@ -90,4 +74,15 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
                     : Proposal.Write(Outcome.Ok, Change.Put(EnforcementRecord.Path, new EnforcementRecord(isEnforced).Write())),
             cancel
         );
+
+    private static Proposal<Outcome<ClientTrustAnchor>> Write(ClientTrustAnchor anchor) =>
+        Proposal.Write<Outcome<ClientTrustAnchor>>(anchor, Change.Put(TrustAnchorRecord.PathOf(anchor.Reference), TrustAnchorRecord.Write(anchor)));
+
+    private static void DependOnAnchors(ISealedView view)
+    {
+        for (int reference = 1; reference <= MaxAnchors; reference++)
+        {
+            view.Version(TrustAnchorRecord.PathOf(reference));
+        }
+    }
 }

@@ -35,7 +35,8 @@ internal static class Alteration
             return Refusals.NotCopyable;
         }
 
-        return !item.Has(ObjectFlags.Modifiable) && RefuseNewUse(item, template) is { } refusal
+        Cause? refusal = item.Has(ObjectFlags.Modifiable) ? null : RefuseNewUse(item, template);
+        return refusal is not null
             ? refusal
             : Apply(item with { Flags = item.Flags & ~ObjectFlags.Trusted, SharedWith = [] }, template, change => change != Mutability.Never);
     }
@@ -44,21 +45,19 @@ internal static class Alteration
     // that it wraps. To change either, CKA_TRUSTED must be cleared first.
     private static Cause? RefuseChangeOfTrusted(HsmObject item, Template template)
     {
-        if ((template.Given & ~template.Set & ObjectFlags.Trusted) != 0)
+        bool clearsTrusted = (template.Given & ~template.Set & ObjectFlags.Trusted) != 0;
+        if (clearsTrusted)
         {
             return null;
         }
 
         foreach (AttributeType type in template.Types)
         {
-            if (
-                item.Class == ObjectClass.Certificate
-                || (
-                    type is AttributeType.WrapTemplate or AttributeType.UnwrapTemplate
-                    && item.Attributes.TryGet(type, out ReadOnlyMemory<byte> value)
-                    && !value.Span.SequenceEqual(template.Values[type].Span)
-                )
-            )
+            bool changesTemplate =
+                type is AttributeType.WrapTemplate or AttributeType.UnwrapTemplate
+                && item.Attributes.TryGet(type, out ReadOnlyMemory<byte> value)
+                && !value.Span.SequenceEqual(template.Values[type].Span);
+            if (item.Class == ObjectClass.Certificate || changesTemplate)
             {
                 return Refusals.AttributeReadOnly.On(type);
             }
@@ -107,22 +106,24 @@ internal static class Alteration
             }
 
             ObjectFlags flag = AttributeKinds.FlagOf(type);
-            if (!permitted(rule.Later) || !IsRightDirection(rule, (item.Flags & flag) != 0, (template.Set & flag) != 0, isAdmin))
+            bool isSet = (template.Set & flag) != 0;
+            if (!permitted(rule.Later) || !IsRightDirection(rule, item.Has(flag), isSet, isAdmin))
             {
                 return Refusals.AttributeReadOnly.On(type);
             }
 
             if (flag != ObjectFlags.None)
             {
-                flags = (template.Set & flag) != 0 ? flags | flag : flags & ~flag;
+                flags = isSet ? flags | flag : flags & ~flag;
             }
             else
             {
-                (values ??= item.Attributes.Unpack())[type] = template.Values[type];
+                values ??= item.Attributes.Unpack();
+                values[type] = template.Values[type];
             }
         }
 
-        if (values?.Values.Sum(value => (long)value.Length) > AttributeLimits.ObjectBytes)
+        if (values?.Values.Sum(value => (long)value.Length) > HsmObject.MaxAttributeBytes)
         {
             return Refusals.TemplateTooLong;
         }

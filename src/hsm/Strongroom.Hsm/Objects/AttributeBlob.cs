@@ -23,7 +23,8 @@ internal readonly struct AttributeBlob
     /// <exception cref="InvalidDataException">The bytes are malformed.</exception>
     public static AttributeBlob Read(ReadOnlySpan<byte> packed)
     {
-        for (ReadOnlySpan<byte> rest = packed; rest.Length > 0; )
+        ReadOnlySpan<byte> rest = packed;
+        while (rest.Length > 0)
         {
             if (rest.Length < HeaderSize || BinaryPrimitives.ReadUInt32LittleEndian(rest[8..]) > (uint)(rest.Length - HeaderSize))
             {
@@ -55,7 +56,8 @@ internal readonly struct AttributeBlob
     /// <summary>Returns whether the attribute exists, and its value.</summary>
     public bool TryGet(AttributeType type, out ReadOnlyMemory<byte> value)
     {
-        for (int at = 0; at < _bytes.Length; )
+        int at = 0;
+        while (at < _bytes.Length)
         {
             ReadOnlySpan<byte> header = _bytes.AsSpan(at, HeaderSize);
             int length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);
@@ -79,7 +81,8 @@ internal readonly struct AttributeBlob
     public Dictionary<AttributeType, ReadOnlyMemory<byte>> Unpack()
     {
         var attributes = new Dictionary<AttributeType, ReadOnlyMemory<byte>>();
-        for (int at = 0; at < _bytes.Length; )
+        int at = 0;
+        while (at < _bytes.Length)
         {
             ReadOnlySpan<byte> header = _bytes.AsSpan(at, HeaderSize);
             int length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);

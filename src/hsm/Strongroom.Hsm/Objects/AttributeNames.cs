@@ -30,7 +30,8 @@ public static class AttributeNames
         var constant = new StringBuilder(prefix).Append('_');
         foreach (char c in name)
         {
-            constant.Append(char.IsUpper(c) && constant[^1] != '_' ? "_" : "").Append(char.ToUpperInvariant(c));
+            bool startsWord = char.IsUpper(c) && constant[^1] != '_';
+            constant.Append(startsWord ? "_" : "").Append(char.ToUpperInvariant(c));
         }
 
         return constant.ToString();

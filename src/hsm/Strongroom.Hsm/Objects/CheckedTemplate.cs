@@ -6,19 +6,23 @@ namespace Strongroom.Hsm.Objects;
 /// </summary>
 internal sealed class CheckedTemplate
 {
-    private CheckedTemplate(
-        Template source,
-        ObjectClass objectClass,
-        KeyType? keyType,
-        ObjectFlags flags,
-        Dictionary<AttributeType, ReadOnlyMemory<byte>> values
-    )
+    // The default uses of keys in SoftHSM: all except derivation (setDefault in its P11Attributes.cpp), whichever function
+    // creates the key. In addition, generated ML-KEM keys can encapsulate and decapsulate, but imported ones can't.
+    private const ObjectFlags SoftHsmUses =
+        ObjectFlags.Encrypt
+        | ObjectFlags.Decrypt
+        | ObjectFlags.Sign
+        | ObjectFlags.SignRecover
+        | ObjectFlags.Verify
+        | ObjectFlags.VerifyRecover
+        | ObjectFlags.Wrap
+        | ObjectFlags.Unwrap;
+
+    private CheckedTemplate(Template source, ObjectClass objectClass, KeyType? keyType)
     {
         Source = source;
         Class = objectClass;
         KeyType = keyType;
-        Flags = flags;
-        Values = values;
     }
 
     /// <summary>The original template, without defaults.</summary>
@@ -31,11 +35,10 @@ internal sealed class CheckedTemplate
     public ObjectFlags Flags { get; private set; }
 
     /// <summary>Attributes that are not secret. The public components of the key are added later.</summary>
-    public Dictionary<AttributeType, ReadOnlyMemory<byte>> Values { get; }
+    public Dictionary<AttributeType, ReadOnlyMemory<byte>> Values { get; } = [];
 
     /// <summary>Checks a template against the tables.</summary>
     /// <param name="template">The caller's template, already merged with the CKA_UNWRAP_TEMPLATE of the unwrapping key.</param>
-    /// <param name="origin">How the object is created.</param>
     /// <param name="expected">The class and key type that the mechanism creates, if it defines them. The template must have the same
     /// values, or omit them.</param>
     public static Outcome<CheckedTemplate> From(Template template, Origin origin, (ObjectClass Class, KeyType KeyType)? expected)
@@ -51,14 +54,14 @@ internal sealed class CheckedTemplate
         }
 
         bool isKey = objectClass is ObjectClass.PublicKey or ObjectClass.PrivateKey or ObjectClass.SecretKey;
-        KeyType? keyType = template.KeyType ?? expected?.KeyType;
+        KeyType? keyType = isKey ? template.KeyType ?? expected?.KeyType : null;
         if (isKey && keyType is null)
         {
             return Refusals.AttributeMissing.On(AttributeType.KeyType);
         }
 
-        return ObjectRules.Of(objectClass, isKey ? keyType : null) is { } rules
-            ? Judge(template, origin, rules, objectClass, isKey ? keyType : null, expected is not null)
+        return ObjectRules.Of(objectClass, keyType) is { } rules
+            ? ApplyRules(template, origin, rules, objectClass, keyType, kindIsKnown: expected is not null)
             : Refusals.KindUnknown;
     }
 
@@ -68,15 +71,15 @@ internal sealed class CheckedTemplate
     /// <param name="neverExtractable">The key could never leave the HSM, not even wrapped.</param>
     public void SetHistory(bool local, bool alwaysSensitive, bool neverExtractable)
     {
-        ObjectFlags has = ObjectRules.FlagsOf(Class, KeyType);
-        Flags |=
-            has
-            & ((local ? ObjectFlags.Local : 0) | (alwaysSensitive ? ObjectFlags.AlwaysSensitive : 0) | (neverExtractable ? ObjectFlags.NeverExtractable : 0));
+        ObjectFlags history = local ? ObjectFlags.Local : 0;
+        history |= alwaysSensitive ? ObjectFlags.AlwaysSensitive : 0;
+        history |= neverExtractable ? ObjectFlags.NeverExtractable : 0;
+        Flags |= history & ObjectRules.FlagsOf(Class, KeyType);
     }
 
     public bool Has(ObjectFlags flag) => (Flags & flag) != 0;
 
-    private static Outcome<CheckedTemplate> Judge(
+    private static Outcome<CheckedTemplate> ApplyRules(
         Template template,
         Origin origin,
         IReadOnlyDictionary<AttributeType, AttributeRule> rules,
@@ -99,7 +102,7 @@ internal sealed class CheckedTemplate
             }
         }
 
-        var draft = new CheckedTemplate(template, objectClass, keyType, ObjectFlags.None, []);
+        var draft = new CheckedTemplate(template, objectClass, keyType);
         foreach (AttributeRule rule in rules.Values)
         {
             bool implied = kindIsKnown && rule.Type is AttributeType.Class or AttributeType.KeyType;
@@ -108,13 +111,13 @@ internal sealed class CheckedTemplate
                 return Refusals.AttributeMissing.On(rule.Type);
             }
 
-            draft.Take(rule, template, origin);
+            draft.AddValueOrDefault(rule, template, origin);
         }
 
-        return draft.Values.Values.Sum(value => (long)value.Length) <= AttributeLimits.ObjectBytes ? draft : Refusals.TemplateTooLong;
+        return draft.Values.Values.Sum(value => (long)value.Length) <= HsmObject.MaxAttributeBytes ? draft : Refusals.TemplateTooLong;
     }
 
-    private void Take(AttributeRule rule, Template template, Origin origin)
+    private void AddValueOrDefault(AttributeRule rule, Template template, Origin origin)
     {
         ObjectFlags flag = AttributeKinds.FlagOf(rule.Type);
         if (flag != ObjectFlags.None)
@@ -132,7 +135,8 @@ internal sealed class CheckedTemplate
     private bool DefaultOf(AttributeRule rule, Origin origin, bool hasDefaultUses) =>
         (rule.Type, Class) switch
         {
-            _ when hasDefaultUses && SoftHsmUses.TryGet(rule.Type, KeyType, origin, out bool allowed) => allowed,
+            _ when hasDefaultUses && (AttributeKinds.FlagOf(rule.Type) & SoftHsmUses) != 0 => true,
+            (AttributeType.Encapsulate or AttributeType.Decapsulate, _) when hasDefaultUses => KeyType == Objects.KeyType.MlKem && origin == Origin.Generate,
             (AttributeType.Sign or AttributeType.Verify, ObjectClass.SecretKey) => origin == Origin.Generate,
             (AttributeType.Private, ObjectClass.Certificate) => false,
             _ => rule.Default,

@@ -10,27 +10,27 @@ internal static class Glob
     /// <summary>Whether the pattern matches the whole text. The number of steps is at most the product of both lengths.</summary>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {
-        int p = 0;
-        int t = 0;
-        int star = -1;
-        int from = 0;
-        while (t < text.Length)
+        int inPattern = 0;
+        int inText = 0;
+        int lastStar = -1;
+        int textAtStar = 0;
+        while (inText < text.Length)
         {
-            if (p < pattern.Length && pattern[p] == Any)
+            if (inPattern < pattern.Length && pattern[inPattern] == Any)
             {
-                star = p++;
-                from = t;
+                lastStar = inPattern++;
+                textAtStar = inText;
             }
-            else if (Takes(pattern, p, text[t], out int width))
+            else if (MatchesByte(pattern, inPattern, text[inText], out int width))
             {
-                p += width;
-                t++;
+                inPattern += width;
+                inText++;
             }
-            else if (star >= 0)
+            else if (lastStar >= 0)
             {
                 // Let the last star match one more byte. Earlier stars never need to be tried again.
-                p = star + 1;
-                t = ++from;
+                inPattern = lastStar + 1;
+                inText = ++textAtStar;
             }
             else
             {
@@ -38,15 +38,15 @@ internal static class Glob
             }
         }
 
-        while (p < pattern.Length && pattern[p] == Any)
+        while (inPattern < pattern.Length && pattern[inPattern] == Any)
         {
-            p++;
+            inPattern++;
         }
 
-        return p == pattern.Length;
+        return inPattern == pattern.Length;
     }
 
-    private static bool Takes(ReadOnlySpan<byte> pattern, int at, byte value, out int width)
+    private static bool MatchesByte(ReadOnlySpan<byte> pattern, int at, byte value, out int width)
     {
         width = 1;
         if (at >= pattern.Length)

@@ -13,11 +13,12 @@ internal sealed class HandleSource(LastingKeys keys) : IDisposable
     private const ulong TokenMask = (1UL << 62) - 1;
 
     private readonly SecretBuffer _key = keys.Open(LastingKeys.Handle);
-    private readonly ulong _sessionBase = DrawBase();
+
+    // A session object's handle consists of these 30 random bits and a counter of 32 bits.
+    private readonly ulong _sessionBase = (RandomNumber.Draw() & ((1UL << 30) - 1)) << 32;
     private long _sessions;
 
     /// <summary>Returns the handle of a token object.</summary>
-    /// <param name="creationId">The request that creates the object.</param>
     /// <param name="part">0; 1 for the private key of a key pair.</param>
     /// <param name="attempt">0, increased by one each time the handle is already used by another object.</param>
     public ObjectHandle ForToken(CreationId creationId, int part, int attempt)
@@ -39,12 +40,4 @@ internal sealed class HandleSource(LastingKeys keys) : IDisposable
     public ObjectHandle ForSession() => ObjectHandle.ForSession(_sessionBase | (ulong)Interlocked.Increment(ref _sessions));
 
     public void Dispose() => _key.Dispose();
-
-    // The handle consists of 30 random bits and a counter of 32 bits.
-    private static ulong DrawBase()
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        RandomSource.Fill(bytes);
-        return (BinaryPrimitives.ReadUInt64BigEndian(bytes) & ((1UL << 30) - 1)) << 32;
-    }
 }

@@ -8,6 +8,9 @@ namespace Strongroom.Hsm.Objects;
 /// </summary>
 internal sealed record HsmObject
 {
+    /// <summary>The maximum size of the attributes, without booleans.</summary>
+    public const int MaxAttributeBytes = 128 * 1024;
+
     public required ObjectHandle Handle { get; init; }
 
     public required ObjectClass Class { get; init; }
@@ -44,7 +47,6 @@ internal sealed record HsmObject
     /// <summary>0; 1 for the private key if the request created a key pair.</summary>
     public int CreationPart { get; init; }
 
-    /// <summary>When it was created.</summary>
     public DateTimeOffset Created { get; init; }
 
     /// <summary>The session of a session object. The object is destroyed when that session is closed.</summary>

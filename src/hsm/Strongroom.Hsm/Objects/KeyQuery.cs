@@ -23,8 +23,7 @@ internal sealed class KeyQuery
     public Template Necessary { get; }
 
     /// <summary>Checks a program.</summary>
-    /// <returns>CKR_ARGUMENTS_BAD for an invalid program. CKR_ATTRIBUTE_TYPE_INVALID and CKR_ATTRIBUTE_VALUE_INVALID as for a
-    /// template.</returns>
+    /// <returns>CKR_ARGUMENTS_BAD for an invalid program. Errors in attributes are those of a template.</returns>
     public static Outcome<KeyQuery> Decode(ReadOnlySpan<QueryTerm> terms)
     {
         if (terms.Length > MaxSteps)
@@ -42,7 +41,7 @@ internal sealed class KeyQuery
                 return step.Cause;
             }
 
-            if (!Push(necessary, term))
+            if (!TryTrackNecessary(necessary, term))
             {
                 return Refusals.QueryMalformed;
             }
@@ -56,8 +55,8 @@ internal sealed class KeyQuery
         }
 
         // If the program requires two different labels, use only one here. The program itself will then match nothing.
-        RawAttribute[] asked = necessary.Count == 0 ? [] : [.. necessary.Pop().DistinctBy(attribute => attribute.Type)];
-        Outcome<Template> template = Template.Decode(asked);
+        RawAttribute[] required = necessary.Count == 0 ? [] : [.. necessary.Pop().DistinctBy(attribute => attribute.Type)];
+        Outcome<Template> template = Template.Decode(required);
         return template.IsOk ? new KeyQuery(steps, template.Value) : template.Cause;
     }
 
@@ -87,7 +86,7 @@ internal sealed class KeyQuery
                     stack[top - 1] = !stack[top - 1];
                     break;
                 default:
-                    stack[top++] = step.Holds(item);
+                    stack[top++] = step.IsTrueFor(item);
                     break;
             }
         }
@@ -96,7 +95,7 @@ internal sealed class KeyQuery
     }
 
     // For each boolean on the stack, stores the conditions that are necessary for it to be true.
-    private static bool Push(Stack<List<RawAttribute>> stack, QueryTerm term)
+    private static bool TryTrackNecessary(Stack<List<RawAttribute>> stack, QueryTerm term)
     {
         switch (term.Operator)
         {
@@ -148,7 +147,7 @@ internal sealed class KeyQuery
             }
         }
 
-        public bool Holds(HsmObject item)
+        public bool IsTrueFor(HsmObject item)
         {
             if (Wanted is not null)
             {
@@ -165,13 +164,13 @@ internal sealed class KeyQuery
                 QueryOperator.Present => value.Length > 0,
                 QueryOperator.Like => Glob.Matches(Value.Span, value.Span),
                 _ when value.Length != sizeof(ulong) => false,
-                QueryOperator.Below => Order(value.Span) < Order(Value.Span),
-                _ => Order(value.Span) > Order(Value.Span),
+                QueryOperator.Below => SortKey(value.Span) < SortKey(Value.Span),
+                _ => SortKey(value.Span) > SortKey(Value.Span),
             };
         }
 
         // A CK_DATE is ordered by time if it is read as a big-endian number. A CK_ULONG is little-endian.
-        private ulong Order(ReadOnlySpan<byte> value) =>
+        private ulong SortKey(ReadOnlySpan<byte> value) =>
             Type is AttributeType.StartDate or AttributeType.EndDate
                 ? BinaryPrimitives.ReadUInt64BigEndian(value)
                 : BinaryPrimitives.ReadUInt64LittleEndian(value);

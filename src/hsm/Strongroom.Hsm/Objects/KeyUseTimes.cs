@@ -13,14 +13,14 @@ internal sealed class KeyUseTimes
     public void Note(ObjectHandle key)
     {
         long now = Now;
-        if (!key.IsSession && (!_seconds.TryGetValue(key, out long noted) || noted != now))
+        if (!key.IsSession && (!_seconds.TryGetValue(key, out long lastUse) || lastUse != now))
         {
             _seconds[key] = now;
         }
     }
 
     /// <summary>Returns null if the key has not been used since this HSM started.</summary>
-    public TimeSpan? Since(ObjectHandle key) => _seconds.TryGetValue(key, out long noted) ? TimeSpan.FromSeconds(Now - noted) : null;
+    public TimeSpan? Since(ObjectHandle key) => _seconds.TryGetValue(key, out long lastUse) ? TimeSpan.FromSeconds(Now - lastUse) : null;
 
     public void Forget(ObjectHandle key) => _seconds.TryRemove(key, out _);
 }

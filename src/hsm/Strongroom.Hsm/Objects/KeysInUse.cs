@@ -19,7 +19,8 @@ internal sealed class KeysInUse
         {
             if (!_entries.TryGetValue(handle, out Entry? entry))
             {
-                _entries.Add(handle, entry = new Entry(handle));
+                entry = new Entry(handle);
+                _entries.Add(handle, entry);
             }
 
             entry.Holders++;

@@ -10,10 +10,8 @@ internal enum Mutability
 
     Freely,
 
-    /// <summary>Only from false to true.</summary>
     OnlyToTrue,
 
-    /// <summary>Only from true to false.</summary>
     OnlyToFalse,
 
     /// <summary>Only by an admin, and not when the object is created.</summary>

@@ -14,7 +14,6 @@ internal sealed class ObjectIndex
     private readonly OrderedIndex _byClass = new();
     private readonly OrderedIndex _all = new();
 
-    /// <summary>Number of objects in the index.</summary>
     public int Count
     {
         get
@@ -33,7 +32,7 @@ internal sealed class ObjectIndex
         {
             if (old is not null)
             {
-                Take(old);
+                RemoveFromAll(old);
             }
 
             _all.Add(0, item.Handle);
@@ -47,7 +46,7 @@ internal sealed class ObjectIndex
     {
         lock (_lock)
         {
-            Take(item);
+            RemoveFromAll(item);
         }
     }
 
@@ -71,7 +70,7 @@ internal sealed class ObjectIndex
         }
     }
 
-    private void Take(HsmObject item)
+    private void RemoveFromAll(HsmObject item)
     {
         _all.Remove(0, item.Handle);
         _byClass.Remove((ulong)item.Class, item.Handle);
@@ -81,22 +80,21 @@ internal sealed class ObjectIndex
 
     private (OrderedIndex Index, ulong Key) Narrowest(Template query)
     {
-        bool label = query.TryGet(AttributeType.Label, out ReadOnlyMemory<byte> labelValue);
-        bool id = query.TryGet(AttributeType.Id, out ReadOnlyMemory<byte> idValue);
-        if (label && id)
+        bool useLabel = query.TryGet(AttributeType.Label, out ReadOnlyMemory<byte> labelValue);
+        bool hasId = query.TryGet(AttributeType.Id, out ReadOnlyMemory<byte> idValue);
+        if (useLabel && hasId)
         {
             // Use the condition with fewer candidates, because often many keys have the same label, or no id.
             Span<ObjectHandle> probe = stackalloc ObjectHandle[32];
-            label = _byLabel.Next(Hash(labelValue.Span), ObjectHandle.None, probe) < probe.Length;
+            useLabel = _byLabel.Next(Hash(labelValue.Span), ObjectHandle.None, probe) < probe.Length;
         }
 
-        return (label, id, query.Class) switch
+        if (useLabel || hasId)
         {
-            (true, _, _) => (_byLabel, Hash(labelValue.Span)),
-            (_, true, _) => (_byId, Hash(idValue.Span)),
-            (_, _, { } objectClass) => (_byClass, (ulong)objectClass),
-            _ => (_all, 0),
-        };
+            return useLabel ? (_byLabel, Hash(labelValue.Span)) : (_byId, Hash(idValue.Span));
+        }
+
+        return query.Class is { } objectClass ? (_byClass, (ulong)objectClass) : (_all, 0UL);
     }
 
     // FNV-1a. A collision only causes an additional comparison, and users could slow down only their own searches.

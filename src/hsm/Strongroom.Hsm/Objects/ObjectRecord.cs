@@ -93,12 +93,12 @@ internal static class ObjectRecord
                 throw new FormatException($"{path} is an object in a format that this version does not know.");
             }
 
-            var item = new HsmObject
+            return new HsmObject
             {
                 Handle = HandleOf(path),
                 Version = version,
                 Class = (ObjectClass)reader.ReadUInt64(),
-                KeyType = reader.PeekState() == CborReaderState.Null ? ReadNull<KeyType>(reader) : (KeyType)reader.ReadUInt64(),
+                KeyType = SkipNull(reader) ? null : (KeyType)reader.ReadUInt64(),
                 Flags = (ObjectFlags)reader.ReadUInt32(),
                 Owner = new UserId(reader.ReadUInt64()),
                 SharedWith = ReadShares(reader),
@@ -106,11 +106,10 @@ internal static class ObjectRecord
                 CreationPart = reader.ReadInt32(),
                 Created = DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()),
                 Attributes = AttributeBlob.Read(reader.ReadDefiniteLengthByteString().Span),
-                Sealed = ReadSealed(reader),
+                Sealed = SkipNull(reader) ? null : reader.ReadByteString(),
                 ManageQuorum = hasQuorum ? reader.ReadInt32() : 0,
                 UseQuorum = hasQuorum ? reader.ReadInt32() : 0,
             };
-            return item;
         }
         catch (Exception broken)
             when (broken is CborContentException or InvalidOperationException or InvalidDataException or OverflowException or ArgumentException)
@@ -119,22 +118,15 @@ internal static class ObjectRecord
         }
     }
 
-    private static byte[]? ReadSealed(CborReader reader)
+    private static bool SkipNull(CborReader reader)
     {
         if (reader.PeekState() != CborReaderState.Null)
         {
-            return reader.ReadByteString();
+            return false;
         }
 
         reader.ReadNull();
-        return null;
-    }
-
-    private static T? ReadNull<T>(CborReader reader)
-        where T : struct
-    {
-        reader.ReadNull();
-        return null;
+        return true;
     }
 
     private static UserId[] ReadShares(CborReader reader)

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Numerics;
 using System.Text;
 using Strongroom.Pkcs11;
 
@@ -15,7 +14,6 @@ internal static class OpenAttributes
     // CK_UNAVAILABLE_INFORMATION: the HSM does not know how the key was generated.
     private static readonly byte[] Unavailable = [255, 255, 255, 255, 255, 255, 255, 255];
 
-    /// <summary>Reads one attribute.</summary>
     /// <returns>False if the object does not have the attribute, or it is secret.</returns>
     public static bool TryRead(HsmObject item, AttributeType type, out ReadOnlyMemory<byte> value)
     {
@@ -37,30 +35,16 @@ internal static class OpenAttributes
 
     private static bool TryCompute(HsmObject item, AttributeType type, out ReadOnlyMemory<byte> value)
     {
-        switch (type)
+        byte[]? computed = type switch
         {
-            case AttributeType.Class:
-                value = Number((ulong)item.Class);
-                return true;
-            case AttributeType.KeyType when item.KeyType is { } keyType:
-                value = Number((ulong)keyType);
-                return true;
-            case AttributeType.UniqueId:
-                value = Encoding.ASCII.GetBytes($"{item.Handle.Value:x16}");
-                return true;
-            case AttributeType.ModulusBits when item.Attributes.TryGet(AttributeType.Modulus, out ReadOnlyMemory<byte> modulus) && modulus.Length > 0:
-                value = Number((ulong)((8 * modulus.Length) - BitOperations.LeadingZeroCount((uint)modulus.Span[0]) + 24));
-                return true;
-            case AttributeType.KeyGenMechanism:
-                value = Unavailable;
-                return true;
-            case AttributeType.CertificateCategory or AttributeType.JavaMidpSecurityDomain:
-                value = Zero;
-                return true;
-            case AttributeType.NameHashAlgorithm:
-                value = Number(Ckm.Sha1); // the standard's default value
-                return true;
-            case AttributeType.Label
+            AttributeType.Class => Number((ulong)item.Class),
+            AttributeType.KeyType when item.KeyType is { } keyType => Number((ulong)keyType),
+            AttributeType.UniqueId => Encoding.ASCII.GetBytes($"{item.Handle.Value:x16}"),
+            AttributeType.ModulusBits => BitsOf(item.Attributes.Get(AttributeType.Modulus)),
+            AttributeType.KeyGenMechanism => Unavailable,
+            AttributeType.CertificateCategory or AttributeType.JavaMidpSecurityDomain => Zero,
+            AttributeType.NameHashAlgorithm => Number(Ckm.Sha1), // the standard's default value
+            AttributeType.Label
             or AttributeType.Id
             or AttributeType.Subject
             or AttributeType.StartDate
@@ -73,38 +57,26 @@ internal static class OpenAttributes
             or AttributeType.HashOfSubjectPublicKey
             or AttributeType.HashOfIssuerPublicKey
             or AttributeType.PublicKeyInfo
-            or AttributeType.AllowedMechanisms:
-                value = ReadOnlyMemory<byte>.Empty;
-                return true;
-            default:
-                value = default;
-                return false;
-        }
+            or AttributeType.AllowedMechanisms => [],
+            _ => null,
+        };
+        value = computed;
+        return computed is not null;
     }
+
+    private static byte[]? BitsOf(ReadOnlySpan<byte> modulus) =>
+        modulus.IsEmpty ? null : Number((ulong)((8 * modulus.Length) - byte.LeadingZeroCount(modulus[0])));
 
     /// <summary>Whether the object has all attributes of a query with the same values. Secret attributes never match.</summary>
-    public static bool Match(HsmObject item, Template query)
-    {
-        if ((item.Flags & query.Given) != query.Set || !HasAll(item, query.Given))
-        {
-            return false;
-        }
-
-        foreach ((AttributeType type, ReadOnlyMemory<byte> wanted) in query.Values)
-        {
-            if (!TryRead(item, type, out ReadOnlyMemory<byte> value) || !value.Span.SequenceEqual(wanted.Span))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    public static bool Match(HsmObject item, Template query) =>
+        (item.Flags & query.Given) == query.Set && HasAll(item, query.Given) && HasValues(item, query.Values);
 
     /// <summary>Whether the object has the attributes that another key's template (CKA_WRAP_TEMPLATE) requires.</summary>
-    public static bool Match(HsmObject item, AttributeBlob wanted)
+    public static bool Match(HsmObject item, AttributeBlob wanted) => HasValues(item, wanted.Unpack());
+
+    private static bool HasValues(HsmObject item, IReadOnlyDictionary<AttributeType, ReadOnlyMemory<byte>> wanted)
     {
-        foreach ((AttributeType type, ReadOnlyMemory<byte> value) in wanted.Unpack())
+        foreach ((AttributeType type, ReadOnlyMemory<byte> value) in wanted)
         {
             if (!TryRead(item, type, out ReadOnlyMemory<byte> actual) || !actual.Span.SequenceEqual(value.Span))
             {

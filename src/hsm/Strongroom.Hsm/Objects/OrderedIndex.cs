@@ -13,7 +13,6 @@ internal sealed class OrderedIndex
 
     private readonly List<List<Entry>> _chunks = [];
 
-    /// <summary>Number of pairs.</summary>
     public int Count { get; private set; }
 
     public void Add(ulong key, ObjectHandle handle)
@@ -24,8 +23,8 @@ internal sealed class OrderedIndex
             _chunks.Add([]);
         }
 
-        int at = ChunkOf(entry);
-        List<Entry> chunk = _chunks[at];
+        int chunkIndex = ChunkOf(entry);
+        List<Entry> chunk = _chunks[chunkIndex];
         int place = chunk.BinarySearch(entry);
         if (place >= 0)
         {
@@ -37,11 +36,11 @@ internal sealed class OrderedIndex
         if (chunk.Count > ChunkSize)
         {
             // If the new entry is at the end, split there. Then chunks stay full when entries are added in order.
-            int keep = ~place == chunk.Count - 1 ? chunk.Count - 1 : chunk.Count / 2;
+            int splitAt = ~place == chunk.Count - 1 ? chunk.Count - 1 : chunk.Count / 2;
             List<Entry> upper = new(ChunkSize + 1);
-            upper.AddRange(CollectionsMarshal.AsSpan(chunk)[keep..]);
-            chunk.RemoveRange(keep, chunk.Count - keep);
-            _chunks.Insert(at + 1, upper);
+            upper.AddRange(CollectionsMarshal.AsSpan(chunk)[splitAt..]);
+            chunk.RemoveRange(splitAt, chunk.Count - splitAt);
+            _chunks.Insert(chunkIndex + 1, upper);
         }
     }
 
@@ -52,18 +51,18 @@ internal sealed class OrderedIndex
             return;
         }
 
-        int at = ChunkOf(new Entry(key, handle.Value));
-        int place = _chunks[at].BinarySearch(new Entry(key, handle.Value));
+        int chunkIndex = ChunkOf(new Entry(key, handle.Value));
+        int place = _chunks[chunkIndex].BinarySearch(new Entry(key, handle.Value));
         if (place < 0)
         {
             return;
         }
 
-        _chunks[at].RemoveAt(place);
+        _chunks[chunkIndex].RemoveAt(place);
         Count--;
-        if (_chunks[at].Count == 0)
+        if (_chunks[chunkIndex].Count == 0)
         {
-            _chunks.RemoveAt(at);
+            _chunks.RemoveAt(chunkIndex);
         }
     }
 
@@ -73,18 +72,19 @@ internal sealed class OrderedIndex
     /// <returns>Number of handles. If it is less than the length of the span, there are no more.</returns>
     public int Next(ulong key, ObjectHandle after, Span<ObjectHandle> handles)
     {
-        int taken = 0;
         if (_chunks.Count == 0)
         {
             return 0;
         }
 
         var first = new Entry(key, after.Value);
-        int at = ChunkOf(first);
-        int place = _chunks[at].BinarySearch(first);
-        for (place = place >= 0 ? place + 1 : ~place; at < _chunks.Count && taken < handles.Length; at++, place = 0)
+        int firstChunk = ChunkOf(first);
+        int found = _chunks[firstChunk].BinarySearch(first);
+        int start = found >= 0 ? found + 1 : ~found;
+        int taken = 0;
+        for (int chunk = firstChunk; chunk < _chunks.Count; chunk++)
         {
-            foreach (Entry entry in CollectionsMarshal.AsSpan(_chunks[at])[place..])
+            foreach (Entry entry in CollectionsMarshal.AsSpan(_chunks[chunk])[(chunk == firstChunk ? start : 0)..])
             {
                 if (entry.Key != key || taken == handles.Length)
                 {

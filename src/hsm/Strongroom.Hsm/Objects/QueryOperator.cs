@@ -3,7 +3,6 @@ namespace Strongroom.Hsm.Objects;
 /// <summary>The operator of a step in a key search. The numbers are those of the protocol.</summary>
 public enum QueryOperator : ulong
 {
-    /// <summary>The attribute is equal to the value.</summary>
     Equal = 1,
 
     /// <summary>The attribute is a number or date less than the value.</summary>

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
 
 namespace Strongroom.Hsm.Objects;
 
@@ -9,6 +8,8 @@ namespace Strongroom.Hsm.Objects;
 /// </summary>
 internal sealed class Template
 {
+    private const int MaxAttributes = 128;
+
     private readonly Dictionary<AttributeType, ReadOnlyMemory<byte>> _values = [];
 
     /// <summary>The boolean attributes in the template.</summary>
@@ -22,7 +23,6 @@ internal sealed class Template
     /// </summary>
     public IReadOnlyDictionary<AttributeType, ReadOnlyMemory<byte>> Values => _values;
 
-    /// <summary>All attributes in the template.</summary>
     public IEnumerable<AttributeType> Types { get; private set; } = [];
 
     public bool Has(AttributeType type) => _values.ContainsKey(type) || (Given & AttributeKinds.FlagOf(type)) != 0;
@@ -72,25 +72,26 @@ internal sealed class Template
     /// <returns>CKR_TEMPLATE_INCONSISTENT if this template contains other values.</returns>
     public Outcome<Template> MergedWith(ReadOnlySpan<byte> packed)
     {
-        Outcome<Template> asked = Decode(OpenAttributes.Members(packed), nested: true);
-        if (!asked.IsOk)
+        Outcome<Template> required = Decode(OpenAttributes.Members(packed), nested: true);
+        if (!required.IsOk)
         {
-            return asked;
+            return required;
         }
 
         var merged = new Template
         {
-            Given = Given | asked.Value.Given,
-            Set = Set | asked.Value.Set,
-            Types = [.. Types.Union(asked.Value.Types)],
+            Given = Given | required.Value.Given,
+            Set = Set | required.Value.Set,
+            Types = [.. Types.Union(required.Value.Types)],
             HasDefaultUses = HasDefaultUses,
         };
-        if (((Set ^ asked.Value.Set) & Given & asked.Value.Given) != 0)
+        ObjectFlags givenInBoth = Given & required.Value.Given;
+        if ((Set & givenInBoth) != (required.Value.Set & givenInBoth))
         {
             return Refusals.TemplateOfKeyViolated;
         }
 
-        foreach ((AttributeType type, ReadOnlyMemory<byte> value) in _values.Concat(asked.Value._values))
+        foreach ((AttributeType type, ReadOnlyMemory<byte> value) in _values.Concat(required.Value._values))
         {
             if (!merged._values.TryAdd(type, value) && !merged._values[type].Span.SequenceEqual(value.Span))
             {
@@ -103,7 +104,7 @@ internal sealed class Template
 
     private static Outcome<Template> Decode(ReadOnlySpan<RawAttribute> attributes, bool nested)
     {
-        if (attributes.Length > AttributeLimits.Attributes)
+        if (attributes.Length > MaxAttributes)
         {
             return Refusals.TemplateTooLong;
         }
@@ -120,7 +121,7 @@ internal sealed class Template
             if (types.Contains(raw.Type))
             {
                 // PKCS#11 3.2, 4.1.1 recommends ignoring an attribute that is repeated with the same value.
-                if (IsRepeated(attributes, raw))
+                if (EqualsFirstOfItsType(attributes, raw))
                 {
                     continue;
                 }
@@ -129,7 +130,7 @@ internal sealed class Template
             }
 
             types.Add(raw.Type);
-            if (!template.TryTake(row, raw, nested, out Cause? refusal))
+            if (template.Add(row, raw, nested) is { } refusal)
             {
                 return refusal;
             }
@@ -139,13 +140,13 @@ internal sealed class Template
         return template;
     }
 
-    private static bool IsRepeated(ReadOnlySpan<RawAttribute> attributes, RawAttribute again)
+    private static bool EqualsFirstOfItsType(ReadOnlySpan<RawAttribute> attributes, RawAttribute repeated)
     {
         foreach (RawAttribute first in attributes)
         {
-            if (first.Type == again.Type)
+            if (first.Type == repeated.Type)
             {
-                return IsSame(first, again);
+                return IsSame(first, repeated);
             }
         }
 
@@ -158,19 +159,22 @@ internal sealed class Template
         && one.Nested?.Length == other.Nested?.Length
         && (one.Nested is null || one.Nested.Zip(other.Nested!, IsSame).All(same => same));
 
-    private bool TryTake(AttributeKinds.Row row, in RawAttribute raw, bool nested, [NotNullWhen(false)] out Cause? refusal)
+    private Cause? Add(AttributeKinds.Row row, in RawAttribute raw, bool nested)
     {
-        refusal = null;
-        if (row.Kind == ValueKind.Template)
+        if (row.Kind == ValueKind.Template && !nested && raw.Nested is not null)
         {
-            return !nested && raw.Nested is not null
-                ? TryTakeTemplate(row, raw.Nested, out refusal)
-                : Refuse(Refusals.AttributeValue.On(row.Type), out refusal);
+            Outcome<Template> inner = Decode(raw.Nested, nested: true);
+            if (inner.IsOk)
+            {
+                _values.Add(row.Type, inner.Value.Pack().Bytes);
+            }
+
+            return inner.Cause;
         }
 
-        if (raw.Nested is not null || !IsWellFormed(row, raw.Value.Span))
+        if (row.Kind == ValueKind.Template || raw.Nested is not null || !IsWellFormed(row, raw.Value.Span))
         {
-            return Refuse(Refusals.AttributeValue.On(row.Type), out refusal);
+            return Refusals.AttributeValue.On(row.Type);
         }
 
         if (row.Kind == ValueKind.Boolean)
@@ -183,19 +187,7 @@ internal sealed class Template
             _values.Add(row.Type, row.Kind == ValueKind.Integer ? raw.Value.TrimStart((byte)0) : raw.Value);
         }
 
-        return true;
-    }
-
-    private bool TryTakeTemplate(AttributeKinds.Row row, RawAttribute[] members, [NotNullWhen(false)] out Cause? refusal)
-    {
-        Outcome<Template> inner = Decode(members, nested: true);
-        refusal = inner.Cause;
-        if (inner.IsOk)
-        {
-            _values.Add(row.Type, inner.Value.Pack().Bytes);
-        }
-
-        return inner.IsOk;
+        return null;
     }
 
     /// <summary>
@@ -215,12 +207,6 @@ internal sealed class Template
         }
 
         return AttributeBlob.Pack(all);
-    }
-
-    private static bool Refuse(Cause cause, out Cause refusal)
-    {
-        refusal = cause;
-        return false;
     }
 
     private static bool IsWellFormed(AttributeKinds.Row row, ReadOnlySpan<byte> value) =>

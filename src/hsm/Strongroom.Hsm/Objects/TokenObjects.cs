@@ -22,7 +22,6 @@ internal sealed class TokenObjects
 
     public KeyUseTimes LastUses { get; } = new();
 
-    /// <summary>Number of token objects in the cluster.</summary>
     public long Count => Interlocked.Read(ref _count);
 
     public IEnumerable<ObjectHandle> Handles => _byHandle.Keys;
@@ -31,6 +30,8 @@ internal sealed class TokenObjects
     public HsmObject[] TrustedKeys => _trustedKeys;
 
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
+
+    public HsmObject? Find(ObjectHandle handle) => _byHandle.GetValueOrDefault(handle);
 
     /// <summary>Returns the private RSA keys that have this key's modulus. It does not scan the objects.</summary>
     public IEnumerable<HsmObject> PrivateHalvesOf(HsmObject key)
@@ -50,7 +51,6 @@ internal sealed class TokenObjects
     /// <summary>Counts the keys that were written after a commit. It scans all objects of the cluster.</summary>
     public long CountKeysAfter(ulong sequence) => _byHandle.LongCount(item => item.Value.IsKey && item.Value.Version > sequence);
 
-    /// <summary>Returns the number of objects that a user owns.</summary>
     public int OwnedBy(UserId user) => _owned.GetValueOrDefault(user);
 
     /// <summary>Returns the handles of the objects that a user owns. It scans all objects of the cluster.</summary>
@@ -64,13 +64,12 @@ internal sealed class TokenObjects
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
         ObjectIndex? owned = IndexOf(new Viewer(Viewer.Kind.Owner, key.Owner));
-        for (ObjectHandle handle = ObjectHandle.None; owned?.NextWithLabel(label, handle, new Span<ObjectHandle>(ref handle)) == 1; )
+        Span<ObjectHandle> candidate = [ObjectHandle.None];
+        while (owned?.NextWithLabel(label, after: candidate[0], candidate) == 1)
         {
-            if (
-                TryGet(handle, out HsmObject? other)
-                && (other.Class, other.KeyType) == (key.Class, key.KeyType)
-                && other.Attributes.Get(AttributeType.Label).SequenceEqual(label)
-            )
+            HsmObject? other = Find(candidate[0]);
+            bool isSameKind = other?.Class == key.Class && other.KeyType == key.KeyType;
+            if (isSameKind && other!.Attributes.Get(AttributeType.Label).SequenceEqual(label))
             {
                 return true;
             }
@@ -82,7 +81,6 @@ internal sealed class TokenObjects
     /// <summary>Returns indexes that together contain every object once. Admins may list these objects.</summary>
     public IEnumerable<ObjectIndex> All() => _indexes.Where(index => index.Key.Who != Viewer.Kind.Shared).Select(index => index.Value);
 
-    /// <summary>Adds a new object, or a new version of an object.</summary>
     public void Put(HsmObject item)
     {
         HsmObject? old = _byHandle.GetValueOrDefault(item.Handle);
@@ -91,20 +89,21 @@ internal sealed class TokenObjects
         _byModulus.Add(item);
         if (old?.Owner != item.Owner)
         {
-            Account(item.Owner, 1);
+            ChangeCount(item.Owner, 1);
             if (old is not null)
             {
-                Account(old.Owner, -1);
+                ChangeCount(old.Owner, -1);
             }
         }
 
-        List<Viewer> before = old is null ? [] : [.. Viewer.Of(old)];
+        List<Viewer> formerViewers = old is null ? [] : [.. Viewer.Of(old)];
         foreach (Viewer viewer in Viewer.Of(item))
         {
-            _indexes.GetOrAdd(viewer, _ => new ObjectIndex()).Put(before.Remove(viewer) ? old : null, item);
+            bool sawOldVersion = formerViewers.Remove(viewer);
+            _indexes.GetOrAdd(viewer, _ => new ObjectIndex()).Put(sawOldVersion ? old : null, item);
         }
 
-        foreach (Viewer viewer in before)
+        foreach (Viewer viewer in formerViewers)
         {
             _indexes.GetValueOrDefault(viewer)?.Remove(old!);
         }
@@ -124,7 +123,7 @@ internal sealed class TokenObjects
                 _indexes.GetValueOrDefault(viewer)?.Remove(item);
             }
 
-            Account(item.Owner, -1);
+            ChangeCount(item.Owner, -1);
         }
     }
 
@@ -139,7 +138,7 @@ internal sealed class TokenObjects
         }
     }
 
-    private void Account(UserId owner, int by)
+    private void ChangeCount(UserId owner, int by)
     {
         Interlocked.Add(ref _count, by);
         _owned.AddOrUpdate(owner, by, (_, count) => count + by);

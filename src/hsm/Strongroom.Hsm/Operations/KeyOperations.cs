@@ -30,16 +30,16 @@ internal sealed class KeyOperations(
     {
         AuditSubject who = caller.Subject;
         session.ContextLogins.End(use);
-        Outcome<Verdict> judged = Judge(caller, use, call, handle);
-        if (!judged.IsOk)
+        Outcome<Verdict> verdict = CheckCall(caller, use, call, handle);
+        if (!verdict.IsOk)
         {
-            journal.UseWithDigest(who, session.Id, use, call.Number, handle, judged.Rv, default);
+            journal.UseWithDigest(who, session.Id, use, call.Number, handle, verdict.Rv, default);
         }
 
-        return judged;
+        return verdict;
     }
 
-    private Outcome<Verdict> Judge(CallingInstance caller, Use use, in MechanismCall call, ObjectHandle handle)
+    private Outcome<Verdict> CheckCall(CallingInstance caller, Use use, in MechanismCall call, ObjectHandle handle)
     {
         if (MechanismCatalog.Find(call.Number, use) is not { } mechanism)
         {
@@ -52,7 +52,7 @@ internal sealed class KeyOperations(
             return admitted.Cause;
         }
 
-        Outcome<KeyLease> lease = Take(caller, default, use, call.Number, handle, judgeOnly: true);
+        Outcome<KeyLease> lease = LeaseKey(caller, default, use, call.Number, handle, judgeOnly: true);
         if (!lease.IsOk)
         {
             return lease.Cause;
@@ -127,7 +127,7 @@ internal sealed class KeyOperations(
             return Refusals.OperationOpen;
         }
 
-        HeldKey? held = use == Use.Digest ? null : ring.Hold(handle, caller);
+        HeldKey? heldKey = use == Use.Digest ? null : ring.Hold(handle, caller);
         OpenOperation? operation = null;
         try
         {
@@ -139,7 +139,7 @@ internal sealed class KeyOperations(
 
             DrawnIv iv = begun.Value.DrawnIv;
             DigestStream? data = journal.IsKept && Journal.IsSigned(use) ? new DigestStream(DigestAlgorithm.Sha256) : null;
-            operation = new OpenOperation(use, mechanism, begun.Value, logins.Current(caller), held, data);
+            operation = new OpenOperation(use, mechanism, begun.Value, logins.Current(caller), heldKey, data);
             Outcome opened = session.Open(operation);
             return opened.IsOk ? iv : opened.Cause;
         }
@@ -147,14 +147,14 @@ internal sealed class KeyOperations(
         {
             if (operation is null)
             {
-                held?.Dispose();
+                heldKey?.Dispose();
             }
         }
     }
 
     private Outcome<Operation> Start(Mechanism mechanism, CallingInstance caller, SessionId session, Use use, in MechanismCall call, ObjectHandle handle)
     {
-        Outcome<KeyLease> lease = Take(caller, session, use, call.Number, handle, judgeOnly: false);
+        Outcome<KeyLease> lease = LeaseKey(caller, session, use, call.Number, handle, judgeOnly: false);
         if (!lease.IsOk)
         {
             return lease.Cause;
@@ -174,7 +174,7 @@ internal sealed class KeyOperations(
     public Outcome Update(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
         session
             .Work(use, last: false, new Part(caller, session.Id, data, handle), output, (operation, part, into) =>
-                NoteRefusal(operation, part, part.Caller.Subject, Update(operation, part, into))
+                LogIfRefused(operation, part, part.Caller.Subject, Update(operation, part, into))
             )
             .WithoutValue();
 
@@ -184,7 +184,7 @@ internal sealed class KeyOperations(
         session.Work(use, last: true, new Part(caller, session.Id, signature, default), output, (operation, part, into) =>
         {
             AuditSubject who = part.Caller.Subject;
-            Outcome done = MayGoOn(operation, part.Caller);
+            Outcome done = MayContinue(operation, part.Caller);
             done = done.IsOk ? operation.Work.Finish(part.Data, into) : done;
             if (done.IsOk && operation.Work.GoesOn)
             {
@@ -194,7 +194,7 @@ internal sealed class KeyOperations(
             counters.Count(operation.Use, operation.Mechanism.Name, who.Role, done.Rv);
             if (!done.IsOk || !IsCipher(operation.Use))
             {
-                NoteEnd(operation, part.Session, who, done.Rv);
+                LogEnd(operation, part.Session, who, done.Rv);
             }
 
             return done;
@@ -208,10 +208,8 @@ internal sealed class KeyOperations(
         Mechanism? mechanism = MechanismCatalog.Find(call.Number, Use.Wrap);
         Outcome<WrappedKey> done = mechanism is null ? Refusals.MechanismUnknown : WrapWith(mechanism, caller, call, wrappingKey, handle);
         counters.Count(Use.Wrap, mechanism?.Name, who.Role, done.Rv, began);
-        journal.Management(
-            caller,
-            Events.WrapKey.Of(who, done.Rv, session, call.Number, wrappingKey, handle, done.IsOk ? WrapDetail.Of(ring, caller, wrappingKey, handle) : null)
-        );
+        string? detail = done.IsOk ? WrapDetail.Of(ring, caller, wrappingKey, handle) : null;
+        journal.Management(caller, Events.WrapKey.Of(who, done.Rv, session, call.Number, wrappingKey, handle, detail));
         return done;
     }
 
@@ -234,7 +232,7 @@ internal sealed class KeyOperations(
             return admitted.Cause;
         }
 
-        Outcome<KeyLease> lease = Take(caller, session, use, call.Number, handle, judgeOnly: false);
+        Outcome<KeyLease> lease = LeaseKey(caller, session, use, call.Number, handle, judgeOnly: false);
         if (!lease.IsOk)
         {
             return lease.Cause;
@@ -256,32 +254,32 @@ internal sealed class KeyOperations(
             return wrapping.Cause;
         }
 
-        using KeyLease under = wrapping.Value;
-        Outcome<KeyLease> payload = ring.Export(handle, under.Object, caller);
+        using KeyLease wrapper = wrapping.Value;
+        Outcome<KeyLease> payload = ring.Export(handle, wrapper.Object, caller);
         if (!payload.IsOk)
         {
-            under.End(payload.Cause);
+            wrapper.End(payload.Cause);
             return payload.Cause;
         }
 
         using KeyLease key = payload.Value;
         try
         {
-            Outcome<WrappedKey> wrapped = mechanism.Wrap(call, under.Material, key.Material, mode);
-            under.End(wrapped.Cause);
+            Outcome<WrappedKey> wrapped = mechanism.Wrap(call, wrapper.Material, key.Material, mode);
+            wrapper.End(wrapped.Cause);
             key.End(wrapped.Cause);
             return wrapped;
         }
         catch (SecretArenaFullException)
         {
-            under.End(KeyRefusals.ArenaFull);
+            wrapper.End(KeyRefusals.ArenaFull);
             key.End(KeyRefusals.ArenaFull);
             return KeyRefusals.ArenaFull;
         }
     }
 
     // A digest needs no key. All other operations get their key from the authorisation point.
-    private Outcome<KeyLease> Take(CallingInstance caller, SessionId session, Use use, ulong mechanism, ObjectHandle handle, bool judgeOnly)
+    private Outcome<KeyLease> LeaseKey(CallingInstance caller, SessionId session, Use use, ulong mechanism, ObjectHandle handle, bool judgeOnly)
     {
         if (use != Use.Digest)
         {
@@ -294,7 +292,7 @@ internal sealed class KeyOperations(
 
     private Outcome Update(OpenOperation operation, Part part, IBufferWriter<byte> output)
     {
-        if (MayGoOn(operation, part.Caller) is { IsOk: false } refusal)
+        if (MayContinue(operation, part.Caller) is { IsOk: false } refusal)
         {
             return refusal;
         }
@@ -307,21 +305,21 @@ internal sealed class KeyOperations(
 
         AuditSubject who = part.Caller.Subject;
         Outcome<KeyLease> lease = ring.Use(part.Key, Use.Digest, part.Caller, null);
-        Outcome taken = lease.WithoutValue();
+        Outcome digested = lease.WithoutValue();
         if (lease.IsOk)
         {
             using KeyLease key = lease.Value;
-            taken = operation.Work.Update(key.Material);
-            key.End(taken.Cause);
+            digested = operation.Work.Update(key.Material);
+            key.End(digested.Cause);
         }
 
-        journal.UseWithDigest(who, part.Session, Use.Digest, operation.Mechanism.Number, part.Key, taken.Rv, default);
-        return taken;
+        journal.UseWithDigest(who, part.Session, Use.Digest, operation.Mechanism.Number, part.Key, digested.Rv, default);
+        return digested;
     }
 
     // Checks whether an operation may continue. It may only continue under the login that started it, and only if the caller may still use
     // the key. So withdrawing a share ends the operation, but destroying the key does not.
-    private Outcome MayGoOn(OpenOperation operation, CallingInstance caller)
+    private Outcome MayContinue(OpenOperation operation, CallingInstance caller)
     {
         if (operation.Login is not null && !Equals(logins.Current(caller), operation.Login))
         {
@@ -333,27 +331,20 @@ internal sealed class KeyOperations(
 
     private static bool IsCipher(Use use) => use is Use.Encrypt or Use.Decrypt;
 
-    private void NoteEnd(OpenOperation operation, SessionId session, AuditSubject who, Rv result)
+    private void LogEnd(OpenOperation operation, SessionId session, AuditSubject who, Rv result)
     {
         Span<byte> digest = stackalloc byte[AuditDigest.Size];
         operation.Data?.Finish(digest);
-        journal.UseWithDigest(
-            who,
-            session,
-            operation.Use,
-            operation.Mechanism.Number,
-            operation.Key?.Handle ?? ObjectHandle.None,
-            result,
-            operation.Data is null ? default : digest
-        );
+        ObjectHandle key = operation.Key?.Handle ?? ObjectHandle.None;
+        journal.UseWithDigest(who, session, operation.Use, operation.Mechanism.Number, key, result, operation.Data is null ? default : digest);
     }
 
-    private Outcome NoteRefusal(OpenOperation operation, Part part, AuditSubject who, Outcome outcome)
+    private Outcome LogIfRefused(OpenOperation operation, Part part, AuditSubject who, Outcome outcome)
     {
         if (!outcome.IsOk)
         {
             counters.Count(operation.Use, operation.Mechanism.Name, who.Role, outcome.Rv);
-            NoteEnd(operation, part.Session, who, outcome.Rv);
+            LogEnd(operation, part.Session, who, outcome.Rv);
         }
 
         return outcome;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Strongroom.Audit.Exports;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Metrics;
@@ -15,10 +16,9 @@ internal sealed class OperationCounters
     private const string Unknown = "unknown";
 
     private readonly ConcurrentDictionary<Kind, Cell> _cells = new();
-    private readonly ConcurrentDictionary<(Use Use, Rv Rv), Tally> _refusals = new();
+    private readonly ConcurrentDictionary<(Use Use, Rv Rv), StrongBox<long>> _refusals = new();
     private long _signatures;
 
-    /// <summary>Counts one operation.</summary>
     /// <param name="mechanism">The mechanism's name, or AWS's name for the algorithm of a KMS key. It must come from a table. Null if it is
     /// unknown.</param>
     /// <param name="role">The role of the user; None if nobody is logged in.</param>
@@ -31,7 +31,8 @@ internal sealed class OperationCounters
         if (rv != Rv.Ok)
         {
             Interlocked.Increment(ref results.Refused);
-            _refusals.GetOrAdd((use, rv), static _ => new Tally()).Increment();
+            StrongBox<long> refusals = _refusals.GetOrAdd((use, rv), static _ => new StrongBox<long>());
+            Interlocked.Increment(ref refusals.Value);
             return;
         }
 
@@ -83,12 +84,10 @@ internal sealed class OperationCounters
             }
         }
 
-        foreach (((Use use, Rv rv), Tally tally) in _refusals)
+        foreach (((Use use, Rv rv), StrongBox<long> refusals) in _refusals)
         {
-            yield return new Counter(
-                $"strongroom_operation_refusals_total{{use=\"{NameOf(use)}\",code=\"{StandardNames.OfResult((uint)rv)}\"}}",
-                (ulong)tally.Count
-            );
+            string labels = $"use=\"{NameOf(use)}\",code=\"{StandardNames.OfResult((uint)rv)}\"";
+            yield return new Counter($"strongroom_operation_refusals_total{{{labels}}}", (ulong)Interlocked.Read(ref refusals.Value));
         }
     }
 
@@ -127,14 +126,5 @@ internal sealed class OperationCounters
     {
         public long Done;
         public long Refused;
-    }
-
-    private sealed class Tally
-    {
-        private long _count;
-
-        public long Count => Interlocked.Read(ref _count);
-
-        public void Increment() => Interlocked.Increment(ref _count);
     }
 }

@@ -13,23 +13,17 @@ internal static class WrapDetail
 
     public static string Of(KeyRing ring, CallingInstance caller, ObjectHandle wrappingKey, ObjectHandle key)
     {
-        string named = $"label \"{LabelOf(ring, caller, key)}\"";
-        if (
-            ring.See(wrappingKey, caller) is not { IsOk: true, Value.Object: { Class: ObjectClass.PublicKey } recipient }
-            || ring.PublicHalf(recipient, caller, AttributeType.PublicKeyInfo) is not { IsOk: true } info
-        )
-        {
-            return $"{named}, under the key \"{LabelOf(ring, caller, wrappingKey)}\"";
-        }
-
-        byte[] hash = new byte[DigestAlgorithm.Sha256.Size];
-        Digest.Compute(DigestAlgorithm.Sha256, info.Value.Span, hash);
-        return $"{named}, for the key SHA-256 {Convert.ToHexStringLower(hash)}";
+        string exported = $"label \"{LabelOf(ring, caller, key)}\"";
+        HsmObject? recipient = ring.See(wrappingKey, caller) is { IsOk: true } visible ? visible.Value.Object : null;
+        return recipient is { Class: ObjectClass.PublicKey } && ring.PublicHalf(recipient, caller, AttributeType.PublicKeyInfo) is { IsOk: true } info
+            ? $"{exported}, for the key SHA-256 {Users.SignerKey.Fingerprint(info.Value.Span)}"
+            : $"{exported}, under the key \"{LabelOf(ring, caller, wrappingKey)}\"";
     }
 
     private static string LabelOf(KeyRing ring, CallingInstance caller, ObjectHandle key)
     {
-        string label = ring.See(key, caller) is { IsOk: true } seen ? Encoding.UTF8.GetString(seen.Value.Object.Attributes.Get(AttributeType.Label)) : "";
-        return label[..Math.Min(label.Length, Ascii.IsValid(label) ? MaxAsciiLabel : MaxLabel)];
+        string label = ring.See(key, caller) is { IsOk: true } visible ? Encoding.UTF8.GetString(visible.Value.Object.Attributes.Get(AttributeType.Label)) : "";
+        int maxLength = Ascii.IsValid(label) ? MaxAsciiLabel : MaxLabel;
+        return label[..Math.Min(label.Length, maxLength)];
     }
 }

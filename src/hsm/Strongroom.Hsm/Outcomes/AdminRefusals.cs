@@ -20,12 +20,8 @@ public static class AdminRefusals
     {
         Cause waits = RequestWaits(number, part, missing);
         string[] codes = [.. OperationTexts.Split(operation).Select(OperationTexts.Code)];
-        return codes.Length == 1
-            ? waits
-            : waits with
-            {
-                Text = $"{waits.Text}. The change is long, so it has {codes.Length} requests: {string.Join(", ", codes)}",
-            };
+        string note = $"The change is long, so it has {codes.Length} requests: {string.Join(", ", codes)}";
+        return codes.Length == 1 ? waits : waits with { Text = $"{waits.Text}. {note}" };
     }
 
     /// <summary>Has the beginning of <see cref="Refusals.QuorumNeeded"/>, which CloudHSM's scripts look for.</summary>

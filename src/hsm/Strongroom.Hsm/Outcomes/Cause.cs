@@ -4,9 +4,7 @@ namespace Strongroom.Hsm.Outcomes;
 /// The reason for a refusal: a return value and a constant sentence, and in some cases the attribute that caused it. It never contains
 /// secrets or details of a decryption. All causes are in <see cref="Refusals"/>.
 /// </summary>
-/// <param name="Rv">The return value for PKCS#11.</param>
 /// <param name="Text">The sentence. It is the same for each occurrence of this refusal.</param>
-/// <param name="Attribute">The attribute that caused the refusal, if there is one.</param>
 public sealed record Cause(Rv Rv, string Text, AttributeType? Attribute = null)
 {
     /// <summary>Returns the same refusal with the attribute that caused it.</summary>

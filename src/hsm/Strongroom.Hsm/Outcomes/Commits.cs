@@ -43,7 +43,7 @@ internal static class Commits
         CancellationToken cancel
     ) =>
         committer.TryAsync(
-            view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Using(mandate, view, change(view), done => done.IsOk),
+            view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : WithUseOfMandate(mandate, view, change(view), done => done.IsOk),
             cancel
         );
 
@@ -54,7 +54,8 @@ internal static class Commits
         CancellationToken cancel
     ) =>
         committer.TryAsync(
-            view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome<T>>(refusal) : Using(mandate, view, change(view), done => done.IsOk),
+            view =>
+                mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome<T>>(refusal) : WithUseOfMandate(mandate, view, change(view), done => done.IsOk),
             cancel
         );
 
@@ -79,8 +80,11 @@ internal static class Commits
         }
     }
 
-    private static Proposal<T> Using<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isDone) =>
-        isDone(proposal.Value) && mandate.UseUp(view) is [_, ..] use ? Proposal.Write(proposal.Value, [.. proposal.Changes, .. use]) : proposal;
+    private static Proposal<T> WithUseOfMandate<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isDone)
+    {
+        Change[] use = isDone(proposal.Value) ? mandate.UseUp(view) : [];
+        return use is [] ? proposal : Proposal.Write(proposal.Value, [.. proposal.Changes, .. use]);
+    }
 
     private static Cause CauseOf(StoreException refused) => refused is StoreFullException ? Refusals.StoreFull : Refusals.StoreBusy;
 }

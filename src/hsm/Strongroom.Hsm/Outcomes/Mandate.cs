@@ -13,8 +13,8 @@ public sealed class Mandate
     private readonly Func<ISealedView, Change[]>? _use;
 
     /// <param name="refuse">Returns why the permission is not valid in a state of the cluster, or null if it is valid.</param>
-    /// <param name="end">Receives the result of the change; may be null.</param>
-    /// <param name="use">Returns the changes that use the permission up; may be null.</param>
+    /// <param name="end">Receives the result of the change.</param>
+    /// <param name="use">Returns the changes that use the permission up.</param>
     internal Mandate(Func<ISealedView, Cause?> refuse, Action<Cause?>? end = null, Func<ISealedView, Change[]>? use = null)
     {
         _refuse = refuse;

@@ -7,13 +7,11 @@ public readonly record struct Outcome
 {
     private Outcome(Cause? cause) => Cause = cause;
 
-    /// <summary>Success.</summary>
     public static Outcome Ok => default;
 
     /// <summary>Why it was refused; null for success.</summary>
     public Cause? Cause { get; }
 
-    /// <summary>Whether it succeeded.</summary>
     [MemberNotNullWhen(false, nameof(Cause))]
     public bool IsOk => Cause is null;
 

@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>The result of an operation that can be refused: a value, or the cause of the refusal.</summary>
-/// <typeparam name="T">The value's type.</typeparam>
 public readonly record struct Outcome<T>
 {
     private readonly T _value;
@@ -17,7 +16,6 @@ public readonly record struct Outcome<T>
     /// <summary>Why it was refused; null if there is a value.</summary>
     public Cause? Cause { get; }
 
-    /// <summary>Whether there is a value.</summary>
     [MemberNotNullWhen(false, nameof(Cause))]
     public bool IsOk => Cause is null;
 
@@ -33,7 +31,6 @@ public readonly record struct Outcome<T>
     public static implicit operator Outcome<T>(Cause cause) => new(default!, cause);
 
     /// <summary>Calls the next function with the value. After a refusal it is not called, and the refusal is returned.</summary>
-    /// <typeparam name="TNext">The type of the next function's result.</typeparam>
     public Outcome<TNext> Then<TNext>(Func<T, Outcome<TNext>> next) => Cause is null ? next(_value) : Cause;
 
     /// <summary>Returns success or the same refusal, without the value.</summary>

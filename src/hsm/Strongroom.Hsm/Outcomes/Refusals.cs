@@ -424,7 +424,7 @@ public static class Refusals
     );
     public static readonly Cause KeyPartnerUnknown = new(
         Rv.ActionProhibited,
-        "the other cluster is not a key partner of this one: an admin must enrol it first (strongroom kms partner add)"
+        "the other cluster is not a key partner of this one: an admin must enrol it first (strongroom kms partner create)"
     );
     public static readonly Cause KeyPartnerMissing = new(Rv.ArgumentsBad, "no key partner with this name is enrolled");
     public static readonly Cause KeyPartnerThere = new(

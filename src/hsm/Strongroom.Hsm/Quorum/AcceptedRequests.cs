@@ -12,6 +12,6 @@ internal static class AcceptedRequests
             where record.Path.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal)
             let request = RequestRecord.Read(record)
             where request is { Expires: > 0 }
-            select committer.CommitAsync(_ => Proposal.Write(true, (request with { Expires = 0 }).Put()), cancel).AsTask()
+            select committer.CommitAsync(_ => Proposal.Write(true, request.End()), cancel).AsTask()
         );
 }

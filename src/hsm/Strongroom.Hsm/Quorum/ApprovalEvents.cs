@@ -11,20 +11,20 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
     public async ValueTask OpenedAsync(RequestInfo request, AuditSubject? requester)
     {
         UserRecord? target = OperationTexts.FindUser(request.Operations) is { } named ? users.Find((Role)named.Role, named.Name) : null;
+        AuditSubject who = requester ?? AuditSubject.Hsm;
+        ObjectHandle key = KeyIn(request.Operations);
         foreach (string part in EventText.Split($"request {request.Number}: {request.Operations.Replace("\n", "; ", StringComparison.Ordinal)}"))
         {
-            await journal.RecordAsync(
-                Events.OpenRequest.Of(requester ?? AuditSubject.Hsm, Rv.Ok, KeyIn(request.Operations), target?.Name, target?.Role ?? Role.None, part)
-            );
+            await journal.RecordAsync(Events.OpenRequest.Of(who, Rv.Ok, key, target?.Name, target?.Role ?? Role.None, part));
         }
     }
 
     /// <summary>Logs an admin's approval or rejection of a request, also if its signature was wrong.</summary>
     public ValueTask DecidedAsync(KeyUserEvent kind, RequestRecord request, string admin, AuditSubject? sender, Rv result)
     {
-        string? known = users.NameForAudit(admin, Role.Admin);
+        string? adminName = users.NameForAudit(admin, Role.Admin);
         return journal.RecordAsync(
-            kind.Of(sender ?? AuditSubject.Hsm, result, KeyIn(request.Text), known, Role.Admin, $"request {request.Number}, by {known ?? "?"}")
+            kind.Of(sender ?? AuditSubject.Hsm, result, KeyIn(request.Text), adminName, Role.Admin, $"request {request.Number}, by {adminName ?? "?"}")
         );
     }
 

@@ -56,29 +56,31 @@ public sealed class ApprovalRequests
 
     private long Now => _clock.Wall.ToUnixTimeSeconds();
 
-    private IEnumerable<RequestRecord> Stored =>
+    private IEnumerable<RequestRecord> StoredRequests =>
         _state
             .ModuleRecords.Values.Where(record => record.Path.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal))
             .Select(RequestRecord.Read)
             .OfType<RequestRecord>();
 
-    private IEnumerable<RequestRecord> Valid => Stored.Where(request => request.Expires - Now is > 0 and <= Day + MaxSkew).OrderBy(request => request.Number);
+    private IEnumerable<RequestRecord> ValidRequests =>
+        StoredRequests.Where(request => request.Expires - Now is > 0 and <= Day + MaxSkew).OrderBy(request => request.Number);
 
     /// <summary>Returns the requests that lack approvals or an answer.</summary>
     public IEnumerable<RequestInfo> Waiting =>
-        Valid
-            .Where(request => request.Uses.Contains(0ul))
+        ValidRequests
+            .Where(request => request.HasUnusedOperation)
             .Select(Describe)
             .Where(request => request.Missing > 0 || request is { Question: not "", Answer: "" })
             .Take(MaxWaiting);
 
     /// <summary>Returns the <see cref="Waiting"/> requests, and then approved ones that admins can still reject.</summary>
-    public IEnumerable<RequestInfo> Open => Waiting.UnionBy(Valid.Select(Describe).Where(request => !request.IsUsed), request => request.Id).Take(MaxWaiting);
+    public IEnumerable<RequestInfo> Open =>
+        Waiting.UnionBy(ValidRequests.Select(Describe).Where(request => !request.IsUsed), request => request.Id).Take(MaxWaiting);
 
     /// <summary>Returns the request that has exactly these operations, and has not used them all. Returns null if there is none.</summary>
     /// <param name="service">A request of another service may need fewer approvals, so it is never returned.</param>
     public RequestInfo? Find(string operations, QuorumService service = QuorumService.Cluster) =>
-        Valid.FirstOrDefault(request => request.Service == service && request.Text == operations && request.Uses.Contains(0ul)) is { } found
+        ValidRequests.FirstOrDefault(request => request.Service == service && request.Text == operations && request.HasUnusedOperation) is { } found
             ? Describe(found)
             : null;
 
@@ -93,22 +95,18 @@ public sealed class ApprovalRequests
     )
     {
         string[] lines = operations.Split('\n');
-        if (
-            service is not (QuorumService.User or QuorumService.Quorum or QuorumService.Cluster)
-            || lines.Length > MaxOperations
-            || lines.Contains("")
-            || lines.Distinct().Count() < lines.Length
-        )
+        bool areLinesValid = lines.Length <= MaxOperations && !lines.Contains("") && lines.Distinct().Count() == lines.Length;
+        if (service is not (QuorumService.User or QuorumService.Quorum or QuorumService.Cluster) || !areLinesValid)
         {
             return BadOperations;
         }
 
-        if (Find(operations, service) is { } known)
+        if (Find(operations, service) is { } existing)
         {
-            return known;
+            return existing;
         }
 
-        string id = $"{Draw():x16}{Draw():x16}";
+        string id = $"{RandomNumber.Draw():x16}{RandomNumber.Draw():x16}";
         var wanted = new RequestRecord(id, 0, Now + Day, service, question, "", [.. lines], [.. new ulong[lines.Length]], []);
         Outcome<RequestInfo> opened = await _committer.TryAsync(view => Propose(view, wanted), cancel);
         if (opened.IsOk && opened.Value.Id == id)
@@ -131,17 +129,17 @@ public sealed class ApprovalRequests
         AuditSubject? sender = null
     )
     {
-        Outcome<RequestRecord> asked = await FindByIdAsync(id, cancel);
-        if (!asked.IsOk)
+        Outcome<RequestRecord> request = await FindByIdAsync(id, cancel);
+        if (!request.IsOk)
         {
-            return asked.Cause;
+            return request.Cause;
         }
 
-        Outcome<UserRecord> user = Verify(admin, OperationTexts.Digest(_cluster, id, asked.Value.Expires, asked.Value.Text), signature);
+        Outcome<UserRecord> user = Verify(admin, OperationTexts.Digest(_cluster, id, request.Value.Expires, request.Value.Text), signature);
         Outcome<RequestInfo> done = user.IsOk
-            ? await _committer.TryAsync(view => AddApprovals(view, asked.Value, [(user.Value.Id, user.Value.TokenKey.ToArray())], answer), cancel)
+            ? await _committer.TryAsync(view => AddApprovals(view, request.Value, [(user.Value.Id, user.Value.TokenKey.ToArray())], answer), cancel)
             : user.Cause;
-        await _events.DecidedAsync(Events.ApproveRequest, asked.Value, admin, sender, done.Rv);
+        await _events.DecidedAsync(Events.ApproveRequest, request.Value, admin, sender, done.Rv);
         return done;
     }
 
@@ -151,15 +149,15 @@ public sealed class ApprovalRequests
     /// </summary>
     public async ValueTask<Outcome> RejectAsync(string id, string admin, ReadOnlyMemory<byte> signature, CancellationToken cancel, AuditSubject? sender = null)
     {
-        Outcome<RequestRecord> asked = await FindByIdAsync(id, cancel);
-        if (!asked.IsOk)
+        Outcome<RequestRecord> request = await FindByIdAsync(id, cancel);
+        if (!request.IsOk)
         {
-            return asked.Cause;
+            return request.Cause;
         }
 
         Outcome<UserRecord> user = Verify(admin, OperationTexts.DigestOfRejection(_cluster, id), signature);
-        Outcome done = user.IsOk ? await _committer.TryAsync(view => Reject(view, asked.Value), cancel) : user.Cause;
-        await _events.DecidedAsync(Events.RejectRequest, asked.Value, admin, sender, done.Rv);
+        Outcome done = user.IsOk ? await _committer.TryAsync(view => Reject(view, request.Value), cancel) : user.Cause;
+        await _events.DecidedAsync(Events.RejectRequest, request.Value, admin, sender, done.Rv);
         return done;
     }
 
@@ -175,8 +173,16 @@ public sealed class ApprovalRequests
             return permitted.Cause;
         }
 
-        Outcome done = await _committer.TryAsync(permitted.Value, _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(Draw()))), cancel);
-        await (done.IsOk ? _events.UsedAsync(operation) : ValueTask.CompletedTask);
+        Outcome done = await _committer.TryAsync(
+            permitted.Value,
+            _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(RandomNumber.Draw()))),
+            cancel
+        );
+        if (done.IsOk)
+        {
+            await _events.UsedAsync(operation);
+        }
+
         return done;
     }
 
@@ -212,8 +218,8 @@ public sealed class ApprovalRequests
     )
     {
         string[] parts = OperationTexts.Split(operation);
-        int missing = parts.Count(part => Find(part, service) is null);
-        if (missing > 1 && Waiting.Count() + missing > MaxWaiting - ReservedForShortOperations)
+        int unopened = parts.Count(part => Find(part, service) is null);
+        if (unopened > 1 && Waiting.Count() + unopened > MaxWaiting - ReservedForShortOperations)
         {
             return TooMany;
         }
@@ -252,37 +258,38 @@ public sealed class ApprovalRequests
 
     private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
-        ulong use = Draw() | 1;
-        return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
+        ulong use = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
+        return ValidRequests.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
 
         bool Allows(RequestRecord request)
         {
-            int at = request.Operations.IndexOf(operation);
-            return at >= 0 && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use) && Approvers(request).Count() >= _state.Quorum.Of(service);
+            int index = request.Operations.IndexOf(operation);
+            return index >= 0
+                && (!isFinal || request.Uses[index] == 0 || request.Uses[index] == use)
+                && Approvers(request).Count() >= _state.Quorum.Of(service);
         }
 
-        Cause? Refuse(ISealedView view) => Read(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
+        Cause? Refuse(ISealedView view) => ReadCurrent(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
 
         Change[] UseUp(ISealedView view)
         {
-            if (!isFinal || Read(view, found) is not { } request)
+            if (!isFinal || ReadCurrent(view, found) is not { } request)
             {
                 return [];
             }
 
-            int at = request.Operations.IndexOf(operation);
-            return request.Uses[at] == 0 ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()] : [];
+            int index = request.Operations.IndexOf(operation);
+            return request.Uses[index] == 0 ? [(request with { Uses = request.Uses.SetItem(index, use) }).Put()] : [];
         }
     }
 
     /// <summary>Returns the changes that end the unused requests for exactly this operation. Otherwise they could permit it a second time.</summary>
     internal Change[] EndRequestsFor(ISealedView view, string operation) =>
         [
-            .. Valid
-                .Where(request =>
-                    request.Uses.Contains(0ul) && OperationTexts.Split(operation).Contains(request.Text) && view.Version(request.Path) is not null
-                )
-                .Select(request => (request with { Expires = 0 }).Put()),
+            .. ValidRequests
+                .Where(request => request.HasUnusedOperation && OperationTexts.Split(operation).Contains(request.Text))
+                .Where(request => view.Version(request.Path) is not null)
+                .Select(request => request.End()),
         ];
 
     internal async ValueTask<Outcome<RequestRecord>> FindByIdAsync(string id, CancellationToken cancel)
@@ -293,35 +300,29 @@ public sealed class ApprovalRequests
             return away.Cause;
         }
 
-        return Valid.FirstOrDefault(request => request.Id == id) is { } found ? found : Unknown;
+        return ValidRequests.FirstOrDefault(request => request.Id == id) is { } found ? found : Unknown;
     }
 
     /// <summary>Proposes approvals that the caller has verified. They replace earlier approvals of the same admins.</summary>
     internal Proposal<Outcome<RequestInfo>> AddApprovals(ISealedView view, RequestRecord asked, (UserId User, byte[] Key)[] added, string answer)
     {
-        if (Read(view, asked) is not { } request)
+        if (ReadCurrent(view, asked) is not { } request)
         {
             return Proposal.Refuse<Outcome<RequestInfo>>(Unknown);
         }
 
+        var otherSigners = request.Signers.Where(signer => added.All(approval => approval.User != signer.User));
         request = request with
         {
-            Signers = [.. request.Signers.Where(signer => added.All(one => one.User != signer.User)).Concat(added).TakeLast(MaxSigners)],
+            Signers = [.. otherSigners.Concat(added).TakeLast(MaxSigners)],
             Answer = answer is "" || request.Question is "" ? request.Answer : answer,
         };
         return Proposal.Write<Outcome<RequestInfo>>(Describe(request), request.Put());
     }
 
-    private static ulong Draw()
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        RandomSource.Fill(bytes);
-        return BitConverter.ToUInt64(bytes);
-    }
-
     private Outcome<UserRecord> Verify(string admin, byte[] digest, ReadOnlyMemory<byte> signature)
     {
-        if (UserNames.Normalize(admin) is not { IsOk: true, Value: var name } || _state.Users.Find(Role.Admin, name) is not { Approves: true } user)
+        if (_state.Users.FindTyped(Role.Admin, admin) is not { Approves: true } user)
         {
             return Refusals.ApproverWrong;
         }
@@ -331,23 +332,23 @@ public sealed class ApprovalRequests
 
     private Proposal<Outcome> Reject(ISealedView view, RequestRecord asked)
     {
-        if (Read(view, asked) is not { } request)
+        if (ReadCurrent(view, asked) is not { } request)
         {
             return Proposal.Refuse<Outcome>(Unknown);
         }
 
-        if (request.Uses.Any(use => use != 0) || HasReleasedHsm(view, request))
+        if (request.HasUsedOperation || HasReleasedHsm(view, request))
         {
             return Proposal.Refuse<Outcome>(Begun);
         }
 
-        IEnumerable<RequestRecord> otherParts = Valid.Where(other =>
+        IEnumerable<RequestRecord> otherParts = ValidRequests.Where(other =>
             other.Id != request.Id
-            && other.Uses.Contains(0ul)
+            && other.HasUnusedOperation
             && OperationTexts.ArePartsOfOneOperation(request.Text, other.Text)
             && view.Version(other.Path) is not null
         );
-        return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => (ended with { Expires = 0 }).Put())]);
+        return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => ended.End())]);
     }
 
     // The release of an HSM does not use its operation up, but the HSM may have destroyed its keys since.
@@ -364,11 +365,11 @@ public sealed class ApprovalRequests
 
     private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
     {
-        RequestRecord request = wanted with { Number = Stored.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
+        RequestRecord request = wanted with { Number = StoredRequests.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
         Change newest = Change.Put(Newest, Convert.FromHexString(request.Id));
         Change[] expired =
         [
-            .. Stored.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
+            .. StoredRequests.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
         ];
         // Release 0.10.0 reads no request of the service Quorum.
         bool isTooOld =
@@ -380,9 +381,9 @@ public sealed class ApprovalRequests
             return Proposal.Refuse<Outcome<RequestInfo>>(TooOld);
         }
 
-        if (Find(wanted.Text, wanted.Service) is { } known)
+        if (Find(wanted.Text, wanted.Service) is { } existing)
         {
-            return Proposal.Refuse<Outcome<RequestInfo>>(known);
+            return Proposal.Refuse<Outcome<RequestInfo>>(existing);
         }
 
         if (needsKeys && Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service))
@@ -390,7 +391,7 @@ public sealed class ApprovalRequests
             return Proposal.Refuse<Outcome<RequestInfo>>(NoKeys);
         }
 
-        if (Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored)
+        if (Waiting.Count() >= MaxWaiting || StoredRequests.Count() - expired.Length >= MaxStored)
         {
             return Proposal.Refuse<Outcome<RequestInfo>>(TooMany);
         }
@@ -399,12 +400,12 @@ public sealed class ApprovalRequests
     }
 
     // Returns the request as it is now. The change then depends on it, on its approvers and on the quorum.
-    private RequestRecord? Read(ISealedView view, RequestRecord earlier)
+    private RequestRecord? ReadCurrent(ISealedView view, RequestRecord earlier)
     {
         view.Version(earlier.Path);
         view.Version(QuorumRecord.Path);
-        Quorum.Approvers.AmongAdmins(_state.Users, view);
-        return Valid.FirstOrDefault(request => request.Id == earlier.Id);
+        Quorum.Approvers.AmongAdmins(_state.Users, view); // only to depend on the admins' records
+        return ValidRequests.FirstOrDefault(request => request.Id == earlier.Id);
     }
 
     private IEnumerable<UserRecord> Approvers(RequestRecord request) =>
@@ -417,16 +418,6 @@ public sealed class ApprovalRequests
     {
         string[] names = [.. Approvers(request).Select(user => user.Name)];
         int missing = Math.Max(0, _state.Quorum.Of(request.Service) - names.Length);
-        return new(
-            request.Number,
-            request.Id,
-            request.Expires,
-            request.Text,
-            request.Question,
-            request.Answer,
-            names,
-            missing,
-            request.Uses.Any(use => use != 0)
-        );
+        return new(request.Number, request.Id, request.Expires, request.Text, request.Question, request.Answer, names, missing, request.HasUsedOperation);
     }
 }

@@ -7,7 +7,6 @@ namespace Strongroom.Hsm.Quorum;
 internal static class Approvers
 {
     /// <summary>Counts the admins who have registered a key. The change then depends on the record of every admin.</summary>
-    /// <param name="view">The state on which the change is evaluated.</param>
     /// <param name="without">A user who is not counted.</param>
     public static int AmongAdmins(UserTable users, ISealedView view, UserId without = default)
     {
@@ -28,8 +27,9 @@ internal static class Approvers
     public static bool AreEnoughWithout(UserRecord admin, ClusterView state, ISealedView view)
     {
         view.Version(QuorumRecord.Path);
-        int most = state.Quorum.Highest;
-        return !admin.Approves || admin.Role != Role.Admin || most < 2 || AmongAdmins(state.Users, view, admin.Id) >= most;
+        int needed = state.Quorum.Highest;
+        bool isCounted = admin is { Approves: true, Role: Role.Admin } && needed >= 2;
+        return !isCounted || AmongAdmins(state.Users, view, admin.Id) >= needed;
     }
 
     /// <summary>Returns the approvers whose key another approver has too. Users with the same name are one person.</summary>
@@ -37,8 +37,8 @@ internal static class Approvers
         users
             .Where(user => user.Approves)
             .GroupBy(user => SignerKey.IdentityOf(user.TokenKey))
-            .Where(same => same.DistinctBy(user => user.Name).Count() > 1)
-            .SelectMany(same => same);
+            .Where(sameKey => sameKey.DistinctBy(user => user.Name).Count() > 1)
+            .SelectMany(sameKey => sameKey);
 
     /// <summary>Whether a changed user would approve with another user's key. The change then depends on all users.</summary>
     public static bool WouldShareKey(UserRecord changed, UserTable users, ISealedView view)

@@ -53,7 +53,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
 
     /// <summary>Sets the time limits of quorum tokens; null means no change.</summary>
     public ValueTask<Outcome> SetTimeoutsAsync(Mandate mandate, TimeSpan? generated, TimeSpan? approved, CancellationToken cancel) =>
-        IsOdd(generated) || IsOdd(approved) || (generated, approved) == (null, null)
+        IsOutOfRange(generated) || IsOutOfRange(approved) || (generated, approved) == (null, null)
             ? ValueTask.FromResult<Outcome>(Refusals.QuorumTimeout)
             : committer.TryAsync(
                 mandate,
@@ -61,7 +61,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
                 cancel
             );
 
-    private static bool IsOdd(TimeSpan? timeout) => timeout is { } given && (given < MinTimeout || given > MaxTimeout);
+    private static bool IsOutOfRange(TimeSpan? timeout) => timeout is { } given && (given < MinTimeout || given > MaxTimeout);
 
     private static Proposal<Outcome> Write(QuorumSettings settings) => Proposal.Write(Outcome.Ok, Change.Put(QuorumRecord.Path, QuorumRecord.Write(settings)));
 }

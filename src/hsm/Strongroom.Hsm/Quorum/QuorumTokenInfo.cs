@@ -4,7 +4,6 @@ namespace Strongroom.Hsm.Quorum;
 
 /// <summary>A valid quorum token, as shown to every logged-in user.</summary>
 /// <param name="User">The user who generated it.</param>
-/// <param name="Service">The service whose operations it approves.</param>
 /// <param name="Key">The key, for the services of keys.</param>
 /// <param name="Required">Number of approvals that it needs.</param>
 /// <param name="Approvals">Number of valid approvals that the HSM has received for it.</param>

@@ -1,5 +1,4 @@
 using System.Formats.Cbor;
-using System.Security.Cryptography;
 using Strongroom.Files;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;
@@ -28,10 +27,9 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
 
     // Guards the dictionary and the tokens in it. Held only for accesses to the dictionary.
     private readonly Lock _lock = new();
-    private readonly Dictionary<TokenName, QuorumToken> _tokens = [];
+    private readonly Dictionary<Sha256Name, QuorumToken> _tokens = []; // by the hash of their approval data
     private int _deletions; // guarded by _lock
 
-    /// <summary>Creates a token.</summary>
     /// <param name="login">The caller's login. No other login may use the token.</param>
     /// <param name="key">None for the admins' services.</param>
     /// <param name="lifetime">How long the token may wait for its approvals.</param>
@@ -49,8 +47,8 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         lock (_lock)
         {
             Sweep();
-            bool isAdmins = service is QuorumService.User or QuorumService.Quorum or QuorumService.Cluster;
-            if (isAdmins && _tokens.Values.Any(token => token.Service == service && token.Login.User == login.User))
+            bool isOfAdmins = service is QuorumService.User or QuorumService.Quorum or QuorumService.Cluster;
+            if (isOfAdmins && _tokens.Values.Any(token => token.Service == service && token.Login.User == login.User))
             {
                 return Refusals.QuorumTokenThere;
             }
@@ -60,9 +58,9 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
                 return Refusals.TooManyQuorumTokens;
             }
 
-            var fresh = new QuorumToken(caller, login, service, key, operation, data, clock.Now + lifetime);
-            _tokens.Add(TokenName.Of(data), fresh);
-            return fresh;
+            var issued = new QuorumToken(caller, login, service, key, operation, data, clock.Now + lifetime);
+            _tokens.Add(Sha256Name.Of(data), issued);
+            return issued;
         }
     }
 
@@ -72,7 +70,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         lock (_lock)
         {
             Sweep();
-            return _tokens.TryGetValue(TokenName.Of(approvalData), out QuorumToken? token) && token.IsFor(caller, login) ? token : null;
+            return _tokens.TryGetValue(Sha256Name.Of(approvalData), out QuorumToken? token) && token.IsFor(caller, login) ? token : null;
         }
     }
 
@@ -109,7 +107,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         lock (_lock)
         {
             Sweep();
-            foreach ((TokenName name, QuorumToken token) in _tokens)
+            foreach ((Sha256Name name, QuorumToken token) in _tokens)
             {
                 if (
                     token.IsApproved
@@ -144,7 +142,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         {
             if (deletions == _deletions && ++token.Failures < MaxTries)
             {
-                _tokens.Add(TokenName.Of(token.ApprovalData), token);
+                _tokens.Add(Sha256Name.Of(token.ApprovalData), token);
             }
         }
     }
@@ -160,14 +158,13 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <summary>Deletes tokens.</summary>
     /// <param name="user">The user whose tokens to delete; null for all users.</param>
     public void Delete(UserId? user)
     {
         lock (_lock)
         {
             _deletions++;
-            foreach ((TokenName name, QuorumToken token) in _tokens)
+            foreach ((Sha256Name name, QuorumToken token) in _tokens)
             {
                 if (user is null || token.Login.User == user)
                 {
@@ -181,7 +178,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     private void Sweep()
     {
         TimeSpan now = clock.Now;
-        foreach ((TokenName name, QuorumToken token) in _tokens)
+        foreach ((Sha256Name name, QuorumToken token) in _tokens)
         {
             if (token.Expires <= now || !ReferenceEquals(token.Caller.Login, token.Login) || !logins.IsGood(token.Login))
             {
@@ -215,21 +212,5 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
 
         writer.WriteEndArray();
         return writer.Encode();
-    }
-
-    // The token itself, which is the SHA-256 of its approval data.
-    private readonly record struct TokenName(ulong A, ulong B, ulong C, ulong D)
-    {
-        public static TokenName Of(ReadOnlySpan<byte> data)
-        {
-            Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-            Digest.Compute(DigestAlgorithm.Sha256, data, hash);
-            return new TokenName(
-                BitConverter.ToUInt64(hash),
-                BitConverter.ToUInt64(hash[8..]),
-                BitConverter.ToUInt64(hash[16..]),
-                BitConverter.ToUInt64(hash[24..])
-            );
-        }
     }
 }

@@ -33,6 +33,10 @@ internal sealed record RequestRecord(
 
     public string Text => string.Join('\n', Operations);
 
+    public bool HasUnusedOperation => Uses.Contains(0ul);
+
+    public bool HasUsedOperation => Uses.Any(use => use != 0);
+
     /// <summary>Takes the place of the key if an admin approves with a password. It matches no key, so older HSMs don't count the approval.</summary>
     public static byte[] PasswordMark(UserRecord admin) => Encoding.ASCII.GetBytes($"password {admin.Generation}");
 
@@ -40,35 +44,35 @@ internal sealed record RequestRecord(
     public static bool IsCredentialOf(UserRecord admin, ReadOnlySpan<byte> key) =>
         (admin.Approves && key.SequenceEqual(admin.TokenKey.Span)) || (!admin.Locked && key.SequenceEqual(PasswordMark(admin)));
 
-    public Change Put()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(8);
-        writer.WriteInt32(Format);
-        writer.WriteUInt64(Number);
-        writer.WriteInt64(Expires);
-        writer.WriteInt32((int)Service);
-        writer.WriteTextString(Question);
-        writer.WriteTextString(Answer);
-        writer.WriteStartArray(2 * Operations.Length);
-        foreach ((string operation, ulong use) in Operations.Zip(Uses))
-        {
-            writer.WriteTextString(operation);
-            writer.WriteUInt64(use);
-        }
+    public Change Put() => Change.Put(Path, Write());
 
-        writer.WriteEndArray();
-        writer.WriteStartArray(2 * Signers.Length);
-        foreach ((UserId user, byte[] key) in Signers)
-        {
-            writer.WriteUInt64(user.Value);
-            writer.WriteByteString(key);
-        }
+    /// <summary>Returns the change that marks the request as expired.</summary>
+    public Change End() => (this with { Expires = 0 }).Put();
 
-        writer.WriteEndArray();
-        writer.WriteEndArray();
-        return Change.Put(Path, writer.Encode());
-    }
+    private byte[] Write() => Store.RecordCbor.Write(8, Format, writer =>
+        {
+            writer.WriteUInt64(Number);
+            writer.WriteInt64(Expires);
+            writer.WriteInt32((int)Service);
+            writer.WriteTextString(Question);
+            writer.WriteTextString(Answer);
+            writer.WriteStartArray(2 * Operations.Length);
+            foreach ((string operation, ulong use) in Operations.Zip(Uses))
+            {
+                writer.WriteTextString(operation);
+                writer.WriteUInt64(use);
+            }
+
+            writer.WriteEndArray();
+            writer.WriteStartArray(2 * Signers.Length);
+            foreach ((UserId user, byte[] key) in Signers)
+            {
+                writer.WriteUInt64(user.Value);
+                writer.WriteByteString(key);
+            }
+
+            writer.WriteEndArray();
+        });
 
     /// <returns>Null if the record has another format. It then permits nothing.</returns>
     public static RequestRecord? Read(ModuleRecord record)
@@ -92,13 +96,15 @@ internal sealed record RequestRecord(
                 [],
                 []
             );
-            for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray; )
+            reader.ReadStartArray();
+            while (reader.PeekState() != CborReaderState.EndArray)
             {
                 request = request with { Operations = request.Operations.Add(reader.ReadTextString()), Uses = request.Uses.Add(reader.ReadUInt64()) };
             }
 
             reader.ReadEndArray();
-            for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray; )
+            reader.ReadStartArray();
+            while (reader.PeekState() != CborReaderState.EndArray)
             {
                 request = request with { Signers = request.Signers.Add((new UserId(reader.ReadUInt64()), reader.ReadByteString())) };
             }

@@ -95,9 +95,5 @@ public sealed class AdminPasswordRequests
         return (await _committer.TryAsync(mandate, view => _requests.AddApprovals(view, request, approvals, answer), cancel)).WithoutValue();
     }
 
-    private bool HasSecondFactor(string admin)
-    {
-        Outcome<string> name = UserNames.Normalize(admin);
-        return name.IsOk && _users.Find(Role.Admin, name.Value) is { MultiFactor: true };
-    }
+    private bool HasSecondFactor(string admin) => _users.FindTyped(Role.Admin, admin) is { MultiFactor: true };
 }

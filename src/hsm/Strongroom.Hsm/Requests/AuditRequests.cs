@@ -19,7 +19,6 @@ public sealed class AuditRequests
     private readonly string _cluster;
     private readonly ClusterMode _mode;
     private readonly ClusterView _state;
-    private readonly TokenObjects _objects;
     private readonly AuditLog? _log;
     private readonly Journal _journal;
     private readonly Logins _logins;
@@ -30,7 +29,6 @@ public sealed class AuditRequests
         _mode = mode;
         _cluster = cluster;
         _state = state;
-        _objects = state.Objects;
         _log = log;
         _journal = journal;
         _logins = logins;
@@ -111,10 +109,10 @@ public sealed class AuditRequests
         ReadOnlyMemory<byte> answer
     )
     {
-        Outcome<Login> shown = _tickets.Accept(instance, ticket.Span);
-        if (!shown.IsOk)
+        Outcome<Login> accepted = _tickets.Accept(instance, ticket.Span);
+        if (!accepted.IsOk)
         {
-            return shown.Cause;
+            return accepted.Cause;
         }
 
         if (!Ed25519.Verify(instance.ToArray(), Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}"), signature.Span))
@@ -122,22 +120,18 @@ public sealed class AuditRequests
             return Refusals.BadInstanceProof;
         }
 
-        Login login = shown.Value;
+        Login login = accepted.Value;
         if (_logins.AgeOf(login) > MaxReaderAge)
         {
             return ReaderTooOld;
         }
 
-        Outcome permitted = _logins.WhyNotResumed(login) is { } ended ? ended : Permissions.Check(login, Permission.ReadAudit);
+        Outcome permitted = _logins.WhyNotResumed(login) ?? Permissions.Check(login, Permission.ReadAudit);
         if (!permitted.IsOk || !answer.IsEmpty)
         {
-            await _journal.RecordAsync(
-                Events.AuditRead.Of(
-                    new AuditSubject(login.Name, login.Role, instance, ""),
-                    permitted.Rv,
-                    permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source
-                )
-            );
+            var reader = new AuditSubject(login.Name, login.Role, instance, "");
+            string detail = permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source;
+            await _journal.RecordAsync(Events.AuditRead.Of(reader, permitted.Rv, detail));
         }
 
         return permitted;
@@ -146,7 +140,6 @@ public sealed class AuditRequests
     /// <summary>Reads the plain form of a segment, for the HSM itself, which forwards its log.</summary>
     public AuditPart? ReadOwn(uint segment, long offset) => _log?.Read(segment, compressed: false, offset);
 
-    /// <summary>Number of the last event in the log.</summary>
     public ulong LastEvent => _log?.LastSequence ?? 0;
 
     /// <summary>Whether the log has space for uses of keys. Fast enough for each request.</summary>
@@ -176,8 +169,8 @@ public sealed class AuditRequests
         try
         {
             IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(MaxSearch, cancel);
-            DateTimeOffset[] present = [.. keys.Where(key => _objects.TryGet(new ObjectHandle(key.Key), out _)).Select(key => key.Value)];
-            return new EarlierGcmUse(true, present.Length, present.DefaultIfEmpty().Max());
+            DateTimeOffset[] times = [.. keys.Where(key => _state.Objects.TryGet(new(key.Key), out _)).Select(key => key.Value)];
+            return new EarlierGcmUse(true, times.Length, times.DefaultIfEmpty().Max());
         }
         catch (Exception e) when (e is TimeoutException or IOException or AuditFormatException or InvalidDataException)
         {

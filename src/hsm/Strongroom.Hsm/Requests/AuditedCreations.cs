@@ -24,20 +24,14 @@ internal sealed class AuditedCreations(SessionTable sessions, KeyEvents events)
     {
         AuditSubject who = caller.Subject;
         Outcome<ObjectHandle> made = await RunAsync(caller, session, work);
-        Note(from);
-        if (other is { } beside)
+        ObjectHandle handle = made.IsOk ? made.Value : ObjectHandle.None;
+        events.Created(caller, kind.Of(who, made.Rv, session, mechanism, handle, from), handle);
+        if (other is { } second)
         {
-            Note(beside);
+            events.Created(caller, kind.Of(who, made.Rv, session, mechanism, handle, second), handle);
         }
 
         return made;
-
-        void Note(ObjectHandle source) =>
-            events.Created(
-                caller,
-                kind.Of(who, made.Rv, session, mechanism, made.IsOk ? made.Value : ObjectHandle.None, source),
-                made.IsOk ? made.Value : ObjectHandle.None
-            );
     }
 
     /// <summary>Runs the work if the session is valid. The caller logs the result.</summary>

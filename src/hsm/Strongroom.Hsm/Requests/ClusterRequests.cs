@@ -4,7 +4,6 @@ using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;
-using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Requests;
@@ -15,7 +14,6 @@ public sealed class ClusterRequests
     private readonly ModuleOptions _options;
     private readonly ClusterMode _mode;
     private readonly ClusterView _state;
-    private readonly UserTable _users;
     private readonly Committer _committer;
     private readonly Journal _journal;
     private readonly Logins _logins;
@@ -26,7 +24,6 @@ public sealed class ClusterRequests
         _options = options;
         _mode = mode;
         _state = state;
-        _users = state.Users;
         _committer = committer;
         _journal = journal;
         _logins = logins;
@@ -51,7 +48,7 @@ public sealed class ClusterRequests
 
     private IEnumerable<ClusterSetting> Offered => ClusterSetting.All.Where(setting => !setting.IsOfFipsMode || _mode == ClusterMode.Fips);
 
-    public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _users.IsActive, _mode, _options.FipsProvider);
+    public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _state.Users.IsActive, _mode, _options.FipsProvider);
 
     /// <summary>Counts the keys that were created or changed after a commit. For the administrator of the host, who makes backups.</summary>
     public ulong CountKeysAfter(ulong sequence) => (ulong)_state.Objects.CountKeysAfter(sequence);
@@ -88,16 +85,10 @@ public sealed class ClusterRequests
     public async ValueTask<Outcome> ChangeSettingsAsync(CallingInstance caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ClusterSettings> wanted = Changed(ClusterSettings.Default, changes);
+        Outcome<ClusterSettings> wanted = ApplyChanges(ClusterSettings.Default, changes);
         // Log only known names and values, not other text that the user has typed.
-        string? detail = wanted.IsOk
-            ? string.Join(
-                ' ',
-                ClusterSetting
-                    .All.Where(setting => changes.Any(change => change.Name == setting.Name))
-                    .Select(setting => $"{setting.Name}={setting.Show(wanted.Value)}")
-            )
-            : null;
+        var named = ClusterSetting.All.Where(setting => changes.Any(change => change.Name == setting.Name));
+        string? detail = wanted.IsOk ? string.Join(' ', named.Select(setting => $"{setting.Name}={setting.Show(wanted.Value)}")) : null;
 
         // Admins must not be asked to approve a change that will fail.
         Outcome done = _gate.CheckRole(caller, Permission.ChangeSettings).Cause
@@ -106,7 +97,7 @@ public sealed class ClusterRequests
             ?? await _gate.RunAsync(
                 caller,
                 Permission.ChangeSettings,
-                mandate => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, Changed(_state.Settings, changes).Value), cancel),
+                mandate => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, ApplyChanges(_state.Settings, changes).Value), cancel),
                 operationText: $"change the cluster's settings: {detail}"
             );
         _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
@@ -118,7 +109,7 @@ public sealed class ClusterRequests
     {
         Outcome done = await _committer.TryAsync(
             _ =>
-                _users.IsActive
+                _state.Users.IsActive
                     ? Proposal.Refuse<Outcome>(Refusals.AdminsDecide)
                     : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, (_state.Settings with { AutoJoin = true }).Write())),
             cancel
@@ -164,10 +155,8 @@ public sealed class ClusterRequests
 
     private Cause? RefuseSettings(ClusterSettings wanted)
     {
-        if (
-            (wanted.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form)
-            || (wanted.NeedsNewestForm && !_state.Membership.CanAllRead(FormRecord.OnDemand))
-        )
+        bool lacksForm = wanted.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form;
+        if (lacksForm || (wanted.NeedsNewestForm && !_state.Membership.CanAllRead(FormRecord.OnDemand)))
         {
             return Refusals.ProgramTooOld;
         }
@@ -185,12 +174,8 @@ public sealed class ClusterRequests
             return Proposal.Refuse<Outcome>(Refusals.ProgramTooOld);
         }
 
-        Change[] changes =
-        [
-            Change.Put(ClusterSettings.Path, settings.Write()),
-            .. form,
-            .. changesUnwrap ? [GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap)] : (Change[])[],
-        ];
+        Change[] unwrap = changesUnwrap ? [GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap)] : [];
+        Change[] changes = [Change.Put(ClusterSettings.Path, settings.Write()), .. form, .. unwrap];
         return RefuseSettings(wanted) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, changes);
     }
 
@@ -208,7 +193,7 @@ public sealed class ClusterRequests
         return done;
     }
 
-    private Outcome<ClusterSettings> Changed(ClusterSettings settings, IReadOnlyList<(string Name, string Value)> changes)
+    private Outcome<ClusterSettings> ApplyChanges(ClusterSettings settings, IReadOnlyList<(string Name, string Value)> changes)
     {
         foreach ((string name, string value) in changes)
         {

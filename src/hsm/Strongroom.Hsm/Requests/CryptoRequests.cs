@@ -37,8 +37,8 @@ public sealed class CryptoRequests
     /// <summary>Checks whether an operation is allowed before it starts (C_SignInit and similar functions).</summary>
     public Outcome<Verdict> Prepare(CallingInstance caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _operations.Prepare(caller, known.Value, use, mechanism, key) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _operations.Prepare(caller, open.Value, use, mechanism, key) : open.Cause;
     }
 
     /// <summary>
@@ -46,23 +46,20 @@ public sealed class CryptoRequests
     /// no permission is checked.
     /// </summary>
     public bool IsSlow(CallingInstance caller, ObjectHandle key) =>
-        (key.IsSession ? caller.Objects.TryGet(key, out HsmObject? item) : _state.Objects.TryGet(key, out item))
-        && item.KeyType switch
+        Find(caller, key) switch
         {
-            KeyType.Rsa => item.Class == ObjectClass.PrivateKey,
-            KeyType.Ec => !(item.Attributes.TryGet(AttributeType.EcParams, out ReadOnlyMemory<byte> curve) && curve.Span.SequenceEqual(EcCurve.P256.Oid)),
-            KeyType.EcEdwards => !(item.Attributes.TryGet(AttributeType.EcParams, out ReadOnlyMemory<byte> name) && RawCurve.Ed25519.IsNamedBy(name.Span)),
-            KeyType.MlDsa => true,
+            { KeyType: KeyType.Rsa, Class: ObjectClass.PrivateKey } or { KeyType: KeyType.MlDsa } => true,
+            { KeyType: KeyType.Ec } ec => !ec.Attributes.Get(AttributeType.EcParams).SequenceEqual(EcCurve.P256.Oid),
+            { KeyType: KeyType.EcEdwards } ed => !RawCurve.Ed25519.IsNamedBy(ed.Attributes.Get(AttributeType.EcParams)),
             _ => false,
         };
 
     /// <summary>Whether each use of this key uses up a context-specific login or an approval. No permission is checked.</summary>
-    public bool NeedsConsent(CallingInstance caller, ObjectHandle key) =>
-        (key.IsSession ? caller.Objects.TryGet(key, out HsmObject? item) : _state.Objects.TryGet(key, out item)) && item.NeedsConsent;
+    public bool NeedsConsent(CallingInstance caller, ObjectHandle key) => Find(caller, key) is { NeedsConsent: true };
 
     /// <summary>Returns the key of an open operation, or <see cref="ObjectHandle.None"/>.</summary>
     public static ObjectHandle KeyOfOperation(CallingInstance caller, SessionId session, Use use) =>
-        caller.Sessions.TryGetValue(session, out Session? known) ? known.KeyOf(use) : ObjectHandle.None;
+        caller.Sessions.TryGetValue(session, out Session? open) ? open.KeyOf(use) : ObjectHandle.None;
 
     /// <summary>Runs a whole operation.</summary>
     /// <param name="key">None for a digest.</param>
@@ -80,23 +77,23 @@ public sealed class CryptoRequests
         Guid? request = null
     )
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _operations.Perform(caller, known.Value, use, mechanism, key, data, signature, output, request) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _operations.Perform(caller, open.Value, use, mechanism, key, data, signature, output, request) : open.Cause;
     }
 
     /// <summary>Starts an operation in several parts. A session can have one open operation of each use.</summary>
     public Outcome<DrawnIv> Begin(CallingInstance caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _operations.Begin(caller, known.Value, use, mechanism, key) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _operations.Begin(caller, open.Value, use, mechanism, key) : open.Cause;
     }
 
     /// <summary>Processes one part.</summary>
     /// <param name="key">For C_DigestKey the key whose value is the input; else None.</param>
     public Outcome Update(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> data, ObjectHandle key, IBufferWriter<byte> output)
     {
-        Outcome<Session> known = Known(caller, session, use);
-        return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output) : known.WithoutValue();
+        Outcome<Session> open = RequireSession(caller, session, use);
+        return open.IsOk ? _operations.Update(caller, open.Value, use, data, key, output) : open.WithoutValue();
     }
 
     /// <summary>Ends an operation in several parts.</summary>
@@ -107,20 +104,20 @@ public sealed class CryptoRequests
     /// <returns>Whether the client must send all input again. It then gets the output.</returns>
     public Outcome<bool> FinishPass(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
-        Outcome<Session> known = Known(caller, session, use);
-        return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output) : known.Cause;
+        Outcome<Session> open = RequireSession(caller, session, use);
+        return open.IsOk ? _operations.Finish(caller, open.Value, use, signature, output) : open.Cause;
     }
 
     /// <summary>Drops an operation in several parts. It succeeds even if no such operation is open.</summary>
     public Outcome Cancel(CallingInstance caller, SessionId session, Use use)
     {
-        Outcome<Session> known = Known(caller, session, use);
-        if (known.IsOk)
+        Outcome<Session> open = RequireSession(caller, session, use);
+        if (open.IsOk)
         {
-            known.Value.Drop(use);
+            open.Value.Drop(use);
         }
 
-        return known.WithoutValue();
+        return open.WithoutValue();
     }
 
     /// <summary>C_GenerateRandom.</summary>
@@ -158,14 +155,15 @@ public sealed class CryptoRequests
         return permitted;
     }
 
-    private MechanismDetail Describe(Mechanism mechanism) =>
-        mechanism.IsPkcs1Decryption(Use.Decrypt) && !_state.Settings.Pkcs1Decryption
-            ? mechanism.Detail with
-            {
-                Flags = mechanism.Detail.Flags & ~(ulong)(MechanismFlags.Decrypt | MechanismFlags.Unwrap),
-            }
-            : mechanism.Detail;
+    private HsmObject? Find(CallingInstance caller, ObjectHandle key) => key.IsSession ? caller.Objects.Find(key) : _state.Objects.Find(key);
 
-    private Outcome<Session> Known(CallingInstance caller, SessionId session, Use use) =>
+    private MechanismDetail Describe(Mechanism mechanism)
+    {
+        MechanismDetail detail = mechanism.Detail;
+        bool isOff = mechanism.IsPkcs1Decryption(Use.Decrypt) && !_state.Settings.Pkcs1Decryption;
+        return isOff ? detail with { Flags = detail.Flags & ~(ulong)(MechanismFlags.Decrypt | MechanismFlags.Unwrap) } : detail;
+    }
+
+    private Outcome<Session> RequireSession(CallingInstance caller, SessionId session, Use use) =>
         UseRules.Of(use) is null ? Refusals.UseUnknown : _sessions.Require(caller, session);
 }

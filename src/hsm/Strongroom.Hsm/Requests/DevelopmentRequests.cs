@@ -24,7 +24,7 @@ public sealed class DevelopmentRequests
     private readonly Journal _journal;
 
     // By user: a MAC of the password and the hash that matched last. Verifying a hash would take longer than the rest of a reset.
-    private readonly ConcurrentDictionary<string, byte[]> _matched = new();
+    private readonly ConcurrentDictionary<string, byte[]> _lastMatches = new();
 
     internal DevelopmentRequests(string cluster, ClusterView state, Committer committer, Accounts accounts, Journal journal)
     {
@@ -73,35 +73,33 @@ public sealed class DevelopmentRequests
             return done;
         }
 
-        List<UserRecord> kept = [await UserAsync(Role.Admin, UserNames.FirstAdmin, split.Value.Password, cancel)];
-        List<string> gone = [.. _state.Objects.Handles.Select(ObjectRecord.PathOf)];
+        List<UserRecord> remaining = [await FindOrCreateUserAsync(Role.Admin, UserNames.FirstAdmin, split.Value.Password, cancel)];
+        List<string> deletedPaths = [.. _state.Objects.Handles.Select(ObjectRecord.PathOf)];
         if (role == Role.CryptoUser)
         {
-            kept.Add(await UserAsync(role, split.Value.Name, split.Value.Password, cancel));
-            gone.AddRange(_state.Kms.Deletions.Keys.Select(KmsRecords.PathOfEnd));
+            remaining.Add(await FindOrCreateUserAsync(role, split.Value.Name, split.Value.Password, cancel));
+            deletedPaths.AddRange(_state.Kms.Deletions.Keys.Select(KmsRecords.PathOfEnd));
         }
 
-        gone.AddRange(_state.Users.All.Select(user => user.Path).Except(kept.Select(user => user.Path)));
-        IEnumerable<Change> written = kept.Except(_state.Users.All).Select(user => Change.Put(user.Path, user.Write()));
-        foreach (Change[] some in written.Concat(gone.Select(Change.Delete)).Chunk(Committer.ChangesPerProposal))
+        deletedPaths.AddRange(_state.Users.All.Select(user => user.Path).Except(remaining.Select(user => user.Path)));
+        IEnumerable<Change> written = remaining.Except(_state.Users.All).Select(user => Change.Put(user.Path, user.Write()));
+        foreach (Change[] batch in written.Concat(deletedPaths.Select(Change.Delete)).Chunk(Committer.ChangesPerProposal))
         {
-            done = done.IsOk ? await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, some), cancel) : done;
+            done = done.IsOk ? await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, batch), cancel) : done;
         }
 
         _state.TokenLabel = label;
-        if (gone.Count > 0 || role == Role.Admin)
+        if (deletedPaths.Count > 0 || role == Role.Admin)
         {
-            _journal.Management(
-                caller,
-                Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, $"emptied in development mode: {gone.Count} records")
-            );
+            string detail = $"emptied in development mode: {deletedPaths.Count} records";
+            _journal.Management(caller, Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, detail));
         }
 
         return done;
     }
 
     // Returns the present record if it is like a new one.
-    private async ValueTask<UserRecord> UserAsync(Role role, string name, ReadOnlyMemory<byte> password, CancellationToken cancel)
+    private async ValueTask<UserRecord> FindOrCreateUserAsync(Role role, string name, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
         UserRecord? user = _state.Users.Find(role, name);
         if (user is { Failures: 0, Locked: false, TokenKey.IsEmpty: true })
@@ -109,13 +107,13 @@ public sealed class DevelopmentRequests
             byte[] mac = new byte[32];
             ReadOnlyMemory<byte> hash = user.PasswordHash;
             HmacSha256.Compute(hash.Span, password.Span, mac);
-            if (mac.AsSpan().SequenceEqual(_matched.GetValueOrDefault(user.Path)) || await PasswordHash.VerifyAsync(password, hash, cancel))
+            if (mac.AsSpan().SequenceEqual(_lastMatches.GetValueOrDefault(user.Path)) || await PasswordHash.VerifyAsync(password, hash, cancel))
             {
-                _matched[user.Path] = mac;
+                _lastMatches[user.Path] = mac;
                 return user;
             }
         }
 
-        return new UserRecord(user?.Id ?? Accounts.DrawId(), name, role, await _accounts.HashAsync(password, cancel), Accounts.Draw());
+        return new UserRecord(user?.Id ?? Accounts.DrawId(), name, role, await _accounts.HashAsync(password, cancel), RandomNumber.Draw());
     }
 }

@@ -29,7 +29,7 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
             caller,
             Permission.ManageKmsServers,
             async mandate => IsName(name) ? await change(mandate) : badName,
-            new NamedOperation(Approved(kind.Operation), name, Role.None) { Key = key }
+            new NamedOperation(ApprovedOperationOf(kind.Operation), name, Role.None) { Key = key }
         );
         journal.Management(caller, kind.Of(who, done.Rv, done.IsOk ? detail : null));
         return done;
@@ -38,7 +38,7 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
     /// <summary>Whether a server or cluster may have this name.</summary>
     public static bool IsName(string name) => NameForm().IsMatch(name);
 
-    private static ApprovedOperation Approved(AuditOperation operation) =>
+    private static ApprovedOperation ApprovedOperationOf(AuditOperation operation) =>
         operation switch
         {
             AuditOperation.EnrolKmsServer => ApprovedOperation.EnrolKmsServer,

@@ -19,7 +19,7 @@ internal static class FormerHsms
         {
             if (head.Cluster != cluster)
             {
-                former.RemoveAll(one => one.Hsm == head.Hsm); // A clone inherits the records of its source.
+                former.RemoveAll(entry => entry.Hsm == head.Hsm); // A clone inherits the records of its source.
             }
             else if (!membership.Members.ContainsKey(head.Hsm) && !removals.Contains(head.Hsm))
             {
@@ -27,6 +27,6 @@ internal static class FormerHsms
             }
         }
 
-        return [.. former.OrderBy(one => one.Hsm, StringComparer.Ordinal)];
+        return [.. former.OrderBy(entry => entry.Hsm, StringComparer.Ordinal)];
     }
 }

@@ -31,12 +31,13 @@ public sealed class JobRequests
             return away.Cause;
         }
 
-        return Find() is { } arguments ? (arguments, new Mandate(Refuse)) : Unapproved;
+        return FindArguments() is { } arguments ? (arguments, new Mandate(Refuse)) : Unapproved;
 
-        JsonNode? Find() =>
-            _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + name)?.Content.Span.SequenceEqual(content.Span) == true ? _rules.FindApproved(name) : null;
+        JsonNode? FindArguments() => IsUnchanged() ? _rules.FindApproved(name) : null;
 
-        Cause? Refuse(ISealedView view) => view.Version(JobRules.MarkPrefix + name) is null || Find() is null ? Unapproved : null;
+        bool IsUnchanged() => _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + name)?.Content.Span.SequenceEqual(content.Span) == true;
+
+        Cause? Refuse(ISealedView view) => view.Version(JobRules.MarkPrefix + name) is null || FindArguments() is null ? Unapproved : null;
     }
 
     /// <summary>Records that the holders of both sets have shown their shares to this HSM, to replace one by the other.</summary>

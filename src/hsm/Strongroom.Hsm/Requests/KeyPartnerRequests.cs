@@ -131,12 +131,8 @@ public sealed class KeyPartnerRequests
         Outcome permitted = _ring.Admit(caller);
         Cause? refusal = permitted.Cause ?? (_isDevelopment ? Refusals.KeyPartnerInDevelopment : null);
         Outcome<(ReceivedKey Key, KeyPartner From)> received = refusal is null ? _post.Receive(parcel) : refusal;
-        _journal.Management(
-            caller,
-            Events.ReceiveKeyTokens,
-            received.IsOk ? $"{new KmsCall(request, received.Value.Key.Id)} from {received.Value.From.Name}" : $"request {request:D}",
-            received.Rv
-        );
+        string detail = received.IsOk ? $"{new KmsCall(request, received.Value.Key.Id)} from {received.Value.From.Name}" : $"request {request:D}";
+        _journal.Management(caller, Events.ReceiveKeyTokens, detail, received.Rv);
         return received.IsOk ? received.Value.Key : received.Cause;
     }
 
@@ -173,9 +169,9 @@ public sealed class KeyPartnerRequests
                     return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);
                 }
 
-                if (_post.Find(partner.Key) is { } known)
+                if (_post.Find(partner.Key) is { } enrolled)
                 {
-                    return Proposal.Refuse(known.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);
+                    return Proposal.Refuse(enrolled.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);
                 }
 
                 if (_state.Kms.Partners.ContainsKey(partner.Name))

@@ -46,40 +46,21 @@ public sealed class KeyRequests
         _operations = operations;
     }
 
-    /// <summary>C_GenerateKey. Only the owner can use the key, and no approvals are needed.</summary>
+    /// <summary>C_GenerateKey. By default, only the owner can use the key, without approvals.</summary>
     public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
         CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
         RawAttribute[] template,
-        CancellationToken cancel
-    ) => GenerateAsync(caller, session, creation, mechanism, template, KeyTerms.None, cancel);
-
-    public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
-        CallingInstance caller,
-        SessionId session,
-        CreationNumber creation,
-        MechanismCall mechanism,
-        RawAttribute[] template,
-        KeyTerms terms,
-        CancellationToken cancel
+        CancellationToken cancel,
+        KeyTerms? terms = null
     ) =>
         _creations.MakeAsync(caller, session, Events.GenerateKey, mechanism.Number, ObjectHandle.None, () =>
-            _maker.GenerateAsync(caller, session, creation, mechanism, template, terms, cancel)
+            _maker.GenerateAsync(caller, session, creation, mechanism, template, terms ?? KeyTerms.None, cancel)
         );
 
-    /// <summary>C_GenerateKeyPair. Only the owner can use the private key, and no approvals are needed.</summary>
-    public ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
-        CallingInstance caller,
-        SessionId session,
-        CreationNumber creation,
-        MechanismCall mechanism,
-        RawAttribute[] publicTemplate,
-        RawAttribute[] privateTemplate,
-        CancellationToken cancel
-    ) => GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, KeyTerms.None, cancel);
-
+    /// <summary>C_GenerateKeyPair. By default, only the owner can use the private key, without approvals.</summary>
     public async ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
         CallingInstance caller,
         SessionId session,
@@ -87,13 +68,13 @@ public sealed class KeyRequests
         MechanismCall mechanism,
         RawAttribute[] publicTemplate,
         RawAttribute[] privateTemplate,
-        KeyTerms terms,
-        CancellationToken cancel
+        CancellationToken cancel,
+        KeyTerms? terms = null
     )
     {
         AuditSubject who = caller.Subject;
         Outcome<KeyPairHandles> made = await _creations.RunAsync(caller, session, () =>
-            _maker.GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, terms, cancel)
+            _maker.GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, terms ?? KeyTerms.None, cancel)
         );
         KeyPairHandles pair = made.IsOk ? made.Value : default;
         _creations.Events.Created(
@@ -107,11 +88,11 @@ public sealed class KeyRequests
 
     public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall mechanism, ObjectHandle wrappingKey, ObjectHandle key)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _operations.Wrap(caller, session, mechanism, wrappingKey, key) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _operations.Wrap(caller, session, mechanism, wrappingKey, key) : open.Cause;
     }
 
-    /// <summary>C_UnwrapKey. Only the owner can use the key, and no approvals are needed.</summary>
+    /// <summary>C_UnwrapKey. By default, only the owner can use the key, without approvals.</summary>
     public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
         CallingInstance caller,
         SessionId session,
@@ -120,22 +101,11 @@ public sealed class KeyRequests
         ObjectHandle unwrappingKey,
         ReadOnlyMemory<byte> wrapped,
         RawAttribute[] template,
-        CancellationToken cancel
-    ) => UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, KeyTerms.None, cancel);
-
-    public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
-        CallingInstance caller,
-        SessionId session,
-        CreationNumber creation,
-        MechanismCall mechanism,
-        ObjectHandle unwrappingKey,
-        ReadOnlyMemory<byte> wrapped,
-        RawAttribute[] template,
-        KeyTerms terms,
-        CancellationToken cancel
+        CancellationToken cancel,
+        KeyTerms? terms = null
     ) =>
         _creations.MakeAsync(caller, session, Events.UnwrapKey, mechanism.Number, unwrappingKey, () =>
-            _maker.UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, terms, cancel)
+            _maker.UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, terms ?? KeyTerms.None, cancel)
         );
 
     public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
@@ -163,20 +133,20 @@ public sealed class KeyRequests
         AuditSubject who = caller.Subject;
         ObjectHandle name = ObjectHandle.None;
         Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out name);
-        Note(Events.DeriveKey, baseKey);
+        Log(Events.DeriveKey, baseKey);
         if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
         {
-            Note(Events.DeriveKey, other);
+            Log(Events.DeriveKey, other);
         }
 
         if (secret.IsOk)
         {
-            Note(Events.ReadSecretValue, ObjectHandle.None);
+            Log(Events.ReadSecretValue, ObjectHandle.None);
         }
 
         return secret;
 
-        void Note(MechanismEvent kind, ObjectHandle source) =>
+        void Log(MechanismEvent kind, ObjectHandle source) =>
             _journal.Management(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? name : ObjectHandle.None, source));
     }
 
@@ -221,14 +191,14 @@ public sealed class KeyRequests
     public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        return NoteShare(caller, who, Events.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
+        return LogShare(caller, who, Events.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
     }
 
     /// <summary>Ends a crypto-user's right to use a key. For the key's owner. The user's next request is refused, even in an open session.</summary>
     public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        return NoteShare(caller, who, Events.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
+        return LogShare(caller, who, Events.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
     }
 
     /// <summary>Returns who owns and who may use a key. For every user who can see the key.</summary>
@@ -238,18 +208,17 @@ public sealed class KeyRequests
     /// <param name="nonce">Chosen by the caller; may be empty.</param>
     public Outcome<byte[]> WriteStatement(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<byte> nonce, string version)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        Outcome<byte[]> statement = known.IsOk
+        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<byte[]> statement = open.IsOk
             ? _statements.Write(caller, handle, new KeyStatements.Setting(_options.Cluster, _options.Hsm, _mode, version, _options.Clock.GetUtcNow()), nonce)
-            : known.Cause;
+            : open.Cause;
         _journal.Management(caller, Events.AttestKey.Of(caller.Subject, statement.Rv, handle, session: session));
         return statement;
     }
 
-    private Outcome NoteShare(CallingInstance caller, AuditSubject who, KeyUserEvent kind, ObjectHandle key, string user, Outcome done)
+    private Outcome LogShare(CallingInstance caller, AuditSubject who, KeyUserEvent kind, ObjectHandle key, string user, Outcome done)
     {
-        string? known = _users.NameForAudit(user, Role.CryptoUser);
-        _journal.Management(caller, kind.Of(who, done.Rv, key, known, Role.CryptoUser));
+        _journal.Management(caller, kind.Of(who, done.Rv, key, _users.NameForAudit(user, Role.CryptoUser), Role.CryptoUser));
         return done;
     }
 }

@@ -18,7 +18,6 @@ public sealed partial class KeyTokenRequests
     /// refused permanently. If several messages arrive in any order, the one with the highest version takes effect.
     /// </summary>
     /// <param name="caller">A KMS server.</param>
-    /// <param name="call">The key and the request.</param>
     /// <param name="days">The waiting period in days; 0 cancels the deletion.</param>
     /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
     public async ValueTask<Outcome> SetEndAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
@@ -26,10 +25,10 @@ public sealed partial class KeyTokenRequests
         Outcome done = days is not 0 and (< MinWait or > MaxWait) ? Refusals.KmsWait : _ring.Admit(caller);
         if (done.IsOk)
         {
-            done = await _committer.TryAsync(view => Judge(view, call.Key, days, version), cancel);
+            done = await _committer.TryAsync(view => ProposeDeletion(view, call.Key, days, version), cancel);
         }
 
-        NoteManagement(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call, done.Rv);
+        LogManagement(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call, done.Rv);
         return done;
     }
 
@@ -37,6 +36,7 @@ public sealed partial class KeyTokenRequests
     /// <returns>When the key is deleted.</returns>
     public async ValueTask<Outcome<DateTimeOffset>> ScheduleEndAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
+        // 0 would cancel the deletion. -1 is refused as a waiting period.
         Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, null, cancel);
         return done.IsOk ? _ring.EndOf(call.Key) ?? _clock.Wall : done.Cause;
     }
@@ -60,14 +60,16 @@ public sealed partial class KeyTokenRequests
             : permitted.Cause;
     }
 
-    private Proposal<Outcome> Judge(ISealedView view, KmsKeyId key, int days, ulong? version)
+    private Proposal<Outcome> ProposeDeletion(ISealedView view, KmsKeyId key, int days, ulong? version)
     {
         string path = KmsRecords.PathOfEnd(key.ToString());
-        ScheduledDeletion? known = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
-        bool isEnding = known is { IsCancelled: false };
-        if (version is null ? isEnding == days > 0 : version <= known?.Version)
+        ScheduledDeletion? scheduled = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
+        bool isEnding = scheduled is { IsCancelled: false };
+        bool keepsState = isEnding == (days > 0);
+        bool isKnownOrOutdated = version is null ? keepsState : version <= scheduled?.Version;
+        if (isKnownOrOutdated)
         {
-            return Proposal.Refuse(Outcome.Ok); // already known, or outdated
+            return Proposal.Refuse(Outcome.Ok);
         }
 
         if (isEnding && _ring.HasEnded(key))
@@ -75,13 +77,13 @@ public sealed partial class KeyTokenRequests
             return Proposal.Refuse<Outcome>(days == 0 ? Refusals.KmsKeyEnded : Outcome.Ok);
         }
 
-        var deletion = new ScheduledDeletion(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? known?.Version ?? 0, IsCancelled: days == 0);
+        var deletion = new ScheduledDeletion(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? scheduled?.Version ?? 0, IsCancelled: days == 0);
         if (_state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds)
         {
             return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
         }
 
-        if (isEnding == days > 0)
+        if (keepsState)
         {
             return Proposal.Refuse(Outcome.Ok);
         }

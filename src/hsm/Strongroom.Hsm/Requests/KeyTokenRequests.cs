@@ -66,7 +66,7 @@ public sealed partial class KeyTokenRequests
     }
 
     /// <summary>Returns the first key under which the KMS encrypts its own records. Metadata keys are the only keys that leave the HSM.</summary>
-    public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => Noted(caller, Events.GetMetadataKey, null, () =>
+    public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => RunLogged(caller, Events.GetMetadataKey, null, () =>
         {
             using SecretBuffer key = _secrets.Derive("metadata");
             output.Write(key.Span);
@@ -78,7 +78,7 @@ public sealed partial class KeyTokenRequests
     {
         // The epochs are listed before the caller is checked. So an identity never gets the key of an epoch from after its withdrawal.
         ulong[] epochs = MetadataEpochs(newest);
-        return Noted(caller, Events.GetMetadataKey, null, () =>
+        return RunLogged(caller, Events.GetMetadataKey, null, () =>
         {
             foreach (ulong epoch in epochs)
             {
@@ -119,7 +119,7 @@ public sealed partial class KeyTokenRequests
 
     /// <summary>Creates a key. For RSA this takes tenths of a second.</summary>
     public Outcome<MadeToken> Make(CallingInstance caller, KmsCall call, string spec, string usage) =>
-        Noted(caller, Events.MakeKeyToken, call, () => _maker.Make(call.Key, spec, usage));
+        RunLogged(caller, Events.MakeKeyToken, call, () => _maker.Make(call.Key, spec, usage));
 
     /// <summary>Encrypts with a symmetric key.</summary>
     /// <param name="context">The encryption context in its canonical form.</param>
@@ -135,7 +135,7 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte>? data,
         int draw,
         IBufferWriter<byte>? revealed
-    ) => With<ReadOnlyMemory<byte>>(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key =>
+    ) => UseToken<ReadOnlyMemory<byte>>(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key =>
         {
             if (!IsSymmetric(key))
             {
@@ -166,18 +166,26 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> context,
         string spec,
         IBufferWriter<byte>? revealed
-    ) => With(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key => !IsSymmetric(key) || KeySpec.Find(spec) is not { Class: ObjectClass.PrivateKey } kind
-                ? Refusals.KmsKeySpec
-                : _maker
-                    .Find(spec, kind.Row.Usages.First())
-                    .Then(allowed =>
-                    {
-                        using KeyMaterial pair = _ring.Pairs.Take(allowed);
-                        using SecretBuffer encoded = pair.EncodeForWrapping().Value;
-                        revealed?.Write(encoded.Span);
-                        return (Outcome<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)>)
-                            (KmsCiphertext.Seal(key, context.Span, encoded.Span), KeyTokenMaker.PublicKeyOf(pair));
-                    }));
+    ) => UseToken<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)>(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key =>
+        {
+            if (!IsSymmetric(key) || KeySpec.Find(spec) is not { Class: ObjectClass.PrivateKey } kind)
+            {
+                return Refusals.KmsKeySpec;
+            }
+
+            var allowed = _maker.Find(spec, kind.Row.Usages.First());
+            if (!allowed.IsOk)
+            {
+                return allowed.Cause;
+            }
+
+            using KeyMaterial pair = _ring.Pairs.Take(allowed.Value);
+            using SecretBuffer encoded = pair.EncodeForWrapping().Value;
+            revealed?.Write(encoded.Span);
+            ReadOnlyMemory<byte> ciphertext = KmsCiphertext.Seal(key, context.Span, encoded.Span);
+            ReadOnlyMemory<byte> publicKey = KeyTokenMaker.PublicKeyOf(pair);
+            return (ciphertext, publicKey);
+        });
 
     /// <summary>Decrypts a ciphertext of <see cref="Seal"/>.</summary>
     public Outcome Open(
@@ -188,15 +196,11 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> ciphertext,
         IBufferWriter<byte> output
     ) =>
-        With(caller, Opening, call, token, KeySpec.EncryptDecrypt, key => Opened(key, context, ciphertext)
-                    .Then(data =>
-                    {
-                        using (data)
-                        {
-                            output.Write(data.Span);
-                            return (Outcome<bool>)true;
-                        }
-                    }))
+        UseDecrypted<bool>(caller, call, token, context, ciphertext, data =>
+            {
+                output.Write(data.Span);
+                return true;
+            })
             .WithoutValue();
 
     /// <summary>Decrypts data and encrypts it again with another key or context. The data does not leave the HSM.</summary>
@@ -209,18 +213,14 @@ public sealed partial class KeyTokenRequests
         KmsKeyId to,
         ReadOnlyMemory<byte> toToken,
         ReadOnlyMemory<byte> toContext
-    ) => With(caller, Opening, source, token, KeySpec.EncryptDecrypt, key => Opened(key, context, ciphertext)
-                .Then(data =>
-                {
-                    using (data)
-                    {
-                        return With(caller, Sealing, source with { Key = to }, toToken, KeySpec.EncryptDecrypt, target =>
-                            IsSymmetric(target)
-                                ? (ReadOnlyMemory<byte>)KmsCiphertext.Seal(target, toContext.Span, data.Span)
-                                : (Outcome<ReadOnlyMemory<byte>>)Refusals.KmsAlgorithm
-                        );
-                    }
-                }));
+    ) =>
+        UseDecrypted(caller, source, token, context, ciphertext, data =>
+            UseToken<ReadOnlyMemory<byte>>(caller, Sealing, source with { Key = to }, toToken, KeySpec.EncryptDecrypt, target =>
+                IsSymmetric(target)
+                    ? (ReadOnlyMemory<byte>)KmsCiphertext.Seal(target, toContext.Span, data.Span)
+                    : (Outcome<ReadOnlyMemory<byte>>)Refusals.KmsAlgorithm
+            )
+        );
 
     /// <summary>Signs, verifies, encrypts, decrypts or computes a shared secret, with an asymmetric key or an HMAC key.</summary>
     /// <param name="algorithm">The name of the algorithm in AWS's API.</param>
@@ -237,19 +237,22 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> signature,
         IBufferWriter<byte> output
     ) =>
-        With(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, null, key =>
+        UseToken<bool>(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, null, key =>
             {
-                Outcome done = KeyAlgorithm.Find(algorithm, key, use) is { } known
-                    ? (known.MechanismOf(isDigest) is { } same ? _fips.Refuse(use, same, key.Key, data.Span) : null)
-                        ?? known.Run(use, key.Key, isDigest, data.Span, signature.Span, output)
-                    : Refusals.KmsAlgorithm;
-                return done.IsOk ? true : (Outcome<bool>)done.Cause;
+                if (KeyAlgorithm.Find(algorithm, key, use) is not { } found)
+                {
+                    return Refusals.KmsAlgorithm;
+                }
+
+                Cause? refusal = found.MechanismOf(isDigest) is { } equivalent ? _fips.Refuse(use, equivalent, key.Key, data.Span) : null;
+                Outcome done = refusal ?? found.Run(use, key.Key, isDigest, data.Span, signature.Span, output);
+                return done.IsOk ? true : done.Cause;
             })
             .WithoutValue();
 
     /// <summary>Returns a new public key, with which a customer wraps key material to import it.</summary>
     public Outcome<ImportKey> BeginImport(CallingInstance caller, KmsCall call, string wrappingSpec) =>
-        Noted(caller, Events.BeginKeyImport, call, () => _maker.BeginImport(call.Key, wrappingSpec));
+        RunLogged(caller, Events.BeginKeyImport, call, () => _maker.BeginImport(call.Key, wrappingSpec));
 
     /// <summary>Imports wrapped key material. Only an HSM for tests also takes material that is not wrapped.</summary>
     public Outcome<MadeToken> FinishImport(
@@ -262,7 +265,7 @@ public sealed partial class KeyTokenRequests
         string usage,
         bool isForTests
     ) =>
-        Noted(caller, Events.FinishKeyImport, call, () =>
+        RunLogged(caller, Events.FinishKeyImport, call, () =>
             algorithm == KeyTokenMaker.NotWrapped && !isForTests
                 ? Refusals.KmsImportNotWrapped
                 : _maker.FinishImport(call.Key, importToken, algorithm, wrapped, spec, usage)
@@ -285,31 +288,21 @@ public sealed partial class KeyTokenRequests
     public async ValueTask<Outcome<ulong>> KeepFromAsync(CallingInstance caller, ulong oldest, CancellationToken cancel)
     {
         Outcome done = _ring.Admit(caller);
-        if (
-            done.IsOk
-            && caller.Server is { } server
-            && oldest > 0
-            && _state.Kms.Renewals.GetValueOrDefault(server.Name) != oldest
-            && _state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs
-        )
+        string? server = done.IsOk ? caller.Server?.Name : null;
+        bool isNewReport = server is not null && oldest > 0 && _state.Kms.Renewals.GetValueOrDefault(server) != oldest;
+        if (isNewReport && _state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs)
         {
             done =
-                oldest > _state.Kms.SealingEpoch
-                    ? Refusals.KmsEpochUnknown
-                    : await _committer.TryAsync(
-                        view =>
-                            view.Version(KmsRecords.PathOfServer(server.Name)) is null
-                                ? Proposal.Refuse<Outcome>(Refusals.NotAKmsServer)
-                                : Proposal.Write(
-                                    Outcome.Ok,
-                                    Change.Put(KmsRecords.PathOfRenewal(server.Name), KmsRecords.Write(new Renewal(server.Name, oldest)))
-                                ),
-                        cancel
-                    );
+                oldest > _state.Kms.SealingEpoch ? Refusals.KmsEpochUnknown : await _committer.TryAsync(view => ProposeRenewal(view, server!, oldest), cancel);
         }
 
         return done.IsOk ? _state.Kms.SealingEpoch : done.Cause;
     }
+
+    private static Proposal<Outcome> ProposeRenewal(ISealedView view, string server, ulong oldest) =>
+        view.Version(KmsRecords.PathOfServer(server)) is null
+            ? Proposal.Refuse<Outcome>(Refusals.NotAKmsServer)
+            : Proposal.Write(Outcome.Ok, Change.Put(KmsRecords.PathOfRenewal(server), KmsRecords.Write(new Renewal(server, oldest))));
 
     private ulong[] MetadataEpochs(ulong newest) =>
         [
@@ -321,18 +314,34 @@ public sealed partial class KeyTokenRequests
 
     private static bool IsSymmetric(KeyToken key) => key.Key is SecretKey;
 
-    private static Outcome<SecretBuffer> Opened(KeyToken key, ReadOnlyMemory<byte> context, ReadOnlyMemory<byte> ciphertext)
-    {
-        if (!IsSymmetric(key))
+    // The plaintext is cleared after the work.
+    private Outcome<T> UseDecrypted<T>(
+        CallingInstance caller,
+        KmsCall call,
+        ReadOnlyMemory<byte> token,
+        ReadOnlyMemory<byte> context,
+        ReadOnlyMemory<byte> ciphertext,
+        Func<SecretBuffer, Outcome<T>> work
+    ) => UseToken<T>(caller, Opening, call, token, KeySpec.EncryptDecrypt, key =>
         {
-            return Refusals.KmsAlgorithm;
-        }
+            if (!IsSymmetric(key))
+            {
+                return Refusals.KmsAlgorithm;
+            }
 
-        return KmsCiphertext.Open(key, context.Span, ciphertext.Span) is { } data ? data : Refusals.KmsCiphertext;
-    }
+            using SecretBuffer? data = KmsCiphertext.Open(key, context.Span, ciphertext.Span);
+            return data is null ? Refusals.KmsCiphertext : work(data);
+        });
 
     // Uses the key of a token, and counts and logs the result.
-    private Outcome<T> With<T>(CallingInstance caller, TokenUse use, KmsCall call, ReadOnlyMemory<byte> token, string? usage, Func<KeyToken, Outcome<T>> work)
+    private Outcome<T> UseToken<T>(
+        CallingInstance caller,
+        TokenUse use,
+        KmsCall call,
+        ReadOnlyMemory<byte> token,
+        string? usage,
+        Func<KeyToken, Outcome<T>> work
+    )
     {
         long began = Stopwatch.GetTimestamp();
         Outcome<KeyToken> key = _ring.Use(caller, call.Key, token, usage);
@@ -355,23 +364,23 @@ public sealed partial class KeyTokenRequests
         return done;
     }
 
-    private Outcome<T> Noted<T>(CallingInstance caller, DetailEvent kind, KmsCall call, Func<Outcome<T>> work)
+    private Outcome<T> RunLogged<T>(CallingInstance caller, DetailEvent kind, KmsCall call, Func<Outcome<T>> work)
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome<T> done = permitted.IsOk ? work() : permitted.Cause;
-        NoteManagement(caller, kind, call, done.Rv);
+        LogManagement(caller, kind, call, done.Rv);
         return done;
     }
 
-    private Outcome Noted(CallingInstance caller, DetailEvent kind, KmsCall? call, Func<Outcome> work)
+    private Outcome RunLogged(CallingInstance caller, DetailEvent kind, KmsCall? call, Func<Outcome> work)
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome done = permitted.IsOk ? work() : permitted;
-        NoteManagement(caller, kind, call, done.Rv);
+        LogManagement(caller, kind, call, done.Rv);
         return done;
     }
 
-    private void NoteManagement(CallingInstance caller, DetailEvent kind, KmsCall? call, Rv result) =>
+    private void LogManagement(CallingInstance caller, DetailEvent kind, KmsCall? call, Rv result) =>
         _journal.Management(caller, kind.Of(caller.Subject, result, call?.ToString()));
 
     /// <summary>A use of a token's key, as the audit log and the metrics name it.</summary>

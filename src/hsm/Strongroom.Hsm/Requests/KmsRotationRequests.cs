@@ -91,9 +91,8 @@ public sealed class KmsRotationRequests
                 return Proposal.Refuse<Outcome>(Refusals.KmsRotationDays);
             }
 
-            return RotationIn(view).Days == (int)days
-                ? Proposal.Refuse(Outcome.Ok)
-                : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
+            DependOnRotation(view);
+            return Current.Days == (int)days ? Proposal.Refuse(Outcome.Ok) : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
         }
     }
 
@@ -116,7 +115,7 @@ public sealed class KmsRotationRequests
         }
 
         // The rotation is read before the epoch, so that the epoch is never the older one.
-        ulong known = Current.Reached;
+        ulong storedEpoch = Current.Reached;
         if (!done.IsOk)
         {
             return done.Cause;
@@ -127,7 +126,7 @@ public sealed class KmsRotationRequests
             return Refusals.NotAKmsServer;
         }
 
-        return new RotationOrders(_state.Kms.MetadataEpoch, known, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
+        return new RotationOrders(_state.Kms.MetadataEpoch, storedEpoch, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
     }
 
     /// <summary>Confirms the caller's own key as the server's only identity. Enrols another key as its next identity, if one is due.</summary>
@@ -180,11 +179,10 @@ public sealed class KmsRotationRequests
     private EnrolledKmsServer? Find(ISealedView view, string name) =>
         view.Version(KmsRecords.PathOfServer(name)) is null ? null : _state.Kms.Servers.GetValueOrDefault(name);
 
-    private MetadataRotation RotationIn(ISealedView view)
+    private void DependOnRotation(ISealedView view)
     {
         view.Version(KmsRecords.PathOfRotation);
         view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
-        return Current;
     }
 
     // Makes and logs a change for a KMS server, if it is still enrolled in the transaction.
@@ -202,7 +200,7 @@ public sealed class KmsRotationRequests
             done = await _committer.TryAsync(
                 view =>
                 {
-                    RotationIn(view);
+                    DependOnRotation(view);
                     return _state.Kms.ServerWith(caller.Instance) is { } server && Find(view, server.Name) is not null
                         ? change(server)
                         : Proposal.Refuse<Outcome>(Refusals.NotAKmsServer);

@@ -103,7 +103,6 @@ public sealed class KmsServerRequests
 
     /// <summary>Enrols a server. Or withdraws it, and orders a new metadata key in the same commit. A change that is already made needs no approval.</summary>
     /// <param name="key">Null to withdraw the server.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
     public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
@@ -135,7 +134,6 @@ public sealed class KmsServerRequests
     /// whole statement.
     /// </summary>
     /// <param name="statement">What is approved, in one line.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     /// <returns>The proof of the approval for the KMS.</returns>
     public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(
         string statement,
@@ -177,14 +175,10 @@ public sealed class KmsServerRequests
                     return Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
                 }
 
-                return Proposal.Write(
-                    Outcome.Ok,
-                    [
-                        Change.Delete(KmsRecords.PathOfServer(name)),
-                        .. view.Version(KmsRecords.PathOfRenewal(name)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfRenewal(name))],
-                        .. replacesKey ? (Change[])[Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [],
-                    ]
-                );
+                string renewalPath = KmsRecords.PathOfRenewal(name);
+                Change[] renewal = view.Version(renewalPath) is null ? [] : [Change.Delete(renewalPath)];
+                Change[] newKey = replacesKey ? [Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [];
+                return Proposal.Write(Outcome.Ok, [Change.Delete(KmsRecords.PathOfServer(name)), .. renewal, .. newKey]);
             },
             cancel
         );

@@ -58,8 +58,15 @@ public sealed class LoginRequests
         string address = ""
     )
     {
-        byte[] proven = [.. "strongroom attach v1\0"u8, .. challenge, .. Encoding.UTF8.GetBytes(_options.Cluster), 0, .. Encoding.UTF8.GetBytes(_options.Hsm)];
-        if (!Ed25519.Verify(instance.ToArray(), proven, signature))
+        byte[] signedData =
+        [
+            .. "strongroom attach v1\0"u8,
+            .. challenge,
+            .. Encoding.UTF8.GetBytes(_options.Cluster),
+            0,
+            .. Encoding.UTF8.GetBytes(_options.Hsm),
+        ];
+        if (!Ed25519.Verify(instance.ToArray(), signedData, signature))
         {
             return Refusals.BadInstanceProof;
         }
@@ -71,8 +78,8 @@ public sealed class LoginRequests
         }
 
         caller.Value.Address = address;
-        Outcome shown = ticket.IsEmpty ? Outcome.Ok : Resume(caller.Value, ticket);
-        return new Attachment(caller.Value, _logins.Current(caller.Value) is not null, shown.Cause);
+        Outcome resumed = ticket.IsEmpty ? Outcome.Ok : Resume(caller.Value, ticket);
+        return new Attachment(caller.Value, _logins.Current(caller.Value) is not null, resumed.Cause);
     }
 
     /// <summary>Reports that a connection of the instance has ended. After the last one, the instance's state is kept for a minute.</summary>
@@ -95,7 +102,7 @@ public sealed class LoginRequests
     )
     {
         Outcome<Ticket> done = await _loginService.LoginAsync(caller, type, pin, request, cancel);
-        NoteLogin(caller, type, pin, done.Rv);
+        LogLogin(caller, type, pin, done.Rv);
         return done;
     }
 
@@ -112,9 +119,10 @@ public sealed class LoginRequests
         CancellationToken cancel
     )
     {
-        Outcome<Session> known = use is { } named && UseRules.Of(named) is null ? Refusals.UseUnknown : _sessions.Require(caller, session);
-        Outcome done = known.IsOk ? await _loginService.ConfirmAsync(caller, known.Value, use, key, pin, request, cancel) : known.WithoutValue();
-        NoteLogin(caller, LoginType.ContextSpecific, pin, done.Rv);
+        bool isUseUnknown = use is { } named && UseRules.Of(named) is null;
+        Outcome<Session> open = isUseUnknown ? Refusals.UseUnknown : _sessions.Require(caller, session);
+        Outcome done = open.IsOk ? await _loginService.ConfirmAsync(caller, open.Value, use, key, pin, request, cancel) : open.WithoutValue();
+        LogLogin(caller, LoginType.ContextSpecific, pin, done.Rv);
         return done;
     }
 
@@ -134,7 +142,7 @@ public sealed class LoginRequests
     )
     {
         Outcome<Ticket> done = await _loginService.LoginWithMfaAsync(caller, type, pin, challenge, signature, cancel);
-        NoteLogin(caller, type, pin, done.Rv);
+        LogLogin(caller, type, pin, done.Rv);
         return done;
     }
 
@@ -154,8 +162,11 @@ public sealed class LoginRequests
     /// <summary>
     /// Returns the cause to show for a refusal. If the refusal only says that nobody is logged in, this returns what ended the login.
     /// </summary>
-    public Cause Explain(CallingInstance caller, Cause refusal) =>
-        refusal == Refusals.NotLoggedIn || refusal == Refusals.LoginEnded ? _logins.WhatEnded(caller) ?? refusal : refusal;
+    public Cause Explain(CallingInstance caller, Cause refusal)
+    {
+        bool lacksLogin = refusal == Refusals.NotLoggedIn || refusal == Refusals.LoginEnded;
+        return lacksLogin && _logins.WhatEnded(caller) is { } ending ? ending : refusal;
+    }
 
     /// <summary>C_SetPIN. Changes the logged-in user's own password. Other logins of the user end. This login needs a new ticket.</summary>
     /// <param name="request">The number of the request in its instance, by which a repetition is recognised. 0: no number.</param>
@@ -169,18 +180,20 @@ public sealed class LoginRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome? first = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : (Outcome)Refusals.SessionReadOnly;
-        if (first is not { } done)
+        Outcome? result = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : (Outcome)Refusals.SessionReadOnly;
+        if (result is not { } done)
         {
             return Outcome.Ok;
         }
 
-        (string target, Role role) =
-            who.User.Length == 0
-            && _users.SplitPin(oldPin, Role.CryptoUser) is { IsOk: true } named
-            && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
-                ? (known, Role.CryptoUser)
-                : (who.User, who.Role);
+        string? userOfPin = null;
+        if (who.User is "" && _users.SplitPin(oldPin, Role.CryptoUser) is { IsOk: true } split)
+        {
+            userOfPin = _users.NameForAudit(split.Value.Name, Role.CryptoUser);
+        }
+
+        string target = userOfPin ?? who.User;
+        Role role = userOfPin is null ? who.Role : Role.CryptoUser;
         if (done.Rv is Rv.PinIncorrect or Rv.PinLocked)
         {
             _journal.Management(caller, Events.Login.Of(who, done.Rv, target is "" ? null : target, role, Journal.PasswordCheck));
@@ -198,12 +211,12 @@ public sealed class LoginRequests
 
     private Outcome Resume(CallingInstance caller, ReadOnlySpan<byte> ticket)
     {
-        Outcome shown = _loginService.Show(caller, ticket);
-        _journal.Session(caller.Subject, AuditOperation.ResumeLogin, default, shown.Rv);
-        return shown;
+        Outcome resumed = _loginService.Show(caller, ticket);
+        _journal.Session(caller.Subject, AuditOperation.ResumeLogin, default, resumed.Rv);
+        return resumed;
     }
 
-    private void NoteLogin(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
+    private void LogLogin(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
     {
         Interlocked.Increment(ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused);
         Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;

@@ -14,13 +14,13 @@ public sealed partial class MembershipRequests
 
     /// <summary>Stores a new key pair as the cluster's next TLS key, unless there is already one.</summary>
     /// <returns>The stored key.</returns>
-    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> drawn, CancellationToken cancel)
+    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> generated, CancellationToken cancel)
     {
         Outcome done = await _committer.TryAsync(
             mandate,
             _ =>
                 _membership.NextKey is null
-                    ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(drawn).Write()))
+                    ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(generated).Write()))
                     : Proposal.Refuse(Outcome.Ok),
             cancel
         );
@@ -29,7 +29,7 @@ public sealed partial class MembershipRequests
             return done.Cause;
         }
 
-        return NextKey is { } kept ? kept : (Outcome<ReadOnlyMemory<byte>>)Refusals.HsmsChanged;
+        return NextKey is { } stored ? stored : (Outcome<ReadOnlyMemory<byte>>)Refusals.HsmsChanged;
     }
 
     /// <summary>Replaces the certificate of all HSMs.</summary>
@@ -48,23 +48,14 @@ public sealed partial class MembershipRequests
             mandate ?? new Mandate(_ => _state.Users.IsActive ? Refusals.AdminsDecide : null),
             _ =>
             {
-                ClusterCertificate present = _membership.Certificate!;
                 if (nextKey is not { } next)
                 {
-                    return Proposal.Write(
-                        Outcome.Ok,
-                        Change.Put(CertificateRecord.Path, CertificateRecord.Write(present with { Certificate = certificate, CustomerCa = customerCa }))
-                    );
+                    ClusterCertificate current = _membership.Certificate!;
+                    return Proposal.Write(Outcome.Ok, Put(current with { Certificate = certificate, CustomerCa = customerCa }));
                 }
 
-                return _membership.NextKey is { } kept && kept.SealedKey.Span.SequenceEqual(next.Span)
-                    ? Proposal.Write(
-                        Outcome.Ok,
-                        [
-                            Change.Put(CertificateRecord.Path, CertificateRecord.Write(new ClusterCertificate(next, certificate, customerCa))),
-                            Change.Delete(NextKeyRecord.Path),
-                        ]
-                    )
+                return _membership.NextKey is { } stored && stored.SealedKey.Span.SequenceEqual(next.Span)
+                    ? Proposal.Write(Outcome.Ok, [Put(new ClusterCertificate(next, certificate, customerCa)), Change.Delete(NextKeyRecord.Path)])
                     : Proposal.Refuse<Outcome>(Refusals.HsmsChanged);
             },
             cancel

@@ -16,24 +16,22 @@ public sealed partial class MembershipRequests
     /// approve this, unless the setting auto-join is on. This HSM then stays in the cluster, even if it was to be removed too. So if
     /// several removals run at the same time, there is always one HSM that keeps the cluster's keys.
     /// </summary>
-    /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
-        if (IsGone(hsm))
+        if (IsAlreadyRemoved(hsm))
         {
             return Outcome.Ok;
         }
 
-        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, Withdrawal(hsm), isFinal: false, cancel);
-        Outcome done = !allowed.IsOk
-            ? allowed.Cause
-            : await DecideAsync(
-                allowed.Value,
-                view => JudgeLeaving(view, hsm) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, [Leaving(hsm), .. Stay(view)]),
-                cancel
-            );
+        Outcome<Mandate> allowed = await PermitAsync(credentials, allowsAutoJoin: true, WithdrawalText(hsm), isFinal: false, cancel);
+        Outcome done = allowed.IsOk ? await DecideAsync(allowed.Value, Propose, cancel) : allowed.Cause;
         await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", credentials, done);
         return done;
+
+        Proposal<Outcome> Propose(ISealedView view) =>
+            JudgeLeaving(view, hsm) is { } refusal
+                ? Proposal.Refuse<Outcome>(refusal)
+                : Proposal.Write(Outcome.Ok, [MarkAsLeaving(hsm), .. ClearOwnLeavingMark(view)]);
     }
 
     /// <summary>States that this HSM wants to destroy its keys. From now on no other HSM relies on it, unless this is refused.</summary>
@@ -42,7 +40,7 @@ public sealed partial class MembershipRequests
     {
         Member[] staying = [];
         Outcome done = await DecideAsync(
-            Nobody,
+            NoPermissionNeeded,
             view =>
             {
                 if (JudgeLeaving(view, _options.Hsm) is { } refusal)
@@ -51,7 +49,7 @@ public sealed partial class MembershipRequests
                 }
 
                 staying = [.. Staying(_options.Hsm).Where(HasTokenKeys)];
-                return Proposal.Write(Outcome.Ok, Leaving(_options.Hsm));
+                return Proposal.Write(Outcome.Ok, MarkAsLeaving(_options.Hsm));
             },
             cancel
         );
@@ -60,7 +58,11 @@ public sealed partial class MembershipRequests
 
     /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
     public async ValueTask<Outcome> StayAsync(CancellationToken cancel) =>
-        await DecideAsync(Nobody, view => Stay(view) is { Length: > 0 } changes ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse(Outcome.Ok), cancel);
+        await DecideAsync(
+            NoPermissionNeeded,
+            view => ClearOwnLeavingMark(view) is { Length: > 0 } changes ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse(Outcome.Ok),
+            cancel
+        );
 
     /// <summary>
     /// Removes an HSM from the cluster, and begins a new epoch. So no copy of the removed HSM's disk or backups can decrypt later records.
@@ -69,7 +71,6 @@ public sealed partial class MembershipRequests
     /// continue.
     /// </summary>
     /// <param name="isErased">Whether the HSM has proved that it was erased.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>
     public async ValueTask<Outcome> WithdrawAsync(
         string hsm,
@@ -79,37 +80,19 @@ public sealed partial class MembershipRequests
         CancellationToken cancel
     )
     {
-        if (IsGone(hsm))
+        if (IsAlreadyRemoved(hsm))
         {
             return Outcome.Ok;
         }
 
-        Outcome<Mandate> allowed = !_membership.Members.TryGetValue(hsm, out Member? member)
-            ? Refusals.HsmUnknown
-            : await PermitAsync(credentials, isSilent: isErased, Withdrawal(hsm), isFinal: true, cancel);
+        Outcome<Mandate> allowed = _membership.Members.TryGetValue(hsm, out Member? member)
+            ? await PermitAsync(credentials, allowsAutoJoin: isErased, WithdrawalText(hsm), isFinal: true, cancel)
+            : Refusals.HsmUnknown;
         Outcome done = allowed.WithoutValue();
         if (allowed.IsOk)
         {
             var withdrawn = new WithdrawnRecord(WithdrawnRecord.PathOf(member!.IdentityKey), hsm, _options.Clock.GetUtcNow(), isErased);
-            done = await DecideAsync(
-                allowed.Value,
-                view =>
-                    JudgeWithdrawal(view, hsm, isErased) is { } refusal
-                        ? Proposal.Refuse<Outcome>(refusal)
-                        : Proposal.Write(
-                            Outcome.Ok,
-                            [
-                                Change.Delete(MemberRecord.PathOf(hsm)),
-                                .. view.Version(KmsRecords.PathOfHolder(hsm)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfHolder(hsm))],
-                                Change.Put(withdrawn.Path, withdrawn.Write()),
-                                .. Stay(view),
-                                .. RaiseForm(Others(hsm)),
-                                Put(nextEpoch(Others(hsm)), view.Position.Epoch),
-                                .. isErased ? [] : DropNextKey(),
-                            ]
-                        ),
-                cancel
-            );
+            done = await DecideAsync(allowed.Value, view => ProposeWithdrawal(view, withdrawn, nextEpoch), cancel);
         }
 
         await RecordAsync(AuditOperation.WithdrawHsm, hsm, credentials, done);
@@ -121,7 +104,30 @@ public sealed partial class MembershipRequests
         return done;
     }
 
-    private Cause? JudgeWithdrawal(ISealedView view, string hsm, bool isErased)
+    private Proposal<Outcome> ProposeWithdrawal(ISealedView view, WithdrawnRecord withdrawn, Func<IEnumerable<Member>, EpochKey> nextEpoch)
+    {
+        string hsm = withdrawn.Hsm;
+        if (RefuseWithdrawal(view, hsm, withdrawn.IsErased) is { } refusal)
+        {
+            return Proposal.Refuse<Outcome>(refusal);
+        }
+
+        string holderPath = KmsRecords.PathOfHolder(hsm);
+        Change[] holder = view.Version(holderPath) is null ? [] : [Change.Delete(holderPath)];
+        Change[] changes =
+        [
+            Change.Delete(MemberRecord.PathOf(hsm)),
+            .. holder,
+            Change.Put(withdrawn.Path, withdrawn.Write()),
+            .. ClearOwnLeavingMark(view),
+            .. RaiseForm(Others(hsm)),
+            EpochRecord.Put(nextEpoch(Others(hsm)), view.Position.Epoch),
+            .. withdrawn.IsErased ? [] : DropNextKey(),
+        ];
+        return Proposal.Write(Outcome.Ok, changes);
+    }
+
+    private Cause? RefuseWithdrawal(ISealedView view, string hsm, bool isErased)
     {
         if (JudgeLeaving(view, hsm) is { } refusal && (!isErased || refusal != Refusals.LastHolder))
         {
@@ -135,14 +141,14 @@ public sealed partial class MembershipRequests
     private async ValueTask SealUnderNewEpochAsync()
     {
         CommitResult<bool> begun = await _committer.CommitAsync(_ => Proposal.Write(true, Change.Put(CreationRecord.Path, _state.Cluster!.Write())));
-        Require(begun);
+        ThrowIfUnconfirmed(begun);
         await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {begun.Position.Epoch}");
     }
 
     // Whether an HSM is already removed. Then an interrupted removal only has to delete its files.
-    private bool IsGone(string hsm) => !_membership.Members.ContainsKey(hsm) && _membership.IsWithdrawn(hsm);
+    private bool IsAlreadyRemoved(string hsm) => !_membership.Members.ContainsKey(hsm) && _membership.IsWithdrawn(hsm);
 
-    private string Withdrawal(string hsm) => OperationTexts.WithdrawHsm(hsm, _options.Cluster);
+    private string WithdrawalText(string hsm) => OperationTexts.WithdrawHsm(hsm, _options.Cluster);
 
     // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
     // change that lets the HSM leave. That change therefore depends on the record of every member.
@@ -172,24 +178,23 @@ public sealed partial class MembershipRequests
     // itself.
     private IEnumerable<Member> Staying(string without) => Others(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
 
-    private bool HasTokenKeys(Member member) =>
-        _state.Kms.Epochs.IsEmpty || _state.Kms.Holders.GetValueOrDefault(member.Hsm)?.Newest >= _state.Kms.SealingEpoch;
+    private bool HasTokenKeys(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
 
     // Writes the record of the removal in addition to that of the member, because released HSMs read both.
-    private Change Leaving(string hsm)
+    private Change MarkAsLeaving(string hsm)
     {
         var leaving = new WithdrawnRecord(WithdrawnRecord.PathOf(_membership.Members[hsm].IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: false);
         return Change.Put(leaving.Path, leaving.Write());
     }
 
-    private Change[] Stay(ISealedView view)
+    private Change[] ClearOwnLeavingMark(ISealedView view)
     {
-        if (!_membership.Members.TryGetValue(_options.Hsm, out Member? own))
+        if (!_membership.Members.TryGetValue(_options.Hsm, out Member? self))
         {
             return [];
         }
 
-        string path = WithdrawnRecord.PathOf(own.IdentityKey);
+        string path = WithdrawnRecord.PathOf(self.IdentityKey);
         return view.Version(path) is null ? [] : [Change.Delete(path)];
     }
 }

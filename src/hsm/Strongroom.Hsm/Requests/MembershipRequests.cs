@@ -16,7 +16,7 @@ namespace Strongroom.Hsm.Requests;
 public sealed partial class MembershipRequests
 {
     // For changes that an HSM makes to its own record, which need no permission.
-    private static readonly Mandate Nobody = new(_ => null);
+    private static readonly Mandate NoPermissionNeeded = new(_ => null);
 
     private readonly ModuleOptions _options;
     private readonly ClusterView _state;
@@ -57,33 +57,30 @@ public sealed partial class MembershipRequests
     public int WrittenForm => _membership.WrittenForm;
 
     /// <summary>Writes the first member and the cluster's certificate, if there are none.</summary>
-    public async ValueTask FoundAsync(Member first, ClusterCertificate certificate) =>
-        Require(
-            await _committer.CommitAsync(_ =>
-                _membership.Certificate is null
-                    ? Proposal.Write(
-                        true,
-                        [
-                            Change.Put(CertificateRecord.Path, CertificateRecord.Write(certificate)),
-                            .. _membership.Members.IsEmpty ? (Change[])[Put(first), .. RaiseForm([first])] : [],
-                        ]
-                    )
-                    : Proposal.Refuse(true)
-            )
-        );
+    public async ValueTask FoundAsync(Member first, ClusterCertificate certificate)
+    {
+        ThrowIfUnconfirmed(await _committer.CommitAsync(_ => _membership.Certificate is null ? Found() : Proposal.Refuse(true)));
+
+        Proposal<bool> Found()
+        {
+            Change[] member = _membership.Members.IsEmpty ? [Put(first), .. RaiseForm([first])] : [];
+            return Proposal.Write(true, [Put(certificate), .. member]);
+        }
+    }
 
     /// <summary>Writes the present address of a member, and the newest record format that its program can read.</summary>
     public async ValueTask MoveAsync(string hsm, string address, int port) =>
-        Require(
+        ThrowIfUnconfirmed(
             await _committer.CommitAsync(_ =>
             {
-                if (!_membership.Members.TryGetValue(hsm, out Member? known))
+                if (!_membership.Members.TryGetValue(hsm, out Member? existing))
                 {
                     return Proposal.Refuse(true);
                 }
 
-                Member now = known with { Address = address, Port = port, RecordForm = Member.NewestForm };
-                Change[] changes = [.. known == now ? [] : (Change[])[Put(now)], .. RaiseForm([now, .. Others(hsm)])];
+                Member moved = existing with { Address = address, Port = port, RecordForm = Member.NewestForm };
+                Change[] member = existing == moved ? [] : [Put(moved)];
+                Change[] changes = [.. member, .. RaiseForm([moved, .. Others(hsm)])];
                 return changes.Length > 0 ? Proposal.Write(true, changes) : Proposal.Refuse(true);
             })
         );
@@ -93,11 +90,11 @@ public sealed partial class MembershipRequests
     /// so that an interrupted joining can continue.
     /// </summary>
     /// <param name="wanted">The HSM. Its identity must be verified.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         string operationText = OperationTexts.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
-        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, operationText, isFinal: !_membership.Members.ContainsKey(wanted.Hsm), cancel);
+        bool isNew = !_membership.Members.ContainsKey(wanted.Hsm);
+        Outcome<Mandate> allowed = await PermitAsync(credentials, allowsAutoJoin: true, operationText, isFinal: isNew, cancel);
         Outcome done = allowed.IsOk ? await DecideAsync(allowed.Value, _ => ProposeAdmission(wanted), cancel) : allowed.Cause;
         await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
         return done;
@@ -105,7 +102,7 @@ public sealed partial class MembershipRequests
 
     private Proposal<Outcome> ProposeAdmission(Member wanted)
     {
-        if (Judge(wanted) is { } refusal)
+        if (RefuseAdmission(wanted) is { } refusal)
         {
             return Proposal.Refuse<Outcome>(refusal);
         }
@@ -113,16 +110,16 @@ public sealed partial class MembershipRequests
         return _membership.Members.ContainsKey(wanted.Hsm) ? Proposal.Refuse(Outcome.Ok) : Proposal.Write(Outcome.Ok, Put(wanted));
     }
 
-    private Cause? Judge(Member wanted)
+    private Cause? RefuseAdmission(Member wanted)
     {
         if (_membership.IsWithdrawn(wanted.IdentityKey))
         {
             return Refusals.HsmWithdrawn;
         }
 
-        if (_membership.Members.TryGetValue(wanted.Hsm, out Member? known))
+        if (_membership.Members.TryGetValue(wanted.Hsm, out Member? existing))
         {
-            return known.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span) && known.WrappingKey.Span.SequenceEqual(wanted.WrappingKey.Span)
+            return existing.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span) && existing.WrappingKey.Span.SequenceEqual(wanted.WrappingKey.Span)
                 ? null
                 : Refusals.HsmIdTaken;
         }
@@ -148,12 +145,12 @@ public sealed partial class MembershipRequests
     // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
     private async ValueTask<Outcome<Mandate>> PermitAsync(
         IReadOnlyList<AdminCredential> credentials,
-        bool isSilent,
+        bool allowsAutoJoin,
         string statement,
         bool isFinal,
         CancellationToken cancel
     ) =>
-        isSilent && credentials.Count == 0 && _state.Settings.AutoJoin
+        allowsAutoJoin && credentials.Count == 0 && _state.Settings.AutoJoin
             ? new Mandate(view =>
             {
                 view.Version(ClusterSettings.Path);
@@ -175,13 +172,9 @@ public sealed partial class MembershipRequests
 
     private static Change Put(Member member) => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member));
 
-    private static Change Put(EpochKey key, ulong sealedUnder) =>
-        Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
-        {
-            Epoch = sealedUnder,
-        };
+    private static Change Put(ClusterCertificate certificate) => Change.Put(CertificateRecord.Path, CertificateRecord.Write(certificate));
 
-    private static void Require(CommitResult<bool> result)
+    private static void ThrowIfUnconfirmed(CommitResult<bool> result)
     {
         if (result.Status == ChangeStatus.Unknown)
         {

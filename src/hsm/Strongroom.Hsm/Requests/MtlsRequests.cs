@@ -38,7 +38,6 @@ public sealed class MtlsRequests
     /// <summary>The registered trust anchors, by reference. No login needed.</summary>
     public IReadOnlyList<ClientTrustAnchor> Anchors => [.. _state.Anchors.Values.OrderBy(anchor => anchor.Reference)];
 
-    /// <summary>Whether there are registered trust anchors.</summary>
     public bool HasAnchors => !_state.Anchors.IsEmpty;
 
     /// <summary>Whether clients need a certificate.</summary>
@@ -99,9 +98,8 @@ public sealed class MtlsRequests
     /// Sets whether clients need a certificate. Connections without one then end. As in CloudHSM, only the user "admin" can do this, over a
     /// connection with a client certificate.
     /// </summary>
-    /// <param name="isEnforced">Whether clients need a certificate.</param>
-    /// <param name="shown">The trust anchor of the caller's certificate; null if the connection has none.</param>
-    public async ValueTask<Outcome> SetEnforcementAsync(CallingInstance caller, bool isEnforced, ClientTrustAnchor? shown, CancellationToken cancel)
+    /// <param name="callerAnchor">The trust anchor of the caller's certificate; null if the connection has none.</param>
+    public async ValueTask<Outcome> SetEnforcementAsync(CallingInstance caller, bool isEnforced, ClientTrustAnchor? callerAnchor, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await SetAsync();
@@ -122,7 +120,7 @@ public sealed class MtlsRequests
                 return Refusals.MtlsByAdminOnly;
             }
 
-            if (shown is null)
+            if (callerAnchor is null)
             {
                 return Refusals.MtlsOverMtlsOnly;
             }
@@ -130,7 +128,7 @@ public sealed class MtlsRequests
             return await _gate.RunAsync(
                 caller,
                 Permission.SetMtlsEnforcement,
-                mandate => _mtls.EnforceAsync(mandate, isEnforced, shown!, cancel),
+                mandate => _mtls.EnforceAsync(mandate, isEnforced, callerAnchor!, cancel),
                 operationText: isEnforced ? "refuse clients without a certificate" : "accept clients without a certificate"
             );
         }

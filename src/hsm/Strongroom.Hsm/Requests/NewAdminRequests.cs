@@ -45,23 +45,23 @@ public sealed class NewAdminRequests
     /// <param name="signature">By the key, over <see cref="OperationTexts.DigestOfNewAdmin"/>.</param>
     public Outcome<byte[]> Prepare(string name, ReadOnlyMemory<byte> password, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> signature)
     {
-        Outcome<string> normal = UserNames.Normalize(name);
-        if (!normal.IsOk)
+        Outcome<string> normalName = UserNames.Normalize(name);
+        if (!normalName.IsOk)
         {
-            return normal.Cause;
+            return normalName.Cause;
         }
 
-        if ((UserNames.CheckPassword(password.Span, _users.MinPasswordLength).Cause ?? RefuseName(normal.Value)) is { } refusal)
+        if ((UserNames.CheckPassword(password.Span, _users.MinPasswordLength).Cause ?? RefuseName(normalName.Value)) is { } refusal)
         {
             return refusal;
         }
 
-        if (!SignerKey.Verify(key, OperationTexts.DigestOfNewAdmin(_options.Cluster, normal.Value), signature.Span))
+        if (!SignerKey.Verify(key, OperationTexts.DigestOfNewAdmin(_options.Cluster, normalName.Value), signature.Span))
         {
             return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong;
         }
 
-        return NewAdmin.Seal(_keys, normal.Value, password.Span, key.Span, _options.Clock.GetUtcNow());
+        return NewAdmin.Seal(_keys, normalName.Value, password.Span, key.Span, _options.Clock.GetUtcNow());
     }
 
     /// <summary>Creates the admin. An existing admin without an approval key can submit their own data, which introduces a quorum. For admins.</summary>
@@ -69,10 +69,10 @@ public sealed class NewAdminRequests
     public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> encrypted, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<string> normal = _gate.CheckRole(caller, Permission.CreateUsers).Cause
+        Outcome<string> normalName = _gate.CheckRole(caller, Permission.CreateUsers).Cause
             ?? (await _committer.TryLookAsync(cancel)).Cause
             ?? UserNames.Normalize(name);
-        UserRecord? before = normal.IsOk ? _users.Find(Role.Admin, normal.Value) : null;
+        UserRecord? before = normalName.IsOk ? _users.Find(Role.Admin, normalName.Value) : null;
 
         // The generation of the credentials comes from the data, so that a repeated request is recognised.
         ulong generation = BitConverter.ToUInt64(SHA256.HashData(encrypted.Span));
@@ -81,14 +81,14 @@ public sealed class NewAdminRequests
             return Outcome.Ok;
         }
 
-        Outcome done = normal.IsOk ? await StoreAsync(caller, normal.Value, encrypted, generation, cancel) : normal.Cause;
-        string? known = _users.NameForAudit(name, Role.Admin);
+        Outcome done = normalName.IsOk ? await StoreAsync(caller, normalName.Value, encrypted, generation, cancel) : normalName.Cause;
+        string? auditName = _users.NameForAudit(name, Role.Admin);
         UserEvent kind = before is null ? Events.CreateUser : Events.ChangePassword;
-        _journal.Management(caller, kind.Of(who, done.Rv, known, Role.Admin));
+        _journal.Management(caller, kind.Of(who, done.Rv, auditName, Role.Admin));
         if (done.IsOk)
         {
             string fingerprint = $"fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
-            _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, known, Role.Admin, fingerprint));
+            _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, auditName, Role.Admin, fingerprint));
         }
 
         return done;
@@ -99,7 +99,9 @@ public sealed class NewAdminRequests
     private async ValueTask<Outcome> StoreAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> encrypted, ulong generation, CancellationToken cancel)
     {
         UserRecord? existing = _users.Find(Role.Admin, name);
-        if ((existing is null || existing.Name == caller.Subject.User ? RefuseName(name) : Refusals.UserExists) is { } taken)
+        bool isNewOrCaller = existing is null || existing.Name == caller.Subject.User;
+        Cause? taken = isNewOrCaller ? RefuseName(name) : Refusals.UserExists;
+        if (taken is not null)
         {
             return taken;
         }
@@ -121,8 +123,9 @@ public sealed class NewAdminRequests
             return Refusals.ApprovalKeyInUse;
         }
 
+        string verb = existing is null ? "create" : "renew";
         string operationText =
-            $"{(existing is null ? "create" : "renew")} the admin {name}, whose password and approval key have the fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
+            $"{verb} the admin {name}, whose password and approval key have the fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
         return (
             await _gate.RunAsync(caller, Permission.CreateUsers, mandate => _committer.TryAsync(mandate, Propose, cancel), operationText: operationText)
         ).WithoutValue();

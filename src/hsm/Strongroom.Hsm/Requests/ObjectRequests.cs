@@ -74,9 +74,9 @@ public sealed class ObjectRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome<Session> known = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.Require(caller, session);
         HsmObject? before = _events.Find(handle);
-        Outcome done = known.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : known.WithoutValue();
+        Outcome done = open.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : open.WithoutValue();
         KeyEvent kind = handle.IsSession ? Events.DestroySessionObject : Events.DestroyObject;
         _events.Changed(caller, kind.Of(who, done.Rv, handle, session: session), before);
         return done;
@@ -84,19 +84,10 @@ public sealed class ObjectRequests
 
     public Outcome<AttributeReading[]> GetAttributes(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _reader.Read(caller, handle, types) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _reader.Read(caller, handle, types) : open.Cause;
     }
 
-    public ValueTask<Outcome> SetAttributesAsync(
-        CallingInstance caller,
-        SessionId session,
-        ObjectHandle handle,
-        RawAttribute[] template,
-        CancellationToken cancel
-    ) => SetAttributesAsync(caller, session, handle, template, 0, cancel);
-
-    /// <summary>Sets attributes, for a request with a number.</summary>
     /// <param name="request">The number of the request in its instance. With it, a repeated request is recognised and not carried out
     /// again. 0: it has none.</param>
     public async ValueTask<Outcome> SetAttributesAsync(
@@ -104,28 +95,18 @@ public sealed class ObjectRequests
         SessionId session,
         ObjectHandle handle,
         RawAttribute[] template,
-        ulong request,
-        CancellationToken cancel
+        CancellationToken cancel,
+        ulong request = 0
     )
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.Require(caller, session);
         AuditSubject who = caller.Subject;
         HsmObject? before = _events.Find(handle);
-        Outcome<Template> decoded = known.IsOk ? Template.Decode(template) : known.Cause;
-        Outcome done = decoded.IsOk
-            ? await _keeper.ChangeAsync(caller, session, request == 0 ? null : CreationNumber.OfChange(request), handle, decoded.Value, cancel)
-            : decoded.WithoutValue();
-        _events.Changed(
-            caller,
-            Events.ModifyObject.Of(
-                who,
-                done.Rv,
-                handle,
-                decoded.IsOk ? string.Join(' ', decoded.Value.Types.Select(type => Describe(decoded.Value, type))) : null,
-                session: session
-            ),
-            before
-        );
+        Outcome<Template> decoded = open.IsOk ? Template.Decode(template) : open.Cause;
+        CreationNumber? number = request == 0 ? null : CreationNumber.OfChange(request);
+        Outcome done = decoded.IsOk ? await _keeper.ChangeAsync(caller, session, number, handle, decoded.Value, cancel) : decoded.WithoutValue();
+        string? detail = decoded.IsOk ? Describe(decoded.Value) : null;
+        _events.Changed(caller, Events.ModifyObject.Of(who, done.Rv, handle, detail, session: session), before);
         return done;
     }
 
@@ -137,15 +118,15 @@ public sealed class ObjectRequests
         AttributeType[] types
     )
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _reader.Prefetch(caller, handles, types) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _reader.Prefetch(caller, handles, types) : open.Cause;
     }
 
     /// <returns>The size in bytes.</returns>
     public Outcome<ulong> GetSize(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _reader.SizeOf(caller, handle) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _reader.SizeOf(caller, handle) : open.Cause;
     }
 
     /// <summary>Returns one page of the matching objects.</summary>
@@ -155,8 +136,8 @@ public sealed class ObjectRequests
     public Outcome<FindPage> Find(CallingInstance caller, SessionId session, RawAttribute[] template, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
     {
         long began = Stopwatch.GetTimestamp();
-        Outcome<Session> known = _sessions.Require(caller, session);
-        Outcome<Template> query = known.IsOk ? Template.Decode(template) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Template> query = open.IsOk ? Template.Decode(template) : open.Cause;
         Outcome<FindPage> found = query.IsOk ? _finder.Find(caller, query.Value, after, limit, keyTypes) : query.Cause;
         _finds.Observe(began);
         return found;
@@ -165,9 +146,7 @@ public sealed class ObjectRequests
     /// <summary>Returns keys that match a query, with attributes.</summary>
     /// <param name="query">A program in reverse Polish notation. Empty: all keys.</param>
     /// <param name="after"><see cref="ObjectHandle.None"/>, or the last handle of the previous page.</param>
-    /// <param name="skip">Number of matches to skip.</param>
     /// <param name="limit">At most 4096.</param>
-    /// <param name="types">The attributes to read of each key.</param>
     public Outcome<KeySearchPage> SearchKeys(
         CallingInstance caller,
         SessionId session,
@@ -179,12 +158,14 @@ public sealed class ObjectRequests
         ReadOnlySpan<AttributeType> types
     )
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        Outcome<KeyQuery> program = known.IsOk ? KeyQuery.Decode(query) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<KeyQuery> program = open.IsOk ? KeyQuery.Decode(query) : open.Cause;
         return program.IsOk ? _search.Search(caller, program.Value, after, skip, limit, count, types) : program.Cause;
     }
 
     internal Histogram ReadLatencies() => _finds.Read("strongroom_find_seconds", "");
+
+    private static string Describe(Template template) => string.Join(' ', template.Types.Select(type => Describe(template, type)));
 
     // Only the values of flags are logged. Other values are the caller's data, which can be secret.
     private static string Describe(Template template, AttributeType type)

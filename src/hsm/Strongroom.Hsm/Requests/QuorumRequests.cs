@@ -58,9 +58,7 @@ public sealed class QuorumRequests
         AuditSubject who = caller.Subject;
         Outcome<ReadOnlyMemory<byte>> done = service switch
         {
-            QuorumService.KeyUsage or QuorumService.KeyManagement => _ring.Approvable(key, caller) is { IsOk: true } found
-                ? _gate.Generate(caller, service, found.Value)
-                : _ring.Approvable(key, caller).Cause!,
+            QuorumService.KeyUsage or QuorumService.KeyManagement => _ring.Approvable(key, caller).Then(found => _gate.Generate(caller, service, found)),
             QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.Generate(caller, service, null),
             _ => Refusals.QuorumServiceWrong,
         };
@@ -75,19 +73,12 @@ public sealed class QuorumRequests
         AuditSubject who = caller.Subject;
         Outcome<ReadOnlyMemory<byte>> done = operation.Operation switch
         {
-            ApprovedOperation.CreateUser or ApprovedOperation.DeleteUser or ApprovedOperation.ChangePassword => UserNames.Normalize(operation.Target)
-                is { IsOk: true, Value: var name }
-                ? _gate.Generate(caller, QuorumService.User, null, operation with { Target = name })
-                : Refusals.UserNameInvalid,
-            ApprovedOperation.DeleteKeyOwner => operation.Target.Split(' ') is [var owner, var heir]
-            && UserNames.Normalize(owner).IsOk
-            && UserNames.Normalize(heir).IsOk
-                ? _gate.Generate(caller, QuorumService.User, null, NamedOperation.OnKeyOwner(owner, heir))
-                : Refusals.UserNameInvalid,
-            ApprovedOperation.ReplacePassword => operation.Target.Split(' ') is [var user, var overlap]
-            && UserNames.Normalize(user).IsOk
-            && ulong.TryParse(overlap, out ulong seconds)
-                ? _gate.Generate(caller, QuorumService.User, null, NamedOperation.OnOverlap(user, seconds))
+            ApprovedOperation.CreateUser
+            or ApprovedOperation.DeleteUser
+            or ApprovedOperation.ChangePassword
+            or ApprovedOperation.DeleteKeyOwner
+            or ApprovedOperation.ReplacePassword => NormalizeUserOperation(operation) is { } normal
+                ? _gate.Generate(caller, QuorumService.User, null, normal)
                 : Refusals.UserNameInvalid,
             ApprovedOperation.EnrolKmsServer
             or ApprovedOperation.WithdrawKmsServer
@@ -102,10 +93,8 @@ public sealed class QuorumRequests
                 : Refusals.KmsServerName,
             _ => Refusals.QuorumServiceWrong,
         };
-        _journal.Management(
-            caller,
-            Events.GetToken.Of(who, done.Rv, ObjectHandle.None, done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString())
-        );
+        string detail = done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString();
+        _journal.Management(caller, Events.GetToken.Of(who, done.Rv, ObjectHandle.None, detail));
         return done;
     }
 
@@ -141,14 +130,14 @@ public sealed class QuorumRequests
 
         return _tokens
             .List()
-            .Select(one => new QuorumTokenInfo(
-                one.Token.Login.Name,
-                one.Token.Login.Role,
-                one.Token.Service,
-                one.Token.Key,
-                RequiredFor(one.Token),
-                one.Signers,
-                one.Left
+            .Select(entry => new QuorumTokenInfo(
+                entry.Token.Login.Name,
+                entry.Token.Login.Role,
+                entry.Token.Service,
+                entry.Token.Key,
+                RequiredFor(entry.Token),
+                entry.Signers,
+                entry.Left
             ))
             .ToArray();
     }
@@ -246,15 +235,10 @@ public sealed class QuorumRequests
                 return Refusals.TokenKeyWrong;
             }
 
-            byte[] value = new byte[SignerKey.ValueSize];
-            Digest.Compute(DigestAlgorithm.Sha256, challenge.Span, value);
-            bool isLive = caller.Challenges.Take(
-                ChallengePurpose.QuorumKey,
-                UserRecord.PathOf(login!.Role, login.Name),
-                challenge.Span,
-                _options.BootClock.Now
-            );
-            if (!isLive || !SignerKey.Verify(key, value, signature.Span))
+            byte[] signedHash = SignerKey.ValueOf(challenge.Span);
+            string user = UserRecord.PathOf(login!.Role, login.Name);
+            bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.QuorumKey, user, challenge.Span, _options.BootClock.Now);
+            if (!isChallengeValid || !SignerKey.Verify(key, signedHash, signature.Span))
             {
                 return Refusals.ChallengeWrong;
             }
@@ -275,12 +259,32 @@ public sealed class QuorumRequests
         }
     }
 
+    // Returns null if the target is not valid. It is a user's name, and for some operations a second word.
+    private static NamedOperation? NormalizeUserOperation(NamedOperation operation)
+    {
+        string[] words = operation.Target.Split(' ');
+        if (UserNames.Normalize(words[0]) is not { IsOk: true, Value: var user })
+        {
+            return null;
+        }
+
+        return (operation.Operation, words.Length) switch
+        {
+            (ApprovedOperation.DeleteKeyOwner, 2) when UserNames.Normalize(words[1]).IsOk => NamedOperation.OnKeyOwner(user, words[1]),
+            (ApprovedOperation.ReplacePassword, 2) when ulong.TryParse(words[1], out ulong seconds) => NamedOperation.OnOverlap(user, seconds),
+            (ApprovedOperation.DeleteKeyOwner or ApprovedOperation.ReplacePassword, _) => null,
+            (_, 1) => operation with { Target = user },
+            _ => null,
+        };
+    }
+
     private static string DescribeValue(QuorumService service, int value) =>
         service == QuorumService.OfAdmins ? $"User {value}, Quorum {value}, Cluster {value}" : $"{service} {value}";
 
+    // Returns 0 if the token's key was destroyed.
     private int RequiredFor(QuorumToken token)
     {
-        HsmObject? key = null;
-        return token.Key != ObjectHandle.None && !_state.Objects.TryGet(token.Key, out key) ? 0 : _gate.Required(token.Service, key);
+        HsmObject? key = _state.Objects.Find(token.Key);
+        return key is null && token.Key != ObjectHandle.None ? 0 : _gate.Required(token.Service, key);
     }
 }

@@ -29,7 +29,6 @@ public sealed class RenewalRequests
     /// <summary>Replaces the cluster's certificate.</summary>
     /// <param name="certificates">The new certificate and its CA in PEM. The admins approve this text.</param>
     /// <param name="names">Describes the certificates for the admins, in one line.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     /// <param name="renew">Checks the certificates and writes the change with the permission.</param>
     public async ValueTask<Outcome> RenewCertificateAsync(
         string certificates,
@@ -39,12 +38,8 @@ public sealed class RenewalRequests
         CancellationToken cancel
     )
     {
-        Outcome<Mandate> allowed = await _credentials.ProveAsync(
-            credentials,
-            $"install the certificate {Sha256(certificates)} in {_cluster}: {names}",
-            cancel,
-            isRenewal: true
-        );
+        string statement = $"install the certificate {Sha256(certificates)} in {_cluster}: {names}";
+        Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, statement, cancel, isRenewal: true);
         Outcome done = allowed.IsOk ? await renew(allowed.Value) : allowed.Cause;
         await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_credentials.NamesForAudit(credentials, done.IsOk)}", done.Rv);
         return done;
@@ -54,7 +49,6 @@ public sealed class RenewalRequests
     /// <param name="certificates">The CA in PEM. The caller must have checked it.</param>
     /// <param name="replaced">The reference of the trust anchor that it replaces. Null: none.</param>
     /// <param name="names">Describes the certificates for the admins, in one line.</param>
-    /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome<ClientTrustAnchor>> RenewTrustAnchorAsync(
         string certificates,
         string names,
@@ -63,18 +57,19 @@ public sealed class RenewalRequests
         CancellationToken cancel
     )
     {
-        string statement =
-            $"register the trust anchor {Sha256(certificates)} in {_cluster}{(replaced is null ? "" : $" in place of anchor {replaced}")}: {names}";
+        string replacing = replaced is null ? "" : $" in place of anchor {replaced}";
+        string statement = $"register the trust anchor {Sha256(certificates)} in {_cluster}{replacing}: {names}";
         Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, statement, cancel, isRenewal: replaced is not null);
         Outcome<ClientTrustAnchor> done = allowed.IsOk ? await CommitAsync(allowed.Value) : allowed.Cause;
-        string anchor = done.IsOk ? $"anchor {done.Value.Reference}{(replaced is null ? "" : " replaced")}, " : "";
+        string replacedNote = replaced is null ? "" : " replaced";
+        string anchor = done.IsOk ? $"anchor {done.Value.Reference}{replacedNote}, " : "";
         await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_credentials.NamesForAudit(credentials, done.IsOk)}", done.Rv);
         return done;
 
-        async ValueTask<Outcome<ClientTrustAnchor>> CommitAsync(Mandate mandate) =>
+        ValueTask<Outcome<ClientTrustAnchor>> CommitAsync(Mandate mandate) =>
             replaced is { } reference
-                ? await _mtls.ReplaceAsync(mandate, new ClientTrustAnchor(reference, certificates), cancel)
-                : await _mtls.RegisterAsync(mandate, certificates, cancel);
+                ? _mtls.ReplaceAsync(mandate, new ClientTrustAnchor(reference, certificates), cancel)
+                : _mtls.RegisterAsync(mandate, certificates, cancel);
     }
 
     private static string Sha256(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

@@ -66,30 +66,19 @@ public sealed class ReplicaRequests
     public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(CallingInstance caller, Replica sent, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome role = _gate.CheckRole(caller, Permission.Replicate);
-        Outcome<Import> read = role.IsOk ? Read(sent) : role.Cause;
+        Outcome<Import> read = _gate.CheckRole(caller, Permission.Replicate).Cause ?? Read(sent);
         Outcome<ObjectHandle> done = read.IsOk ? await PutAsync(caller, sent.Path, read.Value, cancel) : read.Cause;
         UserRecord? user = done.IsOk ? read.Value.User : null;
-        _events.Created(
-            caller,
-            Events.ReceiveReplica.Of(
-                who,
-                done.Rv,
-                done.IsOk ? done.Value : ObjectHandle.None,
-                user?.Name,
-                user?.Role ?? Role.None,
-                done.IsOk ? sent.Path : null
-            ),
-            done.IsOk ? done.Value : ObjectHandle.None
-        );
+        ObjectHandle key = done.IsOk ? done.Value : ObjectHandle.None;
+        string? path = done.IsOk ? sent.Path : null;
+        _events.Created(caller, Events.ReceiveReplica.Of(who, done.Rv, key, user?.Name, user?.Role ?? Role.None, path), key);
         return done;
     }
 
     private async ValueTask<Outcome<Replica>> SendAsync(CallingInstance caller, ObjectHandle handle, Func<Outcome<Export>> export, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome role = _gate.CheckRole(caller, Permission.Replicate);
-        Outcome<Export> read = role.IsOk ? export() : role.Cause;
+        Outcome<Export> read = _gate.CheckRole(caller, Permission.Replicate).Cause ?? export();
         Outcome<Replica> done = read.IsOk ? await ReleaseAsync(caller, read.Value, cancel) : read.Cause;
         _journal.Management(caller, Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null));
         return done;
@@ -143,7 +132,7 @@ public sealed class ReplicaRequests
         {
             // The user gets new credentials here. So logins from before the user was deleted in this cluster stay ended.
             UserRecord user = UserRecord.Read(sent.Path, content.Span.ToArray());
-            return new Import(_names.Of(user), ObjectHandle.None, [], () => Refuse(user)) { User = user with { Generation = Accounts.Draw() } };
+            return new Import(_names.Of(user), ObjectHandle.None, [], () => Refuse(user)) { User = user with { Generation = RandomNumber.Draw() } };
         }
 
         HsmObject item = ObjectRecord.Read(sent.Path, 0, content.Span.ToArray());
@@ -173,7 +162,8 @@ public sealed class ReplicaRequests
     private async ValueTask<Outcome<ObjectHandle>> PutAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)
     {
         // Admins must not be asked to approve a copy that will fail. Another HSM may have received the key's owner a moment ago.
-        if (((await _committer.TryLookAsync(cancel)).Cause ?? import.Refuse()) is { } obstacle)
+        Cause? obstacle = (await _committer.TryLookAsync(cancel)).Cause ?? import.Refuse();
+        if (obstacle is not null)
         {
             return obstacle;
         }
@@ -215,29 +205,25 @@ public sealed class ReplicaRequests
 
     private byte[] Seal(string path, ReadOnlySpan<byte> content)
     {
-        byte[] all = new byte[Aead.NonceSize + content.Length + Aead.TagSize];
-        RandomSource.Fill(all.AsSpan(0, Aead.NonceSize));
+        byte[] encrypted = new byte[Aead.NonceSize + content.Length + Aead.TagSize];
+        RandomSource.Fill(encrypted.AsSpan(0, Aead.NonceSize));
         using SecretBuffer key = _keys.Open(LastingKeys.Replica);
-        Aead.Seal(key.Span, all.AsSpan(0, Aead.NonceSize), Encoding.ASCII.GetBytes(path), content, all.AsSpan(Aead.NonceSize));
-        return all;
+        Aead.Seal(key.Span, encrypted.AsSpan(0, Aead.NonceSize), Encoding.ASCII.GetBytes(path), content, encrypted.AsSpan(Aead.NonceSize));
+        return encrypted;
     }
 
     // Returns null if the data was not encrypted by a clone, or was changed.
-    private SecretBuffer? Open(string path, ReadOnlySpan<byte> all)
+    private SecretBuffer? Open(string path, ReadOnlySpan<byte> encrypted)
     {
-        if (all.Length <= Aead.NonceSize + Aead.TagSize)
+        if (encrypted.Length <= Aead.NonceSize + Aead.TagSize)
         {
             return null;
         }
 
-        using SecretBuffer content = SecretBuffer.Allocate(all.Length - Aead.NonceSize - Aead.TagSize);
+        using SecretBuffer content = SecretBuffer.Allocate(encrypted.Length - Aead.NonceSize - Aead.TagSize);
         using SecretBuffer key = _keys.Open(LastingKeys.Replica);
-        if (Aead.TryOpen(key.Span, all[..Aead.NonceSize], Encoding.UTF8.GetBytes(path), all[Aead.NonceSize..], content.Span))
-        {
-            return content.Move();
-        }
-
-        return null;
+        bool isAuthentic = Aead.TryOpen(key.Span, encrypted[..Aead.NonceSize], Encoding.UTF8.GetBytes(path), encrypted[Aead.NonceSize..], content.Span);
+        return isAuthentic ? content.Move() : null;
     }
 
     private sealed record Export(string Name, string Path, byte[] Record);

@@ -72,7 +72,8 @@ public sealed class RotationRequests
             mandate => _store.Committer.TryAsync(mandate, view => ProposeEpoch(view, endsLogins), cancel),
             operation
         );
-        Record(caller, who, Events.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null, done.Rv);
+        string? detail = done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null;
+        _journal.Management(caller, Events.AdvanceEpoch.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -97,10 +98,8 @@ public sealed class RotationRequests
                     return Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
                 }
 
-                return Proposal.Write(
-                    Outcome.Ok,
-                    [Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed)), .. _newKeys.Begin(view, isOrdered: true, changed)]
-                );
+                Change member = Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed));
+                return Proposal.Write(Outcome.Ok, [member, .. _newKeys.Begin(view, isOrdered: true, changed)]);
             },
             cancel
         );
@@ -123,7 +122,8 @@ public sealed class RotationRequests
             mandate => _store.Committer.TryAsync(mandate, _ => ProposeSchedule(days), cancel),
             new NamedOperation(ApprovedOperation.ScheduleClusterRotation, days.ToString(CultureInfo.InvariantCulture), Role.None)
         );
-        Record(caller, who, Events.ChangeSetting, days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d", done.Rv);
+        string detail = days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d";
+        _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -152,12 +152,8 @@ public sealed class RotationRequests
             return Proposal.Refuse<Outcome<ulong>>(Refusals.ProgramTooOld);
         }
 
-        return Proposal.Write<Outcome<ulong>>(
-            _keys.CurrentEpoch + 1,
-            [.. _newKeys.Begin(view, isOrdered: true), .. endsLogins ? [LoginCutoff.Put(_keys.CurrentEpoch + 1)] : Array.Empty<Change>()]
-        );
+        ulong epoch = _keys.CurrentEpoch + 1;
+        Change[] cutoff = endsLogins ? [LoginCutoff.Put(epoch)] : [];
+        return Proposal.Write<Outcome<ulong>>(epoch, [.. _newKeys.Begin(view, isOrdered: true), .. cutoff]);
     }
-
-    private void Record(CallingInstance caller, AuditSubject who, DetailEvent kind, string? detail, Rv result) =>
-        _journal.Management(caller, kind.Of(who, result, detail));
 }

@@ -10,7 +10,6 @@ public sealed class SessionRequests
 {
     private readonly ModuleOptions _options;
     private readonly ClusterView _state;
-    private readonly UserTable _users;
     private readonly Journal _journal;
     private readonly SessionTable _sessions;
 
@@ -18,7 +17,6 @@ public sealed class SessionRequests
     {
         _options = options;
         _state = state;
-        _users = state.Users;
         _journal = journal;
         _sessions = sessions;
     }
@@ -31,11 +29,12 @@ public sealed class SessionRequests
             | TokenFlags.LoginRequired
             | TokenFlags.TokenInitialized
             | TokenFlags.DualCryptoOperations
-            | (_users.IsActive ? TokenFlags.UserPinInitialized : 0);
+            | (_state.Users.IsActive ? TokenFlags.UserPinInitialized : 0);
 
         // CK_TOKEN_INFO has space for 16 characters. Use the part of the id that differs between clusters.
         string id = _options.Cluster[(_options.Cluster.IndexOf('-', StringComparison.Ordinal) + 1)..];
         string serial = id.Length > 16 ? id[..16] : id;
+        int minNameAndColon = _state.Users.TakesShortPins ? 0 : 2;
         return new TokenInfo(
             _state.TokenLabel ?? "hsm1",
             "Strongroom",
@@ -44,7 +43,7 @@ public sealed class SessionRequests
             SessionLimits.SessionsPerInstance,
             caller.Sessions.Count,
             readWrite,
-            MinPin: (_users.TakesShortPins ? 0 : 1 + 1) + _users.MinPasswordLength,
+            MinPin: minNameAndColon + _state.Users.MinPasswordLength,
             MaxPin: UserNames.MaxNameLength + 1 + UserNames.MaxPasswordLength,
             _options.Version,
             _options.Clock.GetUtcNow()
@@ -78,8 +77,8 @@ public sealed class SessionRequests
 
     public Outcome<SessionState> GetState(CallingInstance caller, SessionId session)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        return known.IsOk ? _sessions.StateOf(caller, session) : known.Cause;
+        Outcome<Session> open = _sessions.Require(caller, session);
+        return open.IsOk ? _sessions.StateOf(caller, session) : open.Cause;
     }
 
     /// <summary>Returns the kept replies of a session, or without one those of the instance. Null if the session can't be opened.</summary>

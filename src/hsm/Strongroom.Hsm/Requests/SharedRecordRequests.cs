@@ -67,7 +67,8 @@ public sealed class SharedRecordRequests
             return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, unapproved, opened.Value.Missing) : opened.Cause;
         }
 
-        if (!done.IsOk || done.Value != 0)
+        bool isOutdated = done.IsOk && done.Value == 0;
+        if (!isOutdated)
         {
             await _journal.RecordAsync(AuditOperation.ChangeSetting, $"{record.Name} {(record.Content.IsEmpty ? "deleted" : "written")}", done.Rv);
         }
@@ -82,14 +83,14 @@ public sealed class SharedRecordRequests
         // After an earlier change of this record in the same commit, this change is evaluated again.
         string path = SharedRecord.Prefix + record.Name;
         bool exists = view.Version(path) is not null;
-        SharedRecordSet present = _guard.Shown;
-        SharedRecordSet next = present.With(record, default);
+        SharedRecordSet current = _guard.Shown;
+        SharedRecordSet next = current.With(record, default);
         if (!IsSupported)
         {
             return Refuse(TooOld);
         }
 
-        if (present.Version != version)
+        if (current.Version != version)
         {
             return Refuse(0ul);
         }
@@ -104,25 +105,25 @@ public sealed class SharedRecordRequests
             return Refuse(version);
         }
 
-        Requirement needs = _guard.Judge(view, record);
-        if (needs.Refusal is { } refusal)
+        Requirement requirement = _guard.Judge(view, record);
+        if (requirement.Refusal is { } refusal)
         {
             return Refuse(refusal);
         }
 
         Change change = record.Content.IsEmpty ? Change.Delete(path) : Change.Put(path, record.Write());
-        if (needs.OperationText is null)
+        if (requirement.OperationText is null)
         {
-            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. needs.Changes]);
+            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. requirement.Changes]);
         }
 
-        if (_requests.Permit(needs.OperationText, QuorumService.Cluster, isFinal: !needs.IsStep) is { } mandate && mandate.Refuse(view) is null)
+        if (_requests.Permit(requirement.OperationText, QuorumService.Cluster, isFinal: !requirement.IsStep) is { } mandate && mandate.Refuse(view) is null)
         {
-            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. needs.Changes, .. mandate.UseUp(view)]);
+            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. requirement.Changes, .. mandate.UseUp(view)]);
         }
 
-        unapproved = needs.OperationText;
-        return Refuse(needs.IsStep ? MachineListRules.Unapproved : Refusals.QuorumNeeded);
+        unapproved = requirement.OperationText;
+        return Refuse(requirement.IsStep ? MachineListRules.Unapproved : Refusals.QuorumNeeded);
 
         static Proposal<Outcome<ulong>> Refuse(Outcome<ulong> answer) => Proposal.Refuse(answer);
     }

@@ -31,27 +31,27 @@ public sealed class UserReports
             return refusal.Cause;
         }
 
-        if (Find(name) is not { } user)
+        if (FindCryptoUser(name) is not { } user)
         {
             return Refusals.UserUnknown;
         }
 
-        UserRecord? heir = Find(newOwner);
+        UserRecord? heir = FindCryptoUser(newOwner);
         if (newOwner is not "" && (heir is null || heir.Id == user.Id))
         {
             return Refusals.NewOwnerUnknown;
         }
 
         // These are the indexes in which the user's own searches find secret and private keys.
-        List<ObjectHandle> handles = [.. Next(new(Viewer.Kind.Owner, user.Id), after), .. Next(new(Viewer.Kind.Shared, user.Id), after)];
+        List<ObjectHandle> handles = [.. NextKeysOf(new(Viewer.Kind.Owner, user.Id), after), .. NextKeysOf(new(Viewer.Kind.Shared, user.Id), after)];
         handles.Sort();
         var keys = new List<UserKey>();
-        int read = 0;
-        while (read < handles.Count && keys.Count < KeysPerPage)
+        int examined = 0;
+        while (examined < handles.Count && keys.Count < KeysPerPage)
         {
-            if (_state.Objects.TryGet(handles[read++], out HsmObject? item))
+            if (_state.Objects.TryGet(handles[examined++], out HsmObject? item))
             {
-                keys.Add(Show(item));
+                keys.Add(ToUserKey(item));
             }
         }
 
@@ -60,7 +60,7 @@ public sealed class UserReports
             FormerPassword.Of(user, _state, _time.GetUtcNow())?.Until,
             _state.Objects.OwnedBy(user.Id),
             keys,
-            More: read < handles.Count
+            More: examined < handles.Count
         )
         {
             Namesakes = heir is null ? [] : FindNamesakes(user, heir),
@@ -73,22 +73,23 @@ public sealed class UserReports
         where value is not ""
         select (item.Class, type, value);
 
-    private UserRecord? Find(string name) => UserNames.Normalize(name) is { IsOk: true } normal ? _state.Users.Find(Role.CryptoUser, normal.Value) : null;
+    private UserRecord? FindCryptoUser(string name) => _state.Users.FindTyped(Role.CryptoUser, name);
 
     // A search can't tell two own objects apart, and prefers them to shared ones. So the new owner's programs could get the wrong one.
     private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
     {
-        var shared = _state.Objects.Handles.Select(Find).OfType<HsmObject>().Where(item => item.Owner != user.Id && item.SharedWith.Contains(heir.Id));
-        var taken = ObjectsOf(heir).Concat(shared).SelectMany(NamesOf).ToHashSet();
-        return [.. ObjectsOf(user).Where(item => NamesOf(item).Any(taken.Contains)).Take(MaxNamesakes).Select(Show)];
+        var shared = _state
+            .Objects.Handles.Select(_state.Objects.Find)
+            .OfType<HsmObject>()
+            .Where(item => item.Owner != user.Id && item.SharedWith.Contains(heir.Id));
+        var namesOfHeir = ObjectsOf(heir).Concat(shared).SelectMany(NamesOf).ToHashSet();
+        return [.. ObjectsOf(user).Where(item => NamesOf(item).Any(namesOfHeir.Contains)).Take(MaxNamesakes).Select(ToUserKey)];
     }
 
-    private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(Find).OfType<HsmObject>();
-
-    private HsmObject? Find(ObjectHandle handle) => _state.Objects.TryGet(handle, out HsmObject? item) ? item : null;
+    private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(_state.Objects.Find).OfType<HsmObject>();
 
     // Returns one key more than a page has, if there are enough.
-    private List<ObjectHandle> Next(Viewer viewer, ObjectHandle after)
+    private List<ObjectHandle> NextKeysOf(Viewer viewer, ObjectHandle after)
     {
         var found = new List<ObjectHandle>();
         ObjectIndex? index = _state.Objects.IndexOf(viewer);
@@ -96,7 +97,7 @@ public sealed class UserReports
         Template everything = Template.Decode([]).Value;
         while (found.Count <= KeysPerPage && index?.Next(everything, after, candidates) is int count and > 0)
         {
-            found.AddRange(candidates.Take(count).Where(handle => _state.Objects.TryGet(handle, out HsmObject? item) && item.IsKey));
+            found.AddRange(candidates.Take(count).Where(handle => _state.Objects.Find(handle) is { IsKey: true }));
             after = candidates[count - 1];
         }
 
@@ -104,7 +105,7 @@ public sealed class UserReports
     }
 
     // A key's record may still have the id of a deleted user.
-    private UserKey Show(HsmObject key)
+    private UserKey ToUserKey(HsmObject key)
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
         return new UserKey(

@@ -45,7 +45,7 @@ public sealed class UserRequests
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
     public async ValueTask<Outcome> ActivateAsync(CallingInstance caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
-        NoteUser(caller, caller.Subject, Events.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
+        LogUser(caller, caller.Subject, Events.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
 
     public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
@@ -56,21 +56,21 @@ public sealed class UserRequests
             mandate => _accounts.CreateAsync(mandate, name, role, password, cancel),
             NamedOperation.OnUser(ApprovedOperation.CreateUser, name, role)
         );
-        return NoteUser(caller, who, Events.CreateUser, _users.NameForAudit(name, role), role, done);
+        return LogUser(caller, who, Events.CreateUser, _users.NameForAudit(name, role), role, done);
     }
 
     /// <summary>Deletes a user. Refused while the user owns keys, and for the last admin who could log in.</summary>
     public async ValueTask<Outcome> DeleteAsync(CallingInstance caller, string name, Role role, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        string? known = _users.NameForAudit(name, role);
+        string? auditName = _users.NameForAudit(name, role);
         Outcome done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
             mandate => _accounts.DeleteAsync(mandate, name, role, cancel),
             NamedOperation.OnUser(ApprovedOperation.DeleteUser, name, role)
         );
-        return NoteUser(caller, who, Events.DeleteUser, known, role, done);
+        return LogUser(caller, who, Events.DeleteUser, auditName, role, done);
     }
 
     /// <summary>Deletes a crypto-user and gives its keys and other objects to another one.</summary>
@@ -78,7 +78,7 @@ public sealed class UserRequests
     public async ValueTask<Outcome<int>> DeleteAsync(CallingInstance caller, string name, string newOwner, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        string? known = _users.NameForAudit(name, Role.CryptoUser);
+        string? auditName = _users.NameForAudit(name, Role.CryptoUser);
         string? heir = _users.NameForAudit(newOwner, Role.CryptoUser);
         Outcome<int> done = await _gate.RunAsync(
             caller,
@@ -93,7 +93,7 @@ public sealed class UserRequests
         }
 
         string detail = string.Create(CultureInfo.InvariantCulture, $"{(done.IsOk ? done.Value : 0)} objects to {heir}");
-        NoteUser(caller, who, Events.DeleteUser, known, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
+        LogUser(caller, who, Events.DeleteUser, auditName, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
         return done;
     }
 
@@ -112,19 +112,17 @@ public sealed class UserRequests
     )
     {
         AuditSubject who = caller.Subject;
-        string? known = _users.NameForAudit(name, role);
-        bool wasLocked = IsLocked(known, role);
+        string? auditName = _users.NameForAudit(name, role);
+        bool wasLocked = IsLocked(auditName, role);
         Login? login = _logins.Current(caller);
-        bool own = login is not null && login.Role == role && role != Role.Admin && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
-        Outcome done = (
-            await _gate.RunAsync(
-                caller,
-                own ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
-                mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
-                NamedOperation.OnPassword(name, role, withdrawn)
-            )
-        ).WithoutValue();
-        return NotePassword(caller, who, known, role, wasLocked, done, NamedOperation.Describe(withdrawn));
+        bool isOwn = login is not null && login.Role == role && role != Role.Admin && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
+        Outcome<UserRecord> done = await _gate.RunAsync(
+            caller,
+            isOwn ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
+            mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
+            NamedOperation.OnPassword(name, role, withdrawn)
+        );
+        return LogPasswordChange(caller, who, auditName, role, wasLocked, done.WithoutValue(), NamedOperation.Describe(withdrawn));
     }
 
     /// <summary>Sets a crypto-user's password. The present one and its logins stay valid during the overlap. For admins.</summary>
@@ -137,27 +135,26 @@ public sealed class UserRequests
     )
     {
         AuditSubject who = caller.Subject;
-        string? known = _users.NameForAudit(name, Role.CryptoUser);
-        bool wasLocked = IsLocked(known, Role.CryptoUser);
-        Outcome<UserRecord> done = await _gate.RunAsync(
+        string? auditName = _users.NameForAudit(name, Role.CryptoUser);
+        bool wasLocked = IsLocked(auditName, Role.CryptoUser);
+        Outcome<UserRecord> done = await _gate.RunAsync<UserRecord>(
             caller,
             Permission.ChangePasswords,
-            mandate =>
-                overlapSeconds > FormerPassword.MaxOverlap.TotalSeconds
-                    ? ValueTask.FromResult<Outcome<UserRecord>>(new Cause(Rv.ArgumentsBad, "an overlap can last at most 30 days"))
-                    : _accounts.ChangePasswordAsync(
-                        mandate,
-                        name,
-                        Role.CryptoUser,
-                        password,
-                        KeyServices.None,
-                        keeps: null,
-                        cancel,
-                        TimeSpan.FromSeconds(overlapSeconds)
-                    ),
+            Replace,
             NamedOperation.OnOverlap(name, overlapSeconds)
         );
-        return NotePassword(caller, who, known, Role.CryptoUser, wasLocked, done.WithoutValue(), $"with an overlap of {overlapSeconds} s");
+        return LogPasswordChange(caller, who, auditName, Role.CryptoUser, wasLocked, done.WithoutValue(), $"with an overlap of {overlapSeconds} s");
+
+        ValueTask<Outcome<UserRecord>> Replace(Mandate mandate)
+        {
+            if (overlapSeconds > FormerPassword.MaxOverlap.TotalSeconds)
+            {
+                return ValueTask.FromResult<Outcome<UserRecord>>(new Cause(Rv.ArgumentsBad, "an overlap can last at most 30 days"));
+            }
+
+            var overlap = TimeSpan.FromSeconds(overlapSeconds);
+            return _accounts.ChangePasswordAsync(mandate, name, Role.CryptoUser, password, KeyServices.None, keeps: null, cancel, overlap);
+        }
     }
 
     /// <summary>
@@ -165,31 +162,23 @@ public sealed class UserRequests
     /// </summary>
     public ValueTask<Outcome> InitPinAsync(CallingInstance caller, SessionId session, ReadOnlyMemory<byte> pin, CancellationToken cancel)
     {
-        Outcome<Session> known = _sessions.Require(caller, session);
-        if (!known.IsOk)
-        {
-            return ValueTask.FromResult(known.WithoutValue());
-        }
-
         // First check the caller, so that callers who are not admins learn nothing about the PIN.
-        Outcome permitted = Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers);
-        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, Role.CryptoUser);
-        if (!permitted.IsOk)
+        Cause? refusal = _sessions.Require(caller, session).Cause ?? Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers).Cause;
+        if (refusal is not null)
         {
-            return ValueTask.FromResult(permitted);
+            return ValueTask.FromResult<Outcome>(refusal);
         }
 
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, Role.CryptoUser);
         if (!split.IsOk)
         {
             return ValueTask.FromResult((Outcome)Refusals.NewPinForm);
         }
 
-        if (_users.Find(Role.CryptoUser, split.Value.Name) is null)
-        {
-            return CreateAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel);
-        }
-
-        return ChangePasswordAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel);
+        (string name, ReadOnlyMemory<byte> password) = split.Value;
+        return _users.Find(Role.CryptoUser, name) is null
+            ? CreateAsync(caller, name, Role.CryptoUser, password, cancel)
+            : ChangePasswordAsync(caller, name, Role.CryptoUser, password, cancel);
     }
 
     /// <summary>Returns a challenge of 32 bytes that a user signs to register a key as second factor. For the user and for admins.</summary>
@@ -202,12 +191,12 @@ public sealed class UserRequests
     public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        string? known = _users.NameForAudit(name, role);
+        string? auditName = _users.NameForAudit(name, role);
         Outcome done = await _loginService.ChangeMfaAsync(caller, name, role, change, cancel);
         string detail = change.Key is null ? "off" : "on";
         detail += change is { Key: not null, ChangeQuorum: true } ? ", also as approval key" : "";
         detail += change.Password is null ? "" : ", with a new password";
-        return NoteUser(caller, who, Events.ChangeMfa, known, role, done, detail);
+        return LogUser(caller, who, Events.ChangeMfa, auditName, role, done, detail);
     }
 
     /// <summary>Returns a page of the users, ordered by name and role.</summary>
@@ -233,13 +222,13 @@ public sealed class UserRequests
 
     private bool IsLocked(string? user, Role role) => user is not null && _users.Find(role, user) is { Locked: true };
 
-    private Outcome NotePassword(CallingInstance caller, AuditSubject who, string? user, Role role, bool wasLocked, Outcome done, string? detail)
+    private Outcome LogPasswordChange(CallingInstance caller, AuditSubject who, string? user, Role role, bool wasLocked, Outcome done, string? detail)
     {
-        NoteUser(caller, who, Events.ChangePassword, user, role, done, detail);
-        return done.IsOk && wasLocked ? NoteUser(caller, who, Events.UnlockUser, user, role, done) : done;
+        LogUser(caller, who, Events.ChangePassword, user, role, done, detail);
+        return done.IsOk && wasLocked ? LogUser(caller, who, Events.UnlockUser, user, role, done) : done;
     }
 
-    private Outcome NoteUser(CallingInstance caller, AuditSubject who, UserEvent kind, string? user, Role role, Outcome done, string? detail = null)
+    private Outcome LogUser(CallingInstance caller, AuditSubject who, UserEvent kind, string? user, Role role, Outcome done, string? detail = null)
     {
         _journal.Management(caller, kind.Of(who, done.Rv, user, role, detail));
         return done;

@@ -50,9 +50,8 @@ public sealed class ZeroizationRequests
     {
         if (!left.IsOk)
         {
-            return left.Cause == Refusals.LastHsm || left.Cause == Refusals.LastHolder || left.Cause == Refusals.NoHsmAnswers
-                ? Refusals.LastHsmNotZeroized
-                : left;
+            bool isLast = left.Cause == Refusals.LastHsm || left.Cause == Refusals.LastHolder || left.Cause == Refusals.NoHsmAnswers;
+            return isLast ? Refusals.LastHsmNotZeroized : left;
         }
 
         // The admin or an approver may have been deleted while the other HSMs were asked. So one transaction checks everything again.

@@ -18,7 +18,7 @@ public sealed class CallingInstance
     private volatile EndedLogin? _ended;
     private int _contextLogins;
     private volatile string _address = "";
-    private volatile Named? _named; // if two threads create it at the same time, the only effect is an additional line in the log
+    private volatile CachedSubject? _cachedSubject; // if two threads create it at the same time, the only effect is an additional line in the log
     private long _mustBeDurable;
 
     internal CallingInstance(InstanceKey instance, Budget budget)
@@ -98,20 +98,21 @@ public sealed class CallingInstance
             Login? login = _login;
             string address = _address;
             EnrolledKmsServer? server = Server;
-            if (_named is { } known && ReferenceEquals(known.Login, login) && ReferenceEquals(known.Address, address) && ReferenceEquals(known.Server, server))
+            if (
+                _cachedSubject is { } cached
+                && ReferenceEquals(cached.Login, login)
+                && ReferenceEquals(cached.Address, address)
+                && ReferenceEquals(cached.Server, server)
+            )
             {
-                return known.Subject;
+                return cached.Subject;
             }
 
-            (string name, Role role) = (login, server) switch
-            {
-                ({ } user, _) => (user.Name, user.Role),
-                (_, { } kms) => (kms.Name, Role.KmsServer),
-                _ => ("", Role.None),
-            };
-            var named = new Named(login, address, server, new AuditSubject(name, role, Instance, address));
-            _named = named;
-            return named.Subject;
+            string name = login?.Name ?? server?.Name ?? "";
+            Role role = login?.Role ?? (server is null ? Role.None : Role.KmsServer);
+            var created = new CachedSubject(login, address, server, new AuditSubject(name, role, Instance, address));
+            _cachedSubject = created;
+            return created.Subject;
         }
     }
 
@@ -121,15 +122,10 @@ public sealed class CallingInstance
     /// <summary>Advances <see cref="MustBeDurable"/>.</summary>
     internal void AuditedUpTo(long ordinal)
     {
-        for (long seen = MustBeDurable; seen < ordinal; )
+        long current = MustBeDurable;
+        while (current < ordinal && Interlocked.CompareExchange(ref _mustBeDurable, ordinal, current) != current)
         {
-            long found = Interlocked.CompareExchange(ref _mustBeDurable, ordinal, seen);
-            if (found == seen)
-            {
-                return;
-            }
-
-            seen = found;
+            current = MustBeDurable;
         }
     }
 
@@ -141,18 +137,22 @@ public sealed class CallingInstance
     internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextLogins, ofAnyKind ? ForAnyUse : ForSingleCall);
 
     /// <summary>Takes the context-specific login that confirms this use. It can't be used again.</summary>
-    internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key) =>
-        (Sessions.TryGetValue(session, out Session? known) && known.ContextLogins.Take(use, key))
-        || (
-            use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate
-                ? Interlocked.Exchange(ref _contextLogins, 0) != 0
-                : Interlocked.CompareExchange(ref _contextLogins, 0, ForAnyUse) == ForAnyUse
-        );
+    internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key)
+    {
+        if (Sessions.TryGetValue(session, out Session? open) && open.ContextLogins.Take(use, key))
+        {
+            return true;
+        }
+
+        return use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate
+            ? Interlocked.Exchange(ref _contextLogins, 0) != 0
+            : Interlocked.CompareExchange(ref _contextLogins, 0, ForAnyUse) == ForAnyUse;
+    }
 
     /// <summary>Ends the context-specific login when the user logs out.</summary>
     internal void EndContextLogin() => Volatile.Write(ref _contextLogins, 0);
 
-    private sealed record Named(Login? Login, string Address, EnrolledKmsServer? Server, AuditSubject Subject);
+    private sealed record CachedSubject(Login? Login, string Address, EnrolledKmsServer? Server, AuditSubject Subject);
 
     public override string ToString() => Instance.ToString()[..16];
 }

@@ -15,7 +15,7 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
     private readonly Dictionary<InstanceKey, LinkedListNode<CallingInstance>> _callers = [];
 
     // The instances without connections. The first one has been without them for the longest time.
-    private readonly LinkedList<CallingInstance> _left = [];
+    private readonly LinkedList<CallingInstance> _disconnected = [];
     private readonly LinkedList<CallingInstance> _cutOff = [];
     private ulong _evicted;
     private ulong _refused;
@@ -26,7 +26,7 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
         {
             lock (_lock)
             {
-                return [.. _callers.Values.Select(place => place.Value)];
+                return [.. _callers.Values.Select(node => node.Value)];
             }
         }
     }
@@ -39,33 +39,33 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
         }
     }
 
-    /// <summary>Adds a connection to an instance.</summary>
     public Outcome<CallingInstance> Attach(InstanceKey instance)
     {
         Sweep();
         CallingInstance? evicted = null;
-        LinkedListNode<CallingInstance>? place;
+        LinkedListNode<CallingInstance>? node;
         lock (_lock)
         {
-            if (!_callers.TryGetValue(instance, out place))
+            if (!_callers.TryGetValue(instance, out node))
             {
                 if (_callers.Count >= SessionLimits.Instances)
                 {
-                    if (_left.Count + _cutOff.Count == 0)
+                    if (_disconnected.Count + _cutOff.Count == 0)
                     {
                         _refused++;
                         return Refusals.TooManyInstances;
                     }
 
                     _evicted++;
-                    evicted = RemoveOldest(_left.Count > 0 ? _left : _cutOff);
+                    evicted = RemoveOldest(_disconnected.Count > 0 ? _disconnected : _cutOff);
                 }
 
-                _callers.Add(instance, place = new(new CallingInstance(instance, budget)));
+                node = new(new CallingInstance(instance, budget));
+                _callers.Add(instance, node);
             }
 
-            place.List?.Remove(place);
-            place.Value.Connections++;
+            node.List?.Remove(node);
+            node.Value.Connections++;
         }
 
         if (evicted is not null)
@@ -73,20 +73,19 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
             clear(evicted);
         }
 
-        return place.Value;
+        return node.Value;
     }
 
-    public void Detach(CallingInstance caller) => Detach(caller, isCutOff: false);
-
     /// <param name="isCutOff">Whether the HSM has ended the connection. An idle program notices that only at its next call.</param>
-    public void Detach(CallingInstance caller, bool isCutOff)
+    public void Detach(CallingInstance caller, bool isCutOff = false)
     {
         lock (_lock)
         {
             if (--caller.Connections == 0)
             {
                 caller.LeftAt = clock.Now;
-                (isCutOff && caller.HasStateToLose ? _cutOff : _left).AddLast(_callers[caller.Instance]);
+                var list = isCutOff && caller.HasStateToLose ? _cutOff : _disconnected;
+                list.AddLast(_callers[caller.Instance]);
             }
         }
     }
@@ -104,7 +103,7 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
     {
         lock (_lock)
         {
-            return RemoveAfter(_left, SessionLimits.Linger) ?? RemoveAfter(_cutOff, SessionLimits.CutOffLinger);
+            return RemoveAfter(_disconnected, SessionLimits.Linger) ?? RemoveAfter(_cutOff, SessionLimits.CutOffLinger);
         }
 
         CallingInstance? RemoveAfter(LinkedList<CallingInstance> list, TimeSpan time) =>

@@ -28,7 +28,7 @@ public sealed class KeptReplies
 
     // In the order of arrival.
     private readonly List<KeptReply> _replies = [];
-    private KeptReply? _secret;
+    private KeptReply? _secretReply;
     private ulong _highestRequest;
     private ulong _lastPart;
     private bool _isClosed;
@@ -96,7 +96,7 @@ public sealed class KeptReplies
 
             frame.CopyTo(reply.Buffer);
             reply.Length = frame.Length;
-            _secret = reply.IsSecret ? reply : _secret;
+            _secretReply = reply.IsSecret ? reply : _secretReply;
             RemoveOldest(reply);
         }
     }
@@ -110,7 +110,9 @@ public sealed class KeptReplies
             Task ended;
             lock (_lock)
             {
-                if (Find(request, function) is not { } reply || (function is null ? reply.IsSecret : !reply.IsFinal))
+                KeptReply? reply = Find(request, function);
+                bool mayReplay = function is null ? reply is { IsSecret: false } : reply is { IsFinal: true };
+                if (reply is null || !mayReplay)
                 {
                     return false;
                 }
@@ -121,7 +123,8 @@ public sealed class KeptReplies
                     return true;
                 }
 
-                ended = (reply.Ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                reply.Ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+                ended = reply.Ended.Task;
             }
 
             await ended.WaitAsync(cancel);
@@ -158,28 +161,27 @@ public sealed class KeptReplies
         return null;
     }
 
+    // Gives the reply a buffer. Only one secret reply is kept, so a new one replaces the former, and reuses its buffer if it fits.
     private bool TryMakeRoom(KeptReply reply, int length)
     {
-        if (reply.IsSecret && _secret is { } former)
+        if (reply.IsSecret && _secretReply is { } former)
         {
-            bool fits = former.Buffer.Length >= length;
-            if (fits)
+            if (former.Buffer.Length >= length)
             {
                 reply.Buffer = former.Buffer;
                 reply.Charged = former.Charged;
                 former.Charged = 0;
+                Remove(former);
+                return true;
             }
 
             Remove(former);
-            if (fits)
-            {
-                return true;
-            }
         }
 
         int size = reply.IsSecret ? length + SpareBytes : length;
-        reply.Charged = _bytes.TryAdd(size + BytesOfEntry) ? size + BytesOfEntry : 0;
-        if (reply.Charged == 0 && length > ShortReply)
+        bool hasRoom = _bytes.TryAdd(size + BytesOfEntry);
+        reply.Charged = hasRoom ? size + BytesOfEntry : 0;
+        if (!hasRoom && length > ShortReply)
         {
             return false;
         }
@@ -222,7 +224,7 @@ public sealed class KeptReplies
         {
             CryptographicOperations.ZeroMemory(reply.Buffer.AsSpan(0, reply.Length));
             _bytes.Subtract(reply.Charged);
-            _secret = _secret == reply ? null : _secret;
+            _secretReply = _secretReply == reply ? null : _secretReply;
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
 
         if (caller.TryRemove(login))
         {
-            Note(caller, login, cause);
+            RecordEnd(caller, login, cause);
             Clear(caller);
         }
 
@@ -37,7 +37,6 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public Login Create(UserId user, string name, Role role, ulong generation) =>
         new(user, name, role, generation, clock.Now) { Epoch = LoginCutoff.Of(state) };
 
-    /// <summary>Whether a login is still valid.</summary>
     public bool IsGood(Login login) => EndOf(login) is null;
 
     /// <summary>
@@ -61,7 +60,8 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return Refusals.LoginEndedByAdmins;
         }
 
-        return state.Settings.LoginAge is { } age && AgeOf(login) >= age ? Refusals.LoginTooOld : null;
+        bool isTooOld = state.Settings.LoginAge is { } maxAge && AgeOf(login) >= maxAge;
+        return isTooOld ? Refusals.LoginTooOld : null;
     }
 
     /// <summary>Returns the time since the user gave the password.</summary>
@@ -76,7 +76,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         login = AfterOwnPinChange(caller, login) ?? login;
         if (WhyNotResumed(login) is { } cause)
         {
-            Note(caller, login, cause);
+            RecordEnd(caller, login, cause);
             return cause;
         }
 
@@ -88,7 +88,6 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public Cause? WhatEnded(CallingInstance caller) => caller.Ended is { } ended ? EndOf(ended.Login) ?? ended.Cause : null;
 
     /// <summary>Logs an instance in, unless its login has changed meanwhile.</summary>
-    /// <param name="login">The new login.</param>
     /// <param name="before">The login to replace; null if nobody is logged in.</param>
     /// <returns>False if another thread has logged in or out. Then nothing has changed.</returns>
     public static bool Begin(CallingInstance caller, Login login, Login? before = null)
@@ -142,7 +141,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     }
 
     // Every connection of an instance presents the same ticket, so log this only once.
-    private void Note(CallingInstance caller, Login login, Cause cause)
+    private void RecordEnd(CallingInstance caller, Login login, Cause cause)
     {
         bool isNew = caller.Ended?.Cause != cause;
         caller.Ended = new EndedLogin(login, cause);
@@ -161,9 +160,9 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             session.DropAll();
         }
 
-        foreach (HsmObject gone in caller.Objects.RemoveWhere(item => item.Has(ObjectFlags.Private)))
+        foreach (HsmObject removed in caller.Objects.RemoveWhere(item => item.Has(ObjectFlags.Private)))
         {
-            forgetKey(gone.Handle);
+            forgetKey(removed.Handle);
         }
     }
 }

@@ -75,16 +75,16 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
                 return Refusals.NoOperation;
             }
 
-            bool keep = false;
+            bool staysOpen = false;
             try
             {
                 Outcome outcome = work(operation, state, output);
-                keep = outcome.IsOk && (!last || operation.Work.GoesOn);
-                return outcome.IsOk ? keep : outcome.Cause;
+                staysOpen = outcome.IsOk && (!last || operation.Work.GoesOn);
+                return outcome.IsOk ? staysOpen : outcome.Cause;
             }
             finally
             {
-                if (!keep)
+                if (!staysOpen)
                 {
                     End(use);
                 }

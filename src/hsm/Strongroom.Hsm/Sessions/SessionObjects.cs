@@ -19,6 +19,8 @@ internal sealed class SessionObjects(Tally tally)
 
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
 
+    public HsmObject? Find(ObjectHandle handle) => _byHandle.GetValueOrDefault(handle);
+
     /// <summary>Adds a new object, or a new version of an object.</summary>
     /// <returns>False if all instances together have the maximum number of objects.</returns>
     public bool TryPut(HsmObject item)
@@ -51,11 +53,10 @@ internal sealed class SessionObjects(Tally tally)
         return true;
     }
 
-    /// <summary>Removes the objects that match a condition, and returns them.</summary>
     public IReadOnlyList<HsmObject> RemoveWhere(Func<HsmObject, bool> condition)
     {
-        List<HsmObject> gone = [.. _byHandle.Values.Where(condition)];
-        gone.ForEach(item => Remove(item.Handle));
-        return gone;
+        List<HsmObject> removed = [.. _byHandle.Values.Where(condition)];
+        removed.ForEach(item => Remove(item.Handle));
+        return removed;
     }
 }

@@ -29,10 +29,10 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
             return Refusals.TooManySessions;
         }
 
-        var fresh = new Session(id, caller.Budget);
-        if (caller.Sessions.TryAdd(id, fresh))
+        var opened = new Session(id, caller.Budget);
+        if (caller.Sessions.TryAdd(id, opened))
         {
-            return fresh;
+            return opened;
         }
 
         caller.Budget.Sessions.Subtract();

@@ -10,7 +10,6 @@ internal sealed class Tally(int limit)
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Increases the counter.</summary>
     /// <returns>False if the limit is reached. Then the counter does not change.</returns>
     public bool TryAdd(int amount = 1)
     {

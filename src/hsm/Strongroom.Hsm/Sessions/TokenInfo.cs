@@ -10,7 +10,6 @@ namespace Strongroom.Hsm.Sessions;
 /// <param name="ReadWriteSessions">Number of open read-write sessions of this instance.</param>
 /// <param name="MinPin">Length of the shortest "user:password", in bytes.</param>
 /// <param name="MaxPin">Length of the longest "user:password", in bytes.</param>
-/// <param name="FirmwareVersion">The software's version.</param>
 /// <param name="Now">The time of the HSM's clock.</param>
 public sealed record TokenInfo(
     string Label,

@@ -4,7 +4,6 @@ namespace Strongroom.Hsm.Settings;
 
 /// <summary>One setting of a cluster, with its name and its value as text. It is stored, sent and shown in this form.</summary>
 /// <param name="Name">The name that cloudhsm-cli uses.</param>
-/// <param name="Show">Returns its value.</param>
 /// <param name="Change">Returns the settings with a new value of this one, or null if the value is not allowed.</param>
 /// <param name="IsOpen">Whether the setting is public, so that no login is needed to read it.</param>
 /// <param name="IsOfFipsMode">Whether only clusters in FIPS mode have the setting.</param>
@@ -24,19 +23,19 @@ internal sealed record ClusterSetting(
     public static IReadOnlyList<ClusterSetting> All { get; } =
     [
         OnOff("pkcs1-decryption", s => s.Pkcs1Decryption, (s, on) => s with { Pkcs1Decryption = on }),
-        new("login-age", settings => Words(settings.LoginAge), ChangeLoginAge),
+        new("login-age", settings => FormatDuration(settings.LoginAge), ChangeLoginAge),
         OnOff("wrap-with-trusted", s => s.WrapWithTrusted, (s, on) => s with { WrapWithTrusted = on }, isOpen: true),
         new(
             "revocation-within",
-            settings => Words(settings.RevocationWithin),
-            (settings, value) => Span(value) is { } span && span <= MaxRevocation ? settings with { RevocationWithin = span } : null,
+            settings => FormatDuration(settings.RevocationWithin),
+            (settings, value) => ParseDuration(value) is { } span && span <= MaxRevocation ? settings with { RevocationWithin = span } : null,
             IsOpen: true
         ),
         OnOff("auto-join", s => s.AutoJoin, (s, on) => s with { AutoJoin = on }, isOpen: true),
         new(
             "kms-retention",
-            settings => Words(settings.KmsRetention),
-            (settings, value) => Age(value) is { TotalDays: >= 1 } age ? settings with { KmsRetention = age } : null
+            settings => FormatDuration(settings.KmsRetention),
+            (settings, value) => ParseAge(value) is { TotalDays: >= 1 } age ? settings with { KmsRetention = age } : null
         ),
         OnOff("trusted-gcm-unwrap", s => s.TrustedGcmUnwrap, (s, on) => s with { TrustedGcmUnwrap = on }),
         OnOff("short-wrap-tags", s => s.ShortWrapTags, (s, on) => s with { ShortWrapTags = on }),
@@ -61,45 +60,41 @@ internal sealed record ClusterSetting(
 
     private static ClusterSettings? ChangeLoginAge(ClusterSettings settings, string value)
     {
-        TimeSpan? age = Age(value);
+        TimeSpan? age = ParseAge(value);
         return age is not null || value == Off ? settings with { LoginAge = age } : null;
     }
 
-    private static string Words(TimeSpan? age) =>
+    private static string FormatDuration(TimeSpan? age) =>
         age switch
         {
             null => Off,
-            { Ticks: var ticks } when ticks % TimeSpan.TicksPerDay == 0 => Invariant(ticks / TimeSpan.TicksPerDay, 'd'),
-            { Ticks: var ticks } when ticks % TimeSpan.TicksPerHour == 0 => Invariant(ticks / TimeSpan.TicksPerHour, 'h'),
-            { Ticks: var ticks } when ticks % TimeSpan.TicksPerMinute == 0 => Invariant(ticks / TimeSpan.TicksPerMinute, 'm'),
-            { Ticks: var ticks } => Invariant(ticks / TimeSpan.TicksPerSecond, 's'),
+            { Ticks: var ticks } when ticks % TimeSpan.TicksPerDay == 0 => WithUnit(ticks / TimeSpan.TicksPerDay, 'd'),
+            { Ticks: var ticks } when ticks % TimeSpan.TicksPerHour == 0 => WithUnit(ticks / TimeSpan.TicksPerHour, 'h'),
+            { Ticks: var ticks } when ticks % TimeSpan.TicksPerMinute == 0 => WithUnit(ticks / TimeSpan.TicksPerMinute, 'm'),
+            { Ticks: var ticks } => WithUnit(ticks / TimeSpan.TicksPerSecond, 's'),
         };
 
-    private static string Invariant(long count, char unit) => string.Create(CultureInfo.InvariantCulture, $"{count}{unit}");
+    private static string WithUnit(long count, char unit) => string.Create(CultureInfo.InvariantCulture, $"{count}{unit}");
 
     // 30m, 12h or 90d: at least one minute, at most ten years.
-    private static TimeSpan? Age(string value) => value.EndsWith('s') ? null : Span(value);
+    private static TimeSpan? ParseAge(string value) => value.EndsWith('s') ? null : ParseDuration(value);
 
     // Also accepts seconds.
-    private static TimeSpan? Span(string value)
+    private static TimeSpan? ParseDuration(string value)
     {
-        long unit =
-            value.Length < 2
-                ? 0
-                : value[^1] switch
-                {
-                    's' => TimeSpan.TicksPerSecond,
-                    'm' => TimeSpan.TicksPerMinute,
-                    'h' => TimeSpan.TicksPerHour,
-                    'd' => TimeSpan.TicksPerDay,
-                    _ => 0,
-                };
-        return
-            unit != 0
-            && int.TryParse(value.AsSpan(0, value.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
-            && count > 0
-            && count <= MaxDays * TimeSpan.TicksPerDay / unit
-            ? new TimeSpan(count * unit)
-            : null;
+        long unit = value switch
+        {
+            [_, .., 's'] => TimeSpan.TicksPerSecond,
+            [_, .., 'm'] => TimeSpan.TicksPerMinute,
+            [_, .., 'h'] => TimeSpan.TicksPerHour,
+            [_, .., 'd'] => TimeSpan.TicksPerDay,
+            _ => 0,
+        };
+        if (unit == 0 || !int.TryParse(value[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count))
+        {
+            return null;
+        }
+
+        return count > 0 && count <= MaxDays * TimeSpan.TicksPerDay / unit ? new TimeSpan(count * unit) : null;
     }
 }

@@ -45,11 +45,17 @@ internal sealed class JobRules(ClusterView state, string hsm)
     }
 
     /// <summary>Returns the arguments of an open job that admins have approved. Otherwise returns null.</summary>
-    public JsonNode? FindApproved(string name) =>
-        state.Shared.ByName.GetValueOrDefault(Prefix + name) is { } job
-        && state.ModuleRecords.GetValueOrDefault(MarkPrefix + name)?.Content.Span.SequenceEqual(SHA256.HashData(job.Content.Span)) == true
-            ? ArgumentsOf(SharedJson.Read(job))
-            : null;
+    public JsonNode? FindApproved(string name)
+    {
+        if (state.Shared.ByName.GetValueOrDefault(Prefix + name) is not { } job)
+        {
+            return null;
+        }
+
+        var mark = state.ModuleRecords.GetValueOrDefault(MarkPrefix + name);
+        bool isApproved = mark is not null && mark.Content.Span.SequenceEqual(SHA256.HashData(job.Content.Span));
+        return isApproved ? ArgumentsOf(SharedJson.Read(job)) : null;
+    }
 
     public Requirement Of(ISealedView view, SharedRecord record)
     {
@@ -66,10 +72,10 @@ internal sealed class JobRules(ClusterView state, string hsm)
         }
 
         string[] marks = name == JobNames.Shares ? [MarkPrefix + name, ConsentPath] : [MarkPrefix + name];
-        Requirement ending = new() { Changes = [.. marks.Where(mark => view.Version(mark) is not null).Select(Change.Delete)] };
+        Requirement removesMarks = new() { Changes = [.. marks.Where(mark => view.Version(mark) is not null).Select(Change.Delete)] };
         if (record.Content.IsEmpty)
         {
-            return ending;
+            return removesMarks;
         }
 
         if (SharedJson.Read(record) is not { } job || (string?)job["name"] != name)
@@ -79,7 +85,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
 
         if ((bool?)job["is_done"] == true)
         {
-            return state.Membership.Members.Keys.All(member => HasFinished(name, member, job)) ? ending : new(Refusal: Unfinished);
+            return state.Membership.Members.Keys.All(member => HasFinished(name, member, job)) ? removesMarks : new(Refusal: Unfinished);
         }
 
         if (name == JobNames.Restart)
@@ -115,7 +121,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
             JobNames.Shares => OperationTexts.JobBeginning
                 + DescribeShares(SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set")),
             JobNames.Certificates => OperationTexts.RenewCertificates(
-                (arguments["hsms"]?.AsArray() ?? []).Select(one => (string?)one ?? ""),
+                (arguments["hsms"]?.AsArray() ?? []).Select(id => (string?)id ?? ""),
                 (bool?)arguments["with_cluster"] ?? false
             ),
             JobNames.Repository =>

@@ -9,7 +9,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 {
     public static readonly Cause Unapproved = new(
         Rv.FunctionRejected,
-        "admins have not approved this change of the list of machines. Use `strongroom join` or `strongroom machine remove`"
+        "admins have not approved this change of the list of machines. Use `strongroom join` or `strongroom machine delete`"
     );
 
     private static readonly Requirement Refused = new(Refusal: Unapproved);
@@ -30,7 +30,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         if (before is not null && before.IsSameAs(after))
         {
-            return OfUpdate(before, after);
+            return CheckUpdate(before, after);
         }
 
         if (before is not null && IsMove(before, after))
@@ -43,7 +43,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        return BeginsList(before, after) ? Requirement.None : OfAddition(after);
+        return BeginsList(before, after) ? Requirement.None : CheckAddition(after);
     }
 
     // Only the address and the certificate change, so the machine keeps its HSMs, its KMS server and its vote.
@@ -53,10 +53,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         && before.Hsms.SequenceEqual(after.Hsms)
         && before with { Address = after.Address, Certificate = after.Certificate, Hsms = after.Hsms } == after;
 
-    private Requirement OfUpdate(ListedMachine before, ListedMachine after)
+    private Requirement CheckUpdate(ListedMachine before, ListedMachine after)
     {
         // Without its HSMs, a machine would count as lost in BeginsList. A second machine can lose its vote.
-        if ((HasHsm(before) && !HasHsm(after)) || (after.IsSecond && !before.IsSecond) || (before.IsBeingRemoved && !after.IsBeingRemoved))
+        bool losesHsms = HasHsm(before) && !HasHsm(after);
+        bool cancelsRemoval = before.IsBeingRemoved && !after.IsBeingRemoved;
+        if (losesHsms || cancelsRemoval || (after.IsSecond && !before.IsSecond))
         {
             return Refused;
         }
@@ -67,13 +69,10 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        if (before.IsBeingRemoved && HidesFromRemoval(before, after))
-        {
-            return Refused;
-        }
-
         bool isStolenNow = after.IsStolen && !before.IsStolen;
-        if ((before.IsStolen && !after.IsStolen) || (isStolenNow && !MayMarkAsStolen(before, after)))
+        bool hides = before.IsBeingRemoved && HidesFromRemoval(before, after);
+        bool clearsStolen = before.IsStolen && !after.IsStolen;
+        if (hides || clearsStolen || (isStolenNow && !MayMarkAsStolen(before, after)))
         {
             return Refused;
         }
@@ -86,13 +85,13 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         if (before.Stage == ListedMachine.Joining && after.Stage == ListedMachine.Member)
         {
-            return OfAddition(after);
+            return CheckAddition(after);
         }
 
         return after.Stage == before.Stage ? Requirement.None : Refused;
     }
 
-    // This operation has only the machine's name. So OfUpdate also requires the operation of the removal, which has the certificate.
+    // This operation has only the machine's name. So CheckUpdate also requires the operation of the removal, which has the certificate.
     private bool MayMarkAsStolen(ListedMachine before, ListedMachine after) =>
         after.IsBeingRemoved
         && after.Stage == before.Stage
@@ -117,7 +116,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             .Where(machine => machine.Store == store);
 
     // The admission of the machine's HSM uses the request. So a machine that was removed since can't return with it.
-    private Requirement OfAddition(ListedMachine machine)
+    private Requirement CheckAddition(ListedMachine machine)
     {
         byte[] pin = machine.ComputePin();
         string? approved = requests

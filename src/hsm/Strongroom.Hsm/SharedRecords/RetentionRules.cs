@@ -30,14 +30,17 @@ internal static class RetentionRules
         return record.Name switch
         {
             Deletion => $"give up {(string?)SharedJson.Read(record)?["subject"]}",
-            AuditRetention.Record => OfAudit(Before(), After()),
-            OfApi + "cluster" => IfLower(value => value is null ? BackupDays : (int?)value["retention_days"] ?? 0, "keep backups for only", "days"),
-            SharedJson.Settings + "kms/trail_days" => IfLower(value => (int?)value ?? TrailDays, "keep the trail for only", "days"),
-            SharedJson.Settings + "kms/trail_gigabytes" => IfLower(value => (int?)value ?? TrailGigabytes, "limit the trail to", "GiB"),
-            _ when record.Name.StartsWith(Backups, StringComparison.Ordinal) => !NeverExpires(After()) && NeverExpires(Before())
-                ? $"let {record.Name[OfApi.Length..]} expire"
-                : null,
-            _ when record.Name.StartsWith(Regions, StringComparison.Ordinal) => OfRepository(records, record.Name[Regions.Length..], Before(), After()),
+            AuditRetention.Record => DescribeAuditChange(Before(), After()),
+            OfApi + "cluster" => DescribeIfLower(value => value is null ? BackupDays : (int?)value["retention_days"] ?? 0, "keep backups for only", "days"),
+            SharedJson.Settings + "kms/trail_days" => DescribeIfLower(value => (int?)value ?? TrailDays, "keep the trail for only", "days"),
+            SharedJson.Settings + "kms/trail_gigabytes" => DescribeIfLower(value => (int?)value ?? TrailGigabytes, "limit the trail to", "GiB"),
+            _ when record.Name.StartsWith(Backups, StringComparison.Ordinal) => DescribeIfExpiring(),
+            _ when record.Name.StartsWith(Regions, StringComparison.Ordinal) => DescribeRepositoryChange(
+                records,
+                record.Name[Regions.Length..],
+                Before(),
+                After()
+            ),
             _ => null,
         };
 
@@ -45,12 +48,15 @@ internal static class RetentionRules
 
         JsonNode? After() => SharedJson.ReadSetting(record);
 
-        string? IfLower(Func<JsonNode?, int> read, string verb, string unit) => read(After()) < read(Before()) ? $"{verb} {read(After())} {unit}" : null;
+        string? DescribeIfExpiring() => !NeverExpires(After()) && NeverExpires(Before()) ? $"let {record.Name[OfApi.Length..]} expire" : null;
+
+        string? DescribeIfLower(Func<JsonNode?, int> read, string verb, string unit) =>
+            read(After()) < read(Before()) ? $"{verb} {read(After())} {unit}" : null;
     }
 
     private static bool NeverExpires(JsonNode? backup) => (bool?)backup?["never_expires"] == true;
 
-    private static string? OfAudit(JsonNode? before, JsonNode? after)
+    private static string? DescribeAuditChange(JsonNode? before, JsonNode? after)
     {
         var retention = AuditRetention.Of(after);
         string[] dropped = [.. Deliveries(before).Except(Deliveries(after))];
@@ -60,15 +66,16 @@ internal static class RetentionRules
             return null;
         }
 
-        return $"keep the audit logs {retention.Describe()}{string.Concat(dropped.Select(delivery => $". Stop sending {delivery}"))}{string.Concat(changed)}";
+        string stops = string.Concat(dropped.Select(delivery => $". Stop sending {delivery}"));
+        return $"keep the audit logs {retention.Describe()}{stops}{string.Concat(changed)}";
     }
 
     // A wrong protocol or CA also ends the delivery to a receiver.
     private static IEnumerable<string> ChangedConnections(JsonNode? before, JsonNode? after)
     {
-        ILookup<string?, string> known = Receivers(before).ToLookup(AddressOf, ConnectionOf);
+        ILookup<string?, string> earlier = Receivers(before).ToLookup(AddressOf, ConnectionOf);
         return Receivers(after)
-            .Where(receiver => known.Contains(AddressOf(receiver)) && !known[AddressOf(receiver)].Contains(ConnectionOf(receiver)))
+            .Where(receiver => earlier.Contains(AddressOf(receiver)) && !earlier[AddressOf(receiver)].Contains(ConnectionOf(receiver)))
             .Select(receiver => $". Connect to {AddressOf(receiver)} {ConnectionOf(receiver)}");
     }
 
@@ -97,7 +104,7 @@ internal static class RetentionRules
     }
 
     // Each setting of a repository can keep backups from arriving, or from being read. A further repository takes a region's backups away from the first.
-    private static string? OfRepository(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
+    private static string? DescribeRepositoryChange(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
     {
         string operation = after is null
             ? $"stop storing the backups of {region} in a repository"

@@ -20,9 +20,9 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     private TimeSpan? _restoreEnds;
 
     /// <summary>The records as machines see them. One more record, which is not stored, shows that the cluster has a quorum.</summary>
-    public SharedRecordSet Shown => IsOn ? state.Shared.With(QuorumMark, state.Shared.Changed) : state.Shared;
+    public SharedRecordSet Shown => HasQuorum ? state.Shared.With(QuorumMark, state.Shared.Changed) : state.Shared;
 
-    private bool IsOn => state.Quorum.Cluster > 1;
+    private bool HasQuorum => state.Quorum.Cluster > 1;
 
     public void NoteAcceptedBackup() => _restoreEnds = clock.Now.SinceBoot + RestoreWithin;
 
@@ -47,7 +47,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
                 return RequireReadable(jobs.Of(view, record));
             }
 
-            return IsOn ? RequireReadable(Judge(record)) : Requirement.None;
+            return HasQuorum ? RequireReadable(Judge(record)) : Requirement.None;
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {
@@ -55,10 +55,10 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
     }
 
-    private static Requirement RequireReadable(Requirement needs) =>
-        needs.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+    private static Requirement RequireReadable(Requirement requirement) =>
+        requirement.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             ? new(Refusal: Malformed)
-            : needs;
+            : requirement;
 
     private Requirement Judge(SharedRecord record)
     {
@@ -68,11 +68,8 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
 
         string? operation = RetentionRules.FindOperationText(state.Shared, record);
-        if (operation is null || jobs.Permits(record) || (clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name)))
-        {
-            return Requirement.None;
-        }
-
-        return new(operation);
+        return operation is null || jobs.Permits(record) || IsPartOfRestore(record) ? Requirement.None : new(operation);
     }
+
+    private bool IsPartOfRestore(SharedRecord record) => clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name);
 }

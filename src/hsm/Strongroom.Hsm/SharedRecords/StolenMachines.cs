@@ -16,13 +16,13 @@ internal static class StolenMachines
 
     private static readonly Cause ReceiptOfThief = new(
         Rv.FunctionRejected,
-        "the HSM's machine is marked as stolen, so its receipt does not count. Run `strongroom machine remove` with --stolen"
+        "the HSM's machine is marked as stolen, so its receipt does not count. Run `strongroom machine delete` with --stolen"
     );
 
     /// <summary>Refuses a new mark if the machine has no HSM whose removal could end the tickets.</summary>
     public static Cause? RefuseMark(ClusterView state, ISealedView view, SharedRecord record)
     {
-        if (Find(record) is not { IsStolen: true } marked || Find(state.Shared.ByName.GetValueOrDefault(record.Name)) is { IsStolen: true })
+        if (ReadMachine(record) is not { IsStolen: true } marked || ReadMachine(state.Shared.ByName.GetValueOrDefault(record.Name)) is { IsStolen: true })
         {
             return null;
         }
@@ -35,7 +35,7 @@ internal static class StolenMachines
     {
         foreach (SharedRecord record in state.Shared.ByName.Values)
         {
-            if (Find(record) is not { } machine || !machine.Hsms.Contains(hsm))
+            if (ReadMachine(record) is not { } machine || !machine.Hsms.Contains(hsm))
             {
                 continue;
             }
@@ -52,7 +52,7 @@ internal static class StolenMachines
     }
 
     // A cluster without a quorum stores any content.
-    private static ListedMachine? Find(SharedRecord? record)
+    private static ListedMachine? ReadMachine(SharedRecord? record)
     {
         try
         {

@@ -29,7 +29,6 @@ internal readonly struct SecondFactor
 
     /// <summary>A signature was given.</summary>
     /// <param name="challenge">The challenge, if it was generated for this user and has not expired; else empty.</param>
-    /// <param name="signature">The signature over the challenge.</param>
     public static SecondFactor Of(ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature) => new(Kind.Signature, challenge, signature);
 
     /// <summary>Returns the refusal if this user must log in in another way; else null.</summary>
@@ -41,6 +40,5 @@ internal readonly struct SecondFactor
             _ => null,
         };
 
-    /// <summary>Whether the second factor is correct.</summary>
     public bool Holds(UserRecord user) => _kind != Kind.Signature || SignerKey.Verify(user.TokenKey, _challenge.Span, _signature.Span);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Formats.Asn1;
 
 namespace Strongroom.Hsm.Users;
@@ -24,30 +23,28 @@ internal static class SignerKey
     /// <summary>Whether these bytes are a public key of a supported type.</summary>
     public static bool IsOne(ReadOnlyMemory<byte> info)
     {
-        if (!TryOpen(info, out EvpKey? key))
-        {
-            return false;
-        }
+        using EvpKey? key = TryOpen(info);
+        return key is not null;
+    }
 
-        key.Dispose();
-        return true;
+    /// <summary>Returns the value that a user signs for this data: its SHA-256.</summary>
+    public static byte[] ValueOf(ReadOnlySpan<byte> data)
+    {
+        byte[] hash = new byte[ValueSize];
+        Digest.Compute(DigestAlgorithm.Sha256, data, hash);
+        return hash;
     }
 
     /// <summary>Returns the SHA-256 as <c>sha256sum</c> prints it.</summary>
-    public static string Fingerprint(ReadOnlySpan<byte> info)
-    {
-        Span<byte> hash = stackalloc byte[ValueSize];
-        Digest.Compute(DigestAlgorithm.Sha256, info, hash);
-        return Convert.ToHexStringLower(hash);
-    }
+    public static string Fingerprint(ReadOnlySpan<byte> info) => Convert.ToHexStringLower(ValueOf(info));
 
     /// <summary>Returns a text that is the same for all encodings of one valid key: its modulus, its x coordinate, or its point.</summary>
     public static string IdentityOf(ReadOnlyMemory<byte> info)
     {
         AsnReader body = new AsnReader(info, AsnEncodingRules.DER).ReadSequence();
-        string name = body.ReadSequence().ReadObjectIdentifier();
+        string oid = body.ReadSequence().ReadObjectIdentifier();
         byte[] bits = body.ReadBitString(out _);
-        return name switch
+        return oid switch
         {
             Rsa => Convert.ToHexString(new AsnReader(bits, AsnEncodingRules.DER).ReadSequence().ReadIntegerBytes().Span),
             Ec => Convert.ToHexString(bits, 1, 32),
@@ -57,58 +54,38 @@ internal static class SignerKey
 
     /// <summary>Whether a signature was made by this key over this value.</summary>
     /// <param name="value">32 bytes.</param>
-    /// <param name="signature">Any length.</param>
     public static bool Verify(ReadOnlyMemory<byte> info, ReadOnlySpan<byte> value, ReadOnlySpan<byte> signature)
     {
-        if (value.Length != ValueSize || !TryOpen(info, out EvpKey? key))
+        using EvpKey? key = value.Length == ValueSize ? TryOpen(info) : null;
+        if (key is null)
         {
             return false;
         }
 
-        using (key)
+        if (key.Raw is not null)
         {
-            if (key.Raw is not null)
-            {
-                return key.VerifyWhole(value, signature);
-            }
-
-            if (key.Curve is null)
-            {
-                return key.Verify(SignatureScheme.Pkcs1(DigestAlgorithm.Sha256), value, signature);
-            }
-
-            Span<byte> plain = stackalloc byte[key.SignatureSize];
-            return TryPlain(signature, plain) && key.Verify(SignatureScheme.Ecdsa, value, plain);
+            return key.VerifyWhole(value, signature);
         }
+
+        if (key.Curve is null)
+        {
+            return key.Verify(SignatureScheme.Pkcs1(DigestAlgorithm.Sha256), value, signature);
+        }
+
+        Span<byte> plain = stackalloc byte[key.SignatureSize];
+        return EcdsaSignature.TryFromDer(signature, plain) && key.Verify(SignatureScheme.Ecdsa, value, plain);
     }
 
-    private static bool TryPlain(ReadOnlySpan<byte> der, Span<byte> plain)
+    private static EvpKey? TryOpen(ReadOnlyMemory<byte> info)
     {
         try
         {
-            EcdsaSignature.FromDer(der, plain);
-            return true;
-        }
-        catch (CryptoException)
-        {
-            // The bytes are not a DER sequence of two integers, so they are not a valid signature.
-            return false;
-        }
-    }
-
-    private static bool TryOpen(ReadOnlyMemory<byte> info, [NotNullWhen(true)] out EvpKey? key)
-    {
-        key = null;
-        try
-        {
-            key = info.Length <= MaxLength ? Open(info) : null;
+            return info.Length <= MaxLength ? Open(info) : null;
         }
         catch (Exception broken) when (broken is AsnContentException or CryptoException or ArgumentException)
         {
-            // Every error means that the bytes are not a valid key.
+            return null; // every error means that the bytes are not a valid key
         }
-
-        return key is not null;
     }
 
     private static EvpKey? Open(ReadOnlyMemory<byte> info)
@@ -119,16 +96,15 @@ internal static class SignerKey
         AsnReader algorithm = body.ReadSequence();
         byte[] bits = body.ReadBitString(out int unused);
         body.ThrowIfNotEmpty();
-        string name = algorithm.ReadObjectIdentifier();
-        return unused != 0
-            ? null
-            : name switch
-            {
-                Rsa => OpenRsa(bits),
-                Ec when algorithm.ReadObjectIdentifier() == P256 => EvpKey.TryOpenEcPublic(EcCurve.P256, bits, out EvpKey? key) ? key : null,
-                Edwards when bits.Length == RawCurve.KeySize => EvpKey.OpenRawPublic(RawCurve.Ed25519, bits),
-                _ => null,
-            };
+        string oid = algorithm.ReadObjectIdentifier();
+        return oid switch
+        {
+            _ when unused != 0 => null,
+            Rsa => OpenRsa(bits),
+            Ec when algorithm.ReadObjectIdentifier() == P256 => EvpKey.TryOpenEcPublic(EcCurve.P256, bits, out EvpKey? key) ? key : null,
+            Edwards when bits.Length == RawCurve.KeySize => EvpKey.OpenRawPublic(RawCurve.Ed25519, bits),
+            _ => null,
+        };
     }
 
     private static EvpKey? OpenRsa(byte[] bits)
@@ -136,13 +112,8 @@ internal static class SignerKey
         AsnReader numbers = new AsnReader(bits, AsnEncodingRules.DER).ReadSequence();
         System.Numerics.BigInteger modulus = numbers.ReadInteger();
         System.Numerics.BigInteger exponent = numbers.ReadInteger();
-        return
-            modulus.Sign > 0
-            && modulus.GetBitLength() is >= MinRsaBits and <= MaxRsaBits
-            && exponent >= 65537
-            && !exponent.IsEven
-            && exponent.GetBitLength() <= 64
-            ? EvpKey.OpenRsaPublic(modulus.ToByteArray(isUnsigned: true), exponent.ToByteArray(isUnsigned: true))
-            : null;
+        bool isModulusValid = modulus.Sign > 0 && modulus.GetBitLength() is >= MinRsaBits and <= MaxRsaBits;
+        bool isExponentValid = exponent >= 65537 && !exponent.IsEven && exponent.GetBitLength() <= 64;
+        return isModulusValid && isExponentValid ? EvpKey.OpenRsaPublic(modulus.ToByteArray(isUnsigned: true), exponent.ToByteArray(isUnsigned: true)) : null;
     }
 }

@@ -20,7 +20,6 @@ internal static class UserNames
     public static Outcome<string> Normalize(ReadOnlySpan<char> name) =>
         name.Length is 0 or > MaxNameLength || name.ContainsAnyExcept(Allowed) ? Refusals.UserNameInvalid : name.ToString().ToLowerInvariant();
 
-    /// <summary>Whether this password is allowed.</summary>
     public static Outcome CheckPassword(ReadOnlySpan<byte> password, int minLength)
     {
         if (password.Length < minLength || password.Length > MaxPasswordLength)

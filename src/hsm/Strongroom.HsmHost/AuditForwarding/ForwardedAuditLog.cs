@@ -11,9 +11,9 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     private readonly string _positionFile;
     private readonly IAuditFeed _feed;
     private AuditFollower? _follower;
-    private AuditEntry? _newest;
-    private ForwardPosition _saved;
-    private ulong _read;
+    private AuditEntry? _newestEntry;
+    private ForwardPosition _savedPosition;
+    private ulong _readEvents;
 
     // The metrics read these two from other threads.
     private volatile ForwardPosition _reached;
@@ -22,8 +22,8 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     public ForwardedAuditLog(IAuditFeed feed, string positionFile)
     {
         _positionFile = positionFile;
-        _saved = ForwardPosition.Read(positionFile);
-        _reached = _saved;
+        _savedPosition = ForwardPosition.Read(positionFile);
+        _reached = _savedPosition;
         _feed = feed;
     }
 
@@ -39,11 +39,12 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     {
         if (_follower is null)
         {
-            _reached = await _saved.IsInAsync(_feed, cancel) ? _saved : new(0, 0);
+            var continuesFromSaved = await _savedPosition.IsInAsync(_feed, cancel);
+            _reached = continuesFromSaved ? _savedPosition : new(0, 0);
             _follower = new(_feed, _reached.Segment, _reached.Sequence);
         }
 
-        var last = _follower.Last;
+        var lastSequence = _follower.Last;
         var items = await _follower.NextAsync(most, cancel);
         IsAtEnd = items.Count < most;
         List<ForwardedMessage> messages = [];
@@ -53,15 +54,15 @@ internal sealed class ForwardedAuditLog : IForwardedLog
             if (item.Entry?.Event.Sequence is { } number)
             {
                 // The events in between were deleted or damaged before they were read.
-                if (last > 0 && number > last + 1)
+                if (lastSequence > 0 && number > lastSequence + 1)
                 {
-                    var json = string.Create(CultureInfo.InvariantCulture, $$"""{"first":{{last + 1}},"last":{{number - 1}}}""");
+                    var json = string.Create(CultureInfo.InvariantCulture, $$"""{"first":{{lastSequence + 1}},"last":{{number - 1}}}""");
                     messages.Add(message with { Severity = Severity.Critical, Operation = "MissingEvents", Json = json });
                 }
 
-                last = number;
-                _newest = item.Entry;
-                _read++;
+                lastSequence = number;
+                _newestEntry = item.Entry;
+                _readEvents++;
             }
 
             messages.Add(message);
@@ -72,17 +73,17 @@ internal sealed class ForwardedAuditLog : IForwardedLog
 
     public void Acknowledge()
     {
-        if (_newest is { } entry)
+        if (_newestEntry is { } entry)
         {
             _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time);
         }
 
-        Volatile.Write(ref _sent, _read);
+        Volatile.Write(ref _sent, _readEvents);
     }
 
     public void SavePosition()
     {
-        if (_saved == _reached)
+        if (_savedPosition == _reached)
         {
             return;
         }
@@ -90,7 +91,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
         try
         {
             _reached.Write(_positionFile);
-            _saved = _reached;
+            _savedPosition = _reached;
         }
         catch (StateException failed)
         {

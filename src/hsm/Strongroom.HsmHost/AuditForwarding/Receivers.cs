@@ -16,7 +16,6 @@ internal sealed class Receivers : IAsyncDisposable
     // Only steps replace the array. Requests for metrics read it at any time.
     private volatile (Forwarder Forwarder, ForwardedAuditLog Log)[] _all = [];
 
-    /// <summary>Starts forwarding to every receiver in the settings.</summary>
     public Receivers(StateDirectory state, string folder, Module module, ILoggerFactory loggers)
     {
         _state = state;
@@ -30,20 +29,15 @@ internal sealed class Receivers : IAsyncDisposable
     }
 
     /// <summary>One metric for each receiver that fails now, and for each that has rejected a record within the last day.</summary>
-    public IEnumerable<Counter> Failing => _all.SelectMany(one => TroublesOf(one.Forwarder)).Where(counter => counter.Value == 1);
+    public IEnumerable<Counter> Failing => _all.SelectMany(receiver => TroublesOf(receiver.Forwarder)).Where(counter => counter.Value == 1);
 
-    public string[] NamesOf(Func<Forwarder, bool> matches) => [.. from one in _all where matches(one.Forwarder) select one.Forwarder.Name];
+    public string[] NamesOf(Func<Forwarder, bool> matches) => [.. from receiver in _all where matches(receiver.Forwarder) select receiver.Forwarder.Name];
 
     public void Start(ForwardSettings settings)
     {
         var log = new ForwardedAuditLog(new LocalFeed(_module, _folder), ForwardPosition.FileOf(_state, settings));
-        var forwarder = new Forwarder(
-            settings.Name,
-            settings.Connect(("strongroom-hsm", Product.Version)),
-            log,
-            text => Log.Forwarding(_logger, text),
-            TimeProvider.System
-        )
+        var destination = settings.Connect(("strongroom-hsm", Product.Version));
+        var forwarder = new Forwarder(settings.Name, destination, log, text => Log.Forwarding(_logger, text), TimeProvider.System)
         {
             Interval = TimeSpan.FromMilliseconds(200),
         };
@@ -51,8 +45,7 @@ internal sealed class Receivers : IAsyncDisposable
         forwarder.Start();
     }
 
-    /// <summary>Returns the metrics of all receivers.</summary>
-    public IEnumerable<Counter> Read() => _all.SelectMany(one => MetricsOf(one.Forwarder, one.Log, _module.Audit.LastEvent));
+    public IEnumerable<Counter> Read() => _all.SelectMany(receiver => MetricsOf(receiver.Forwarder, receiver.Log, _module.Audit.LastEvent));
 
     public async ValueTask DisposeAsync()
     {

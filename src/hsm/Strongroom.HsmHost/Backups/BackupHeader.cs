@@ -7,7 +7,6 @@ namespace Strongroom.HsmHost.Backups;
 /// The first line of a backup, which people and programs can read: <c>strongroom-backup FORM CLUSTER HSM MODE ROOT-OF-TRUST TIME</c>.
 /// Everything after it is encrypted. The line is authenticated together with the encrypted data.
 /// </summary>
-/// <param name="Cluster">The cluster's id.</param>
 /// <param name="Hsm">The id of the HSM that made the backup. Only its root of trust can open the backup.</param>
 /// <param name="Mode">The cluster's mode: FIPS or NON_FIPS.</param>
 /// <param name="RootOfTrust">The backup's root of trust: "file", "passphrase" or "shares".</param>
@@ -34,44 +33,35 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
     /// </summary>
     public bool HasKms { get; init; }
 
-    private int Form
-    {
-        get
+    private int Form =>
+        this switch
         {
-            if (HasKms)
-            {
-                return FormWithKms;
-            }
-
-            return HasTokenKeys ? FormWithTokenKeys : FirstForm;
-        }
-    }
+            { HasKms: true } => FormWithKms,
+            { HasTokenKeys: true } => FormWithTokenKeys,
+            _ => FirstForm,
+        };
 
     /// <summary>Reads the line, which must be given without its line feed.</summary>
     /// <exception cref="StateException">The line is not such a header.</exception>
     public static BackupHeader Parse(ReadOnlySpan<byte> line, string path)
     {
         var words = Encoding.ASCII.GetString(line).Split(' ');
-        return words switch
+        if (words is [Name, not ("1" or "2" or "3"), ..])
         {
-            [Name, not ("1" or "2" or "3"), ..] => throw new StateException($"{path} is a backup of format {words[1]}, which this program does not know"),
-            [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
-                when DateTimeOffset.TryParseExact(made, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) => new(
-                cluster,
-                hsm,
-                words[4],
-                words[5],
-                time
-            )
-            {
-                HasTokenKeys = form != "1",
-                HasKms = form == "3",
-            },
-            _ => throw new StateException($"{path} is not a backup of Strongroom"),
-        };
+            throw new StateException($"{path} is a backup of format {words[1]}, which this program does not know");
+        }
+
+        if (
+            words is not [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
+            || !DateTimeOffset.TryParseExact(made, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        )
+        {
+            throw new StateException($"{path} is not a backup of Strongroom");
+        }
+
+        return new(cluster, hsm, words[4], words[5], time) { HasTokenKeys = form != "1", HasKms = form == "3" };
     }
 
-    /// <summary>Returns the line with its line feed.</summary>
     public byte[] Encode() =>
         Encoding.ASCII.GetBytes($"{Name} {Form} {Cluster} {Hsm} {Mode} {RootOfTrust} {Made.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}\n");
 }

@@ -8,36 +8,31 @@ namespace Strongroom.HsmHost.Backups;
 /// <summary>Finds out how new a backup is. The backup's key authenticates each page, so the heads' positions can be trusted without opening the heads.</summary>
 internal static class BackupInspection
 {
-    /// <param name="own">This HSM's root key. It is used if there is neither a passphrase nor a key file.</param>
+    /// <param name="ownRoot">This HSM's root key. It is used if there is neither a passphrase nor a key file.</param>
     /// <returns>Null if the secret does not open the backup.</returns>
-    public static async Task<InspectBackupReply?> RunAsync(InspectBackupRequest request, RootKey own, CancellationToken cancel)
+    public static async Task<InspectBackupReply?> RunAsync(InspectBackupRequest request, RootKey ownRoot, CancellationToken cancel)
     {
-        var isOpening = false;
+        var isOpeningRoot = false;
         try
         {
             using var reader = BackupReader.Open(request.Path);
-            isOpening = true;
-            var isOwn = request.Passphrase.IsEmpty && request.RootKeyFile.Length == 0;
-            using var theirs = isOwn
+            isOpeningRoot = true;
+            var header = reader.Header;
+            var usesOwnRoot = request.Passphrase.IsEmpty && request.RootKeyFile.Length == 0;
+            using var otherRoot = usesOwnRoot
                 ? null
-                : await RootOfTrust.OpenElsewhereAsync(
-                    reader.Header.RootOfTrust,
-                    reader.Opener,
-                    reader.Header.Hsm,
-                    request.Passphrase,
-                    request.RootKeyFile,
-                    cancel
-                );
-            using var seal = (isOwn ? own : theirs) is { } root ? reader.TryOpen(root) : null;
-            isOpening = false;
+                : await RootOfTrust.OpenElsewhereAsync(header.RootOfTrust, reader.Opener, header.Hsm, request.Passphrase, request.RootKeyFile, cancel);
+            var root = usesOwnRoot ? ownRoot : otherRoot;
+            using var seal = root is null ? null : reader.TryOpen(root);
+            isOpeningRoot = false;
             if (seal is null)
             {
                 return null;
             }
 
-            foreach (var item in reader.Header.HasTokenKeys ? [.. BackupReader.Items, BackupReader.TokenKeys] : BackupReader.Items)
+            foreach (var item in reader.PresentItems)
             {
-                reader.Item(seal, item).Dispose();
+                reader.Item(seal, item).Dispose(); // Throws if the item was changed.
             }
 
             var cluster = await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel));
@@ -47,7 +42,12 @@ internal static class BackupInspection
         catch (StateException failed)
         {
             // A key file that can't be read says nothing about the backup.
-            return isOpening ? throw new IdentityException(failed.Message) : new InspectBackupReply(StepRunner.Shorten(failed.Message), 0, 0, 0);
+            if (isOpeningRoot)
+            {
+                throw new IdentityException(failed.Message);
+            }
+
+            return new InspectBackupReply(StepRunner.Shorten(failed.Message), 0, 0, 0);
         }
     }
 

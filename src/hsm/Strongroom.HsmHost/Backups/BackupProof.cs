@@ -24,7 +24,8 @@ internal sealed record BackupProof(HeadId Cluster, HeadId Kms)
                 return null;
             }
 
-            var heads = Array.ConvertAll(Encoding.ASCII.GetString(sealer.Open(Purpose, proof).Content).Split(' '), HeadId.Parse);
+            var text = Encoding.ASCII.GetString(sealer.Open(Purpose, proof).Content);
+            var heads = Array.ConvertAll(text.Split(' '), HeadId.Parse);
             return heads is [{ } cluster, { } kms] ? new(cluster, kms) : null;
         }
         catch (FormatException)

@@ -33,24 +33,23 @@ internal sealed class BackupReader : IDisposable
 
     private readonly FileStream _file;
     private readonly string _path;
-    private readonly byte[] _opener;
     private readonly byte[] _sealedKey;
     private readonly Dictionary<string, byte[]> _items = [];
-    private readonly long _records;
+    private readonly long _firstPagePosition;
 
     private BackupReader(string path, FileStream file)
     {
         _path = path;
         _file = file;
-        Header = BackupHeader.Parse(Line(), path);
-        _opener = Frame();
-        _sealedKey = Frame();
-        foreach (var item in Header.HasTokenKeys ? [.. Items, TokenKeys] : Items)
+        Header = BackupHeader.Parse(ReadLine(), path);
+        Opener = ReadFrame();
+        _sealedKey = ReadFrame();
+        foreach (var item in PresentItems)
         {
-            _items[item] = Frame();
+            _items[item] = ReadFrame();
         }
 
-        _records = file.Position;
+        _firstPagePosition = file.Position;
     }
 
     /// <summary>The items that every backup has, in their order.</summary>
@@ -60,7 +59,9 @@ internal sealed class BackupReader : IDisposable
     public BackupHeader Header { get; }
 
     /// <summary>The data from which the root of trust can be opened with its passphrase or key file.</summary>
-    public byte[] Opener => _opener;
+    public byte[] Opener { get; }
+
+    public IReadOnlyList<string> PresentItems => Header.HasTokenKeys ? [.. Items, TokenKeys] : Items;
 
     /// <exception cref="StateException">There is no backup, or it is incomplete.</exception>
     public static BackupReader Open(string path)
@@ -79,23 +80,22 @@ internal sealed class BackupReader : IDisposable
     }
 
     /// <summary>Opens the backup's key with the root of trust. Returns null if the backup was made with another root of trust.</summary>
-    public BackupSeal? TryOpen(RootKey root) => BackupSeal.TryOpen(root, Header, _opener, _sealedKey);
+    public BackupSeal? TryOpen(RootKey root) => BackupSeal.TryOpen(root, Header, Opener, _sealedKey);
 
     /// <summary>Opens one of the <see cref="Items"/>. The caller must dispose it.</summary>
     /// <exception cref="StateException">The item was changed.</exception>
     public SecretBuffer Item(BackupSeal seal, string item) => seal.TryOpenItem(item, _items[item]) ?? throw Damaged($"its item {item} was changed");
 
     /// <summary>Returns the records in pages. The file is read and checked to its end.</summary>
-    /// <param name="seal">The key of this backup.</param>
     /// <param name="kind"><see cref="BackupSeal.Page"/> for the cluster's records, <see cref="BackupSeal.KmsPage"/> for the KMS's
     /// records.</param>
     /// <exception cref="StateException">A page was changed, moved or removed, or the file is incomplete.</exception>
     public async IAsyncEnumerable<IReadOnlyList<StoredRecord>> ReadAsync(BackupSeal seal, byte kind, [EnumeratorCancellation] CancellationToken cancel)
     {
-        foreach (var page in Pages(seal, kind))
+        foreach (var page in ReadPages(seal, kind))
         {
             cancel.ThrowIfCancellationRequested();
-            yield return Records(page);
+            yield return ParseRecords(page);
         }
 
         await Task.CompletedTask;
@@ -103,16 +103,16 @@ internal sealed class BackupReader : IDisposable
 
     /// <summary>Returns the files in parts. The parts of a file follow each other.</summary>
     /// <exception cref="StateException">See <see cref="ReadAsync"/>.</exception>
-    public IEnumerable<(string Name, byte[] Part)> ReadFiles(BackupSeal seal) => Pages(seal, BackupSeal.FilePart).Select(FilePart);
+    public IEnumerable<(string Name, byte[] Part)> ReadFiles(BackupSeal seal) => ReadPages(seal, BackupSeal.FilePart).Select(ParseFilePart);
 
     public void Dispose() => _file.Dispose();
 
-    private IEnumerable<byte[]> Pages(BackupSeal seal, byte wanted)
+    private IEnumerable<byte[]> ReadPages(BackupSeal seal, byte wanted)
     {
-        _file.Position = _records;
+        _file.Position = _firstPagePosition;
         for (ulong number = 0; ; number++)
         {
-            var frame = Frame();
+            var frame = ReadFrame();
             var kind = frame.Length > 0 ? frame[0] : (byte)0;
             var page = frame.Length > 0 ? seal.TryOpenPage(kind, number, frame.AsSpan(1)) : null;
             if (page is null || kind is not (BackupSeal.Page or BackupSeal.End or BackupSeal.KmsPage or BackupSeal.FilePart))
@@ -137,7 +137,7 @@ internal sealed class BackupReader : IDisposable
         }
     }
 
-    private (string Name, byte[] Part) FilePart(byte[] page)
+    private (string Name, byte[] Part) ParseFilePart(byte[] page)
     {
         try
         {
@@ -151,7 +151,7 @@ internal sealed class BackupReader : IDisposable
         }
     }
 
-    private List<StoredRecord> Records(byte[] page)
+    private List<StoredRecord> ParseRecords(byte[] page)
     {
         try
         {
@@ -171,7 +171,7 @@ internal sealed class BackupReader : IDisposable
         }
     }
 
-    private ReadOnlySpan<byte> Line()
+    private ReadOnlySpan<byte> ReadLine()
     {
         var line = new byte[BackupHeader.MaxLength];
         for (var length = 0; length < line.Length; length++)
@@ -188,7 +188,7 @@ internal sealed class BackupReader : IDisposable
         return line;
     }
 
-    private byte[] Frame()
+    private byte[] ReadFrame()
     {
         Span<byte> prefix = stackalloc byte[sizeof(int)];
         if (_file.ReadAtLeast(prefix, prefix.Length, throwOnEndOfStream: false) < prefix.Length)

@@ -17,7 +17,6 @@ internal sealed class BackupSeal : IDisposable
     /// <summary>The last frame of the file.</summary>
     public const byte End = 2;
 
-    /// <summary>A page of the KMS's records.</summary>
     public const byte KmsPage = 3;
 
     /// <summary>A file of the KMS, or the next part of a file.</summary>
@@ -44,8 +43,6 @@ internal sealed class BackupSeal : IDisposable
     }
 
     /// <summary>Generates the key of a new backup.</summary>
-    /// <param name="root">The root key of the HSM that makes the backup.</param>
-    /// <param name="header">The first line of the backup.</param>
     /// <param name="opener">The data from which the root of trust can be opened on another machine with its passphrase or key file.</param>
     /// <param name="sealedKey">The encrypted key of the backup, which must be written into the file.</param>
     public static BackupSeal Draw(RootKey root, BackupHeader header, byte[] opener, out byte[] sealedKey)
@@ -62,11 +59,10 @@ internal sealed class BackupSeal : IDisposable
         return key is { Length: Aead.KeySize } ? new BackupSeal(key, header, opener) : null;
     }
 
-    /// <summary>Encrypts one of the cluster's items.</summary>
-    public byte[] SealItem(string item, ReadOnlySpan<byte> plaintext) => _root.Seal(Bound(item), plaintext);
+    public byte[] SealItem(string item, ReadOnlySpan<byte> plaintext) => _root.Seal(BoundName(item), plaintext);
 
     /// <summary>Decrypts an item. Returns null if it was changed. The caller must dispose it.</summary>
-    public SecretBuffer? TryOpenItem(string item, ReadOnlySpan<byte> sealedItem) => _root.TryOpen(Bound(item), sealedItem);
+    public SecretBuffer? TryOpenItem(string item, ReadOnlySpan<byte> sealedItem) => _root.TryOpen(BoundName(item), sealedItem);
 
     /// <summary>Encrypts a page of records. The records themselves are already encrypted.</summary>
     public byte[] SealPage(byte kind, ulong number, ReadOnlySpan<byte> plaintext)
@@ -94,7 +90,7 @@ internal sealed class BackupSeal : IDisposable
         _root.Dispose();
     }
 
-    private string Bound(string item) => $"backup {item} {_binding}";
+    private string BoundName(string item) => $"backup {item} {_binding}";
 
     private static Span<byte> Nonce(ulong number, Span<byte> nonce)
     {

@@ -24,8 +24,8 @@ internal sealed class BackupWriter : IDisposable
     private readonly BackupSeal _seal;
     private readonly List<StoredRecord> _page = [];
     private byte _kind;
-    private int _bytes;
-    private ulong _pages;
+    private int _pageBytes;
+    private ulong _nextPageNumber;
     private bool _finished;
 
     /// <exception cref="StateException">The file already exists or can't be written.</exception>
@@ -38,19 +38,17 @@ internal sealed class BackupWriter : IDisposable
             throw new StateException($"{path} already exists; a backup never overwrites a file");
         }
 
-        _file = new FileStream(
-            Draft,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                BufferSize = 1 << 16,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            }
-        );
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            BufferSize = 1 << 16,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        _file = new FileStream(Draft, options);
         _file.Write(header.Encode());
-        Frame(opener);
-        Frame(sealedKey);
+        WriteFrame(opener);
+        WriteFrame(sealedKey);
     }
 
     /// <summary>The number of records written so far, including those of the KMS.</summary>
@@ -59,10 +57,8 @@ internal sealed class BackupWriter : IDisposable
     private string Draft => _path + ".new";
 
     /// <summary>Writes an item, in the order of <see cref="BackupReader.Items"/>.</summary>
-    public void WriteItem(string item, ReadOnlySpan<byte> plaintext) => Frame(_seal.SealItem(item, plaintext));
+    public void WriteItem(string item, ReadOnlySpan<byte> plaintext) => WriteFrame(_seal.SealItem(item, plaintext));
 
-    /// <summary>Writes a file of the KMS.</summary>
-    /// <param name="name">The name of the file in the backup.</param>
     public void WriteFile(string name, ReadOnlySpan<byte> content)
     {
         do
@@ -73,12 +69,11 @@ internal sealed class BackupWriter : IDisposable
             cbor.WriteTextString(name);
             cbor.WriteByteString(part);
             cbor.WriteEndArray();
-            Sealed(BackupSeal.FilePart, cbor.Encode());
+            WritePage(BackupSeal.FilePart, cbor.Encode());
             content = content[part.Length..];
         } while (content.Length > 0);
     }
 
-    /// <param name="records">The next records.</param>
     /// <param name="kind">The type of the records, see <see cref="BackupReader.ReadAsync"/>.</param>
     public void WriteRecords(IReadOnlyList<StoredRecord> records, byte kind)
     {
@@ -91,8 +86,8 @@ internal sealed class BackupWriter : IDisposable
         foreach (var record in records)
         {
             _page.Add(record);
-            _bytes += record.Path.Length + record.Value.Length;
-            if (_bytes >= PageBytes)
+            _pageBytes += record.Path.Length + record.Value.Length;
+            if (_pageBytes >= PageBytes)
             {
                 ClosePage();
             }
@@ -106,7 +101,7 @@ internal sealed class BackupWriter : IDisposable
     public string Finish()
     {
         ClosePage();
-        Sealed(BackupSeal.End, []);
+        WritePage(BackupSeal.End, []);
         _file.Flush();
         DiskSync.File(_file.SafeFileHandle, _path);
         _file.Dispose();
@@ -146,14 +141,14 @@ internal sealed class BackupWriter : IDisposable
         }
 
         cbor.WriteEndArray();
-        Sealed(_kind, cbor.Encode());
+        WritePage(_kind, cbor.Encode());
         _page.Clear();
-        _bytes = 0;
+        _pageBytes = 0;
     }
 
-    private void Sealed(byte kind, ReadOnlySpan<byte> plaintext) => Frame([kind, .. _seal.SealPage(kind, _pages++, plaintext)]);
+    private void WritePage(byte kind, ReadOnlySpan<byte> plaintext) => WriteFrame([kind, .. _seal.SealPage(kind, _nextPageNumber++, plaintext)]);
 
-    private void Frame(ReadOnlySpan<byte> bytes)
+    private void WriteFrame(ReadOnlySpan<byte> bytes)
     {
         Span<byte> length = stackalloc byte[sizeof(int)];
         BinaryPrimitives.WriteInt32BigEndian(length, bytes.Length);

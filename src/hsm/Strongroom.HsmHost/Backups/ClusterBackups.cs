@@ -29,7 +29,6 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         File.GetLastWriteTimeUtc(state.File(state.Has(LastItem) ? LastItem : StateDirectory.HsmFileName));
 
     /// <summary>Writes a backup, encrypted under this HSM's root of trust, and verifies it by reading it again.</summary>
-    /// <param name="cluster">The cluster, which keeps serving.</param>
     /// <param name="kms">The KMS to include in the backup. Null: none.</param>
     /// <returns>The state of the copied store, the number of the KMS's records, and the paths of the keys that can't be decrypted.</returns>
     public async Task<(BackedUpStore Cluster, ulong KmsRecords, List<string> Unusable)> WriteAsync(
@@ -40,16 +39,15 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         CancellationToken cancel
     )
     {
-        for (
-            var began = clock.GetTimestamp();
-            kms is { HasKms: true } && !cluster.Module.KmsServers.IsHolder;
-            await Task.Delay(TimeSpan.FromSeconds(0.2), clock, cancel)
-        )
+        var began = clock.GetTimestamp();
+        while (kms is { HasKms: true } && !cluster.Module.KmsServers.IsHolder)
         {
             if (clock.GetElapsedTime(began) > KeysArriveWithin)
             {
                 throw new StateException("this HSM lacks the KMS's domain keys, so its backup could not restore the KMS. Start the cluster's other HSMs");
             }
+
+            await Task.Delay(TimeSpan.FromSeconds(0.2), clock, cancel);
         }
 
         for (var attempt = 1; ; attempt++)
@@ -58,7 +56,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             {
                 var made = await TryWriteAsync(root, cluster, path, kms, cancel);
                 UnusableKeys = (ulong)made.Unusable.Count;
-                NoteTime();
+                RecordTimeOfBackup();
                 return made;
             }
             catch (Exception e) when (attempt < Attempts && e is StoreException or StateException { InnerException: StoreException })
@@ -84,8 +82,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     )
     {
         using var reader = BackupReader.Open(path);
-        using var theirs = await RootOfTrust.OpenElsewhereAsync(reader.Header.RootOfTrust, reader.Opener, reader.Header.Hsm, passphrase, rootKeyFile, cancel);
-        using var seal = theirs is null ? null : reader.TryOpen(theirs);
+        using var oldRoot = await RootOfTrust.OpenElsewhereAsync(reader.Header.RootOfTrust, reader.Opener, reader.Header.Hsm, passphrase, rootKeyFile, cancel);
+        using var seal = oldRoot is null ? null : reader.TryOpen(oldRoot);
         if (seal is null)
         {
             return null;
@@ -99,7 +97,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         ClusterIdentity.Discard(state);
         state.WriteText(ClusterIdentity.RestoredItem, path); // Write this first. Otherwise an interrupted restore would look like a damaged cluster.
         var cluster = new StoreClusterId(reader.Header.Cluster);
-        using var taken = ClusterIdentity.Import(state, root, identity, cluster, item => reader.Item(seal, item), clock.GetUtcNow());
+        using var imported = ClusterIdentity.Import(state, root, identity, cluster, item => reader.Item(seal, item), clock.GetUtcNow());
         if (reader.Header.HasTokenKeys)
         {
             using var tokenKeys = reader.Item(seal, BackupReader.TokenKeys);
@@ -109,16 +107,16 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             }
         }
 
-        var whole = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), taken.Keys, cancel);
-        await AnchoredStore.FillAsync(state, root, cluster, () => reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
+        var copy = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), imported.Keys, cancel);
+        await AnchoredStore.FillAsync(state, root, cluster, () => reader.ReadAsync(seal, BackupSeal.Page, cancel), copy.Position.Epoch, cancel);
         if (kms is not null)
         {
             await kms.TakeAsync(reader, seal, clock.GetUtcNow(), cancel);
         }
 
-        state.WriteText(ClusterIdentity.RestoredItem, $"backup by {reader.Header.Hsm} of {reader.Header.Made:u}, {whole.Records} records at {whole.Position}");
-        taken.Complete();
-        return whole;
+        state.WriteText(ClusterIdentity.RestoredItem, $"backup by {reader.Header.Hsm} of {reader.Header.Made:u}, {copy.Records} records at {copy.Position}");
+        imported.Complete();
+        return copy;
     }
 
     private static async Task<BackedUpStore> VerifyAsync(
@@ -128,25 +126,25 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         CancellationToken cancel
     )
     {
-        using var copied = new CopiedKeys(keys);
-        return await StoreCopy.VerifyAsync(pages, keys, Check, cancel);
+        using var copiedKeys = new CopiedKeys(keys);
+        return await StoreCopy.VerifyAsync(pages, keys, AddIfUnusable, cancel);
 
-        void Check(string path, byte[] content)
+        void AddIfUnusable(string path, byte[] content)
         {
-            if (!copied.Opens(path, content))
+            if (!copiedKeys.Opens(path, content))
             {
                 unusable.Add(path);
             }
         }
     }
 
-    private void NoteTime()
+    private void RecordTimeOfBackup()
     {
         try
         {
             state.WriteText(LastItem, "");
         }
-        catch (IOException)
+        catch (StateException)
         {
             // The backup itself is safe on another disk. The only effect is that the warning about an old backup comes too early.
         }
@@ -160,14 +158,15 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         CancellationToken cancel
     )
     {
+        var hasKms = kms is { HasKms: true };
         var mode = cluster.Module.Mode == ClusterMode.Fips ? "FIPS" : "NON_FIPS";
         var tokenKeyItem = new TokenKeyItem(state, root);
         using var tokenKeys = tokenKeyItem.Read();
         var (openedBy, opener) = trust().Opener();
         var header = new BackupHeader(cluster.Identity.Cluster.Value, state.Hsm.Hsm, mode, openedBy, clock.GetUtcNow())
         {
-            HasTokenKeys = tokenKeys is not null || kms is { HasKms: true },
-            HasKms = kms is { HasKms: true },
+            HasTokenKeys = tokenKeys is not null || hasKms,
+            HasKms = hasKms,
         };
         using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
         using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
@@ -200,7 +199,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             throw new StoreException("a domain key of the KMS was created or destroyed during the backup");
         }
 
-        if (kms is { HasKms: true } && cluster.Module.KmsRotation.Current != kmsRotation)
+        if (hasKms && cluster.Module.KmsRotation.Current != kmsRotation)
         {
             throw new StoreException("the KMS's identity or metadata key was replaced during the backup");
         }
@@ -209,8 +208,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         // Verify the file. This uses only the file itself and the root of trust.
         using var reader = BackupReader.Open(draft);
-        using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
-        using var keys = EpochKeyItem.Read(reader.Item(again, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
+        using var reopenedSeal = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
+        using var keys = EpochKeyItem.Read(reader.Item(reopenedSeal, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
 
         // The commit that begins an epoch is encrypted with the previous key, so the verification would not miss the new key.
         _ = await cluster.Module.FindStoreTroubleAsync(cancel);
@@ -221,8 +220,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         // An unusable key is only reported. Refusing the backup would leave all other keys without one.
         var unusable = new List<string>();
-        var made = await VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, unusable, cancel);
-        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, unusable, cancel);
+        var made = await VerifyAsync(reader.ReadAsync(reopenedSeal, BackupSeal.Page, cancel), keys, unusable, cancel);
+        var kmsRecords = hasKms ? await KmsSource.VerifyAsync(reader, reopenedSeal, cluster.Module, unusable, cancel) : 0;
         writer.Keep();
         return (made, kmsRecords, unusable);
     }

@@ -16,11 +16,17 @@ internal sealed partial record KmsKeyRecord(string Id, string? Origin = null, in
     /// cluster has a label in place of its token.
     /// </summary>
     /// <exception cref="JsonException">The record has another format.</exception>
-    public static bool IsUsable(string path, byte[] content, Func<KmsKeyId, ReadOnlyMemory<byte>, bool> opens) =>
-        !path.StartsWith("keys/", StringComparison.Ordinal)
-        || JsonSerializer.Deserialize(content, Json.Default.KmsKeyRecord)
-            is not { DeletionWait: null, Origin: not "AWS_CLOUDHSM", Materials: { } materials } key
-        || Array.TrueForAll(materials, material => material.Token is [] || (KmsKeyId.TryParse(key.Id, out var id) && opens(id, material.Token)));
+    public static bool IsUsable(string path, byte[] content, Func<KmsKeyId, ReadOnlyMemory<byte>, bool> opens)
+    {
+        var key = path.StartsWith("keys/", StringComparison.Ordinal) ? JsonSerializer.Deserialize(content, Json.Default.KmsKeyRecord) : null;
+        if (key is not { DeletionWait: null, Origin: not "AWS_CLOUDHSM", Materials: { } materials })
+        {
+            return true;
+        }
+
+        var tokens = materials.Select(material => material.Token).Where(token => token is not []);
+        return tokens.All(token => KmsKeyId.TryParse(key.Id, out var id) && opens(id, token));
+    }
 
     [JsonSourceGenerationOptions(
         PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

@@ -12,7 +12,7 @@ internal sealed record KmsTarget(string Location, string Folder)
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     // The start of the names of the files that are settings of the deployment, and not a part of the KMS.
-    private const string Settings = "regions/";
+    private const string SettingsPrefix = "regions/";
 
     // Lists the places to which the present records were moved. KmsInBackups reads it.
     private const string MovedRecords = "moved-records";
@@ -30,9 +30,9 @@ internal sealed record KmsTarget(string Location, string Folder)
 
         if (Location.StartsWith(Folder + "/", StringComparison.Ordinal) && Path.GetDirectoryName(Location) is { } records && Directory.Exists(records))
         {
-            foreach (var left in Directory.GetFiles(records, Path.GetFileName(Location) + "*"))
+            foreach (var leftover in Directory.GetFiles(records, Path.GetFileName(Location) + "*"))
             {
-                File.Delete(left);
+                File.Delete(leftover);
             }
         }
 
@@ -62,14 +62,10 @@ internal sealed record KmsTarget(string Location, string Folder)
 
         try
         {
-            foreach (
-                var file in reader
-                    .ReadFiles(seal)
-                    .Where(part => TakesKms || part.Name.StartsWith(Settings, StringComparison.Ordinal))
-                    .GroupBy(part => part.Name)
-            )
+            var parts = reader.ReadFiles(seal).Where(part => TakesKms || part.Name.StartsWith(SettingsPrefix, StringComparison.Ordinal));
+            foreach (var file in parts.GroupBy(part => part.Name))
             {
-                Write(file.Key, file.Select(part => part.Part));
+                WriteFile(file.Key, file.Select(part => part.Part));
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -101,7 +97,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         await place.FillAsync(readPages, claim: null, cancel);
     }
 
-    private void Write(string name, IEnumerable<byte[]> parts)
+    private void WriteFile(string name, IEnumerable<byte[]> parts)
     {
         if (name.Split('/').Any(word => word is "" or "." or ".."))
         {
@@ -110,17 +106,13 @@ internal sealed record KmsTarget(string Location, string Folder)
 
         var path = Path.Combine(Folder, name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!, OwnerOnly | UnixFileMode.UserExecute);
-        using (
-            var file = new FileStream(
-                path,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.Create,
-                    Access = FileAccess.Write,
-                    UnixCreateMode = OwnerOnly,
-                }
-            )
-        )
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            UnixCreateMode = OwnerOnly,
+        };
+        using (var file = new FileStream(path, options))
         {
             foreach (var part in parts)
             {

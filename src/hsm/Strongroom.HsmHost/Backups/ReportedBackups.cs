@@ -15,7 +15,7 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
 
     public void Take(IEnumerable<WireBackupProof> proofs)
     {
-        _proofs = [.. proofs.Select(one => one with { Proof = one.Proof.ToArray() })];
+        _proofs = [.. proofs.Select(reported => reported with { Proof = reported.Proof.ToArray() })];
         _arrived.TrySetResult();
     }
 

@@ -13,7 +13,6 @@ internal static class AnchoredStore
 {
     public const string AnchorItem = "anchor";
 
-    /// <summary>Creates the store and the anchor of a new cluster.</summary>
     public static async Task<SealedStore> CreateAsync(
         StateDirectory state,
         RootKey root,
@@ -34,8 +33,6 @@ internal static class AnchoredStore
         using var anchorKey = root.Derive(AnchorItem);
         return Anchor.Open(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm));
     }
-
-    public static void RemoveAnchor(StateDirectory state) => state.Remove(AnchorItem);
 
     /// <summary>Creates the anchor of an HSM that joins a cluster.</summary>
     public static void RememberHead(StateDirectory state, RootKey root, StoreClusterId cluster, HeadPosition position, HeadHash hash)
@@ -64,7 +61,6 @@ internal static class AnchoredStore
         Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();
     }
 
-    /// <summary>Opens and verifies the cluster's store.</summary>
     /// <param name="prepare">Called with the store and this HSM's anchor before the store is read. Returns other heads that the store must contain.</param>
     public static async Task<SealedStore> OpenAsync(
         StateDirectory state,
@@ -77,20 +73,11 @@ internal static class AnchoredStore
     )
     {
         var anchor = OpenAnchor(state, root, identity.Cluster);
-        IStore store;
+        IStore? store = null;
         WitnessedHead[] others;
         try
         {
             store = await new StoreLocation(state).OpenAsync(cancel);
-        }
-        catch
-        {
-            anchor.Dispose();
-            throw;
-        }
-
-        try
-        {
             if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is { } head)
             {
                 anchor.Remember(head.Position, head.Hash);
@@ -109,7 +96,11 @@ internal static class AnchoredStore
         catch
         {
             anchor.Dispose();
-            await store.DisposeAsync();
+            if (store is not null)
+            {
+                await store.DisposeAsync();
+            }
+
             throw;
         }
 

@@ -41,7 +41,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
     /// <returns>The cluster, and the one-time code that activates it.</returns>
     public async Task<(OpenCluster Cluster, string Code)> CreateAsync(ClusterIdentity identity, ClusterMode mode, CancellationToken cancel)
     {
-        AnchoredStore.RemoveAnchor(state); // It may exist if an earlier creation was interrupted.
+        state.Remove(AnchoredStore.AnchorItem); // It may exist if an earlier creation was interrupted.
         SealedStore? opened = null;
         var created = await Module.CreateAsync(Options(identity), mode, OpenNewAsync, identity.Keys, cancel);
         var cluster = new OpenCluster(state, root, hardware, identity, opened!, created.Module, clock);
@@ -72,7 +72,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 acceptance.Forget();
                 throw;
             }
-            catch (StoreException e) when (attempt < Attempts && (decision is not null || StoreAcceptance.IsOfUnknownEpoch(e)) && !PassingFault.Is(e))
+            catch (StoreException e) when (attempt < Attempts && MayLackEpochKey(e, decision))
             {
                 // Another HSM may have just begun an epoch. If so, this HSM gets the key of that epoch and tries again.
                 identity.Dispose();
@@ -103,7 +103,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         var witnesses = new Witnesses(state, root, hardware, identity);
         try
         {
-            module = await Module.OpenAsync(Options(identity), OpenKnownAsync, identity.Keys, cancel, BeginEpoch);
+            module = await Module.OpenAsync(Options(identity), OpenStoreAsync, identity.Keys, cancel, BeginEpoch);
             forkFiles.NoteOpened(opened!);
             if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
             {
@@ -112,16 +112,16 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
             if (epochKey is not null)
             {
-                identity.TryKeepKeys(0);
+                identity.TryKeepKeys(oldest: 0);
             }
 
-            if (
-                decision is { WaivesFipsProvider: true }
-                && module.Cluster.RequiresFipsProvider
-                && await module.Cluster.WaiveFipsProviderAsync(cancel) is { IsOk: false } refusal
-            )
+            if (decision is { WaivesFipsProvider: true } && module.Cluster.RequiresFipsProvider)
             {
-                throw new StoreAwayException($"The setting require-fips-provider was not turned off: {refusal.Cause}");
+                var waived = await module.Cluster.WaiveFipsProviderAsync(cancel);
+                if (!waived.IsOk)
+                {
+                    throw new StoreAwayException($"The setting require-fips-provider was not turned off: {waived.Cause}");
+                }
             }
 
             if (module.Cluster.LacksFipsProvider)
@@ -130,10 +130,10 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             }
 
             var cluster = new OpenCluster(state, root, hardware, identity, opened!, module, clock);
-            if (decision is { } made)
+            if (decision is not null)
             {
-                await new StoreAcceptance(state, root).RecordAsync(module, made.Accepted, made.Admins);
-                if (made.Accepted.IsOfBackup)
+                await new StoreAcceptance(state, root).RecordAsync(module, decision.Accepted, decision.Admins);
+                if (decision.Accepted.IsOfBackup)
                 {
                     module.SharedRecords.NoteAcceptedBackup();
                 }
@@ -171,14 +171,14 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             }
 
             epochKey = SecretBuffer.Random(ClusterKeys.KeyLength);
-            ulong[] used =
+            ulong[] usedEpochs =
             [
                 identity.Keys.CurrentEpoch,
                 StoreAcceptance.LastEpochBefore(accepted),
                 new StoreAcceptance(state, root).LastSkippedEpoch,
-                .. witnesses.Remembered.Select(seen => Math.Min(seen.Head.Position.Epoch, StoreAcceptance.MaxSkippedEpoch)),
+                .. witnesses.Remembered.Select(witnessed => Math.Min(witnessed.Head.Position.Epoch, StoreAcceptance.MaxSkippedEpoch)),
             ];
-            var epoch = used.Max() + 1;
+            var epoch = usedEpochs.Max() + 1;
             identity.Keys.Add(epoch, SecretBuffer.CopyOf(epochKey.Span));
 
             // A backup contains the HSMs that were members at that time, but none of them has the restored store. So this HSM is the only
@@ -193,9 +193,9 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             return (new EpochKeys(state, root, hardware, identity).Write(epoch, epochKey.Span, members, endsTickets: removesHsms), members);
         }
 
-        async Task<SealedStore> OpenKnownAsync(IRecordConsumer consumer, CancellationToken token)
+        async Task<SealedStore> OpenStoreAsync(IRecordConsumer consumer, CancellationToken token)
         {
-            HeadId own = default;
+            HeadId ownHead = default;
             try
             {
                 return opened = await AnchoredStore.OpenAsync(state, root, identity, consumer, decision?.Accepted, PrepareAsync, token);
@@ -205,21 +205,18 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 forkFiles.NoteMissing(fork.Missing);
                 throw;
             }
-            catch (StoreDamagedException) when (own.IsOfCommit && decision is null)
+            catch (StoreDamagedException) when (ownHead.IsOfCommit && decision is null)
             {
-                await witnesses.ReportAsync(own, token);
+                await witnesses.ReportAsync(ownHead, token);
                 throw;
             }
 
             async Task<WitnessedHead[]> PrepareAsync(IStore store, Anchor anchor)
             {
-                own = anchor.Newest;
+                ownHead = anchor.Newest;
 
                 // This comes before any commit, so that repeated attempts can't move an old anchor forward.
-                if (
-                    HandedAnchor is { } handed
-                    && (decision is not null || (own.Position <= handed.Position && (own.Position, own.Hash) != (handed.Position, handed.Hash)))
-                )
+                if (HandedAnchor is { } handed && (decision is not null || IsBefore(ownHead, handed)))
                 {
                     throw new StateException("the HSM's files were put back during its restart. Unseal it only if you know why");
                 }
@@ -227,10 +224,16 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token);
 
                 // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records since.
-                return decision is null ? await witnesses.CollectAsync(store, own, backups, token) : witnesses.Remembered;
+                return decision is null ? await witnesses.CollectAsync(store, ownHead, backups, token) : witnesses.Remembered;
             }
         }
     }
+
+    private static bool MayLackEpochKey(StoreException failed, StoreAcceptance.Decision? decision) =>
+        (decision is not null || StoreAcceptance.IsOfUnknownEpoch(failed)) && !PassingFault.Is(failed);
+
+    // Another head at the same position counts too.
+    private static bool IsBefore(HeadId head, HeadId other) => head.Position < other.Position || (head.Position == other.Position && head.Hash != other.Hash);
 
     private void Notice(string text) => Log.Audit(logger, text);
 
@@ -254,30 +257,27 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             receiver => ForwardPosition.Read(ForwardPosition.FileOf(state, receiver)).Sequence,
             Notice
         );
+        var epochKeys = new EpochKeys(state, root, hardware, identity);
+        var hasRootInFile = state.Hsm.RootOfTrust == RootOfTrustKind.File && !state.Has(RootFile.Item);
         return new(identity.Cluster.Value, state.Hsm.Hsm)
         {
             Clock = clock,
-            Passwords = state.Hsm.RootOfTrust == RootOfTrustKind.File && !state.Has(RootFile.Item) ? PasswordCost.DevelopmentLogin : PasswordCost.Login,
+            Passwords = hasRootInFile ? PasswordCost.DevelopmentLogin : PasswordCost.Login,
             FipsProvider = SelfTests.FipsProvider,
             Notice = Notice,
             Passed = passed,
-            Audit = KeepsNoLog
-                ? null
-                : new AuditSetup(
-                    options with
-                    {
-                        Passed = passed,
-                        Version = RootOfTrust
-                            .Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm)
-                            .AddTo(state.Hsm.Fips is { } fips ? $"{options.Version} with {fips.Describe()}" : options.Version),
-                    },
-                    hardware.AuditSigner
-                ),
+            Audit = KeepsNoLog ? null : new AuditSetup(options with { Passed = passed, Version = DescribeVersion(options.Version) }, hardware.AuditSigner),
             TokenKeys = new TokenKeyItem(state, root),
             KeepClusterKeys = identity.TryKeepKeys,
-            DrawEpochKey = (epoch, members) => new EpochKeys(state, root, hardware, identity).Draw(epoch, members, endsTickets: false),
-            FetchEpochKeys = new EpochKeys(state, root, hardware, identity).CatchUpAsync,
-            TakeEpochKey = (key, members) => new EpochKeys(state, root, hardware, identity).Take(key, members),
+            DrawEpochKey = (epoch, members) => epochKeys.Draw(epoch, members, endsTickets: false),
+            FetchEpochKeys = epochKeys.CatchUpAsync,
+            TakeEpochKey = (key, members) => epochKeys.Take(key, members),
         };
+    }
+
+    private string DescribeVersion(string version)
+    {
+        var trust = RootOfTrust.Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm);
+        return trust.AddTo(state.Hsm.Fips is { } fips ? $"{version} with {fips.Describe()}" : version);
     }
 }

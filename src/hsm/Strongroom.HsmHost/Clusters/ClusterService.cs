@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
 using Strongroom.HsmHost.AuditForwarding;
 using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Membership;
@@ -21,7 +22,6 @@ internal sealed class ClusterService : IAsyncDisposable
     private volatile HeadComparison? _heads;
 
     /// <param name="cluster">The cluster. The caller must dispose it after this object.</param>
-    /// <param name="loggers">Creates the logs for receivers and the listener.</param>
     /// <param name="logger">The log for the HSM's life cycle.</param>
     public ClusterService(OpenCluster cluster, StateDirectory state, ILoggerFactory loggers, ILogger logger, Action<Exception> fail)
     {
@@ -36,13 +36,11 @@ internal sealed class ClusterService : IAsyncDisposable
         FollowSettings();
     }
 
-    /// <summary>The receivers to which audit events are forwarded.</summary>
     public Receivers Receivers { get; }
 
     /// <summary>Whether the HSM serves applications.</summary>
     public bool IsListening => _listener is not null;
 
-    /// <summary>Starts to serve applications.</summary>
     public void Listen(ServingHsm hsm, System.Net.IPEndPoint endPoint, TimeProvider clock)
     {
         _heads = hsm.Heads;
@@ -60,23 +58,17 @@ internal sealed class ClusterService : IAsyncDisposable
     public async Task StopListeningAsync(TimeSpan extraTime = default)
     {
         await _stopping.WaitAsync();
-        try
+        using var releasedOnExit = new EnteredSemaphore(_stopping);
+        if (_listener is { } listener)
         {
-            if (_listener is { } listener)
-            {
-                await listener.StopAsync(extraTime);
-                _listener = null;
-            }
-
-            if (_heads is { } heads)
-            {
-                await heads.DisposeAsync();
-                _heads = null;
-            }
+            await listener.StopAsync(extraTime);
+            _listener = null;
         }
-        finally
+
+        if (_heads is { } heads)
         {
-            _stopping.Release();
+            await heads.DisposeAsync();
+            _heads = null;
         }
     }
 
@@ -87,7 +79,7 @@ internal sealed class ClusterService : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task WatchAsync() => _fail(await _cluster.Broken);
+    private async Task WatchAsync() => _fail(await _cluster.Module.Fault);
 
     private void FollowSettings()
     {

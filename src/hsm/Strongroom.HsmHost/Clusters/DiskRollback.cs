@@ -20,7 +20,7 @@ internal static class DiskRollback
             return;
         }
 
-        // `strongroom evidence` recognises this event by its beginning.
+        // `strongroom evidence create` recognises this event by its beginning.
         new PendingEvents(state, root).Add(AuditOperation.AuditRecovery, [$"the disk was rolled back: {cause}"]);
         using var cluster = ClusterIdentity.Open(state, root);
         counter.Write(value, (Acceptance.AfterRollbackOfDisk(cluster.Keys.CurrentEpoch), default));

@@ -32,7 +32,8 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
             }
 
             // Later starts would report the old heads in the history as damage.
-            await store.CompactAsync(records.Count == 0 ? page.At : await DeleteAsync(store, records, cancel), cancel);
+            var emptyFrom = records.Count == 0 ? page.At : await DeleteAsync(store, records, cancel);
+            await store.CompactAsync(emptyFrom, cancel);
             return true;
         }
         catch (StoreDamagedException)
@@ -44,13 +45,9 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
     // Every commit replaces the head. So the comparisons fail if anybody has written since the records were read.
     private static async Task<Revision> DeleteAsync(IStore store, IReadOnlyList<StoredRecord> records, CancellationToken cancel)
     {
-        var outcome = await store.CommitAsync(
-            new(
-                [.. records.Select(record => new StoreCompare(record.Path, record.Modified))],
-                [.. records.Select(record => StoreOperation.Delete(record.Path))]
-            ),
-            cancel
-        );
+        var unchanged = records.Select(record => new StoreCompare(record.Path, record.Modified));
+        var deletions = records.Select(record => StoreOperation.Delete(record.Path));
+        var outcome = await store.CommitAsync(new([.. unchanged], [.. deletions]), cancel);
         return outcome.Status == CommitStatus.Committed
             ? outcome.Revision
             : throw new StoreAwayException("the store did not confirm that the records of an interrupted creation are deleted. Try again");

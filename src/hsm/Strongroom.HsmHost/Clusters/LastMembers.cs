@@ -1,5 +1,6 @@
 using System.Formats.Cbor;
 using Strongroom.Hsm.Membership;
+using Strongroom.Store;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Clusters;
@@ -17,7 +18,7 @@ internal sealed class LastMembers(StateDirectory state, RootKey root)
     /// <summary>Stores the members if they have changed. If the disk is full, the HSM continues, and the next start tries again.</summary>
     public void Keep(IReadOnlyList<Member> members, HeadPosition position)
     {
-        if (Read() is ({ } kept, { } at) && Encode(kept, at).AsSpan().SequenceEqual(Encode(members, at)))
+        if (Read() is ({ } stored, { } at) && Encode(stored, at).AsSpan().SequenceEqual(Encode(members, at)))
         {
             return;
         }
@@ -30,24 +31,19 @@ internal sealed class LastMembers(StateDirectory state, RootKey root)
     }
 
     /// <summary>Returns the members if they have changed after a position of the store; otherwise null.</summary>
-    public IReadOnlyList<Member>? ReadIfNewer(HeadPosition than) => Read() is ({ } members, { } at) && at > than ? members : null;
+    public IReadOnlyList<Member>? ReadIfNewer(HeadPosition position) => Read() is ({ } members, { } at) && at > position ? members : null;
 
-    private static byte[] Encode(IReadOnlyList<Member> members, HeadPosition position)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(FieldsBeforeRecords + (2 * members.Count));
-        writer.WriteInt32(Format);
-        writer.WriteUInt64(position.Epoch);
-        writer.WriteUInt64(position.Sequence);
-        foreach (var member in members)
+    private static byte[] Encode(IReadOnlyList<Member> members, HeadPosition position) =>
+        RecordCbor.Write(FieldsBeforeRecords + (2 * members.Count), Format, writer =>
         {
-            writer.WriteTextString(MemberRecord.PathOf(member.Hsm));
-            writer.WriteByteString(MemberRecord.Write(member));
-        }
-
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+            writer.WriteUInt64(position.Epoch);
+            writer.WriteUInt64(position.Sequence);
+            foreach (var member in members)
+            {
+                writer.WriteTextString(MemberRecord.PathOf(member.Hsm));
+                writer.WriteByteString(MemberRecord.Write(member));
+            }
+        });
 
     // Returns null if the item is missing, damaged or of another format. Then the store's members apply.
     private (IReadOnlyList<Member> Members, HeadPosition At)? Read()

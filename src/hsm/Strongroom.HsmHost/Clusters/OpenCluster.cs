@@ -33,16 +33,11 @@ internal sealed class OpenCluster(
 
     public string AuditFolder => state.File(AuditItem);
 
-    /// <summary>The cluster's keys and certificates.</summary>
     public ClusterIdentity Identity => identity;
 
     /// <summary>Sends the keys of new epochs to the members.</summary>
     public EpochKeys EpochKeys => new(state, root, hardware, identity);
 
-    /// <summary>Completes with the reason when the HSM must stop serving.</summary>
-    public Task<Exception> Broken => Module.Fault;
-
-    /// <summary>Returns the member record of this HSM.</summary>
     public static Member Self(StateDirectory state, RootKey root, HardwareIdentity hardware, StoreClusterId cluster, DateTimeOffset now)
     {
         using var wrapping = MemberKey.Open(state, root);
@@ -58,11 +53,13 @@ internal sealed class OpenCluster(
         _newMemberKey = key?.ReadPoint();
         try
         {
-            return
-                UsesFormerMemberKey
-                && await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None) is { IsOk: false } refused
-                ? refused.Cause.Text
-                : null;
+            if (!UsesFormerMemberKey)
+            {
+                return null;
+            }
+
+            var replaced = await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None);
+            return replaced.Cause?.Text;
         }
         catch (Exception passing) when (PassingFault.Is(passing))
         {
@@ -120,10 +117,8 @@ internal sealed class OpenCluster(
         {
             if (Module.Membership.Certificate is null)
             {
-                await Module.Membership.FoundAsync(
-                    Self(state, root, hardware, identity.Cluster, clock.GetUtcNow()),
-                    new ClusterCertificate(identity.SealTlsKey(), identity.Certificate, identity.Anchor)
-                );
+                var self = Self(state, root, hardware, identity.Cluster, clock.GetUtcNow());
+                await Module.Membership.FoundAsync(self, new ClusterCertificate(identity.SealTlsKey(), identity.Certificate, identity.Anchor));
             }
 
             await Module.Membership.MoveAsync(state.Hsm.Hsm, state.Hsm.Address, state.Hsm.DataEndPoint.Port);

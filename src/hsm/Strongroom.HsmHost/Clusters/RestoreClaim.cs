@@ -17,10 +17,10 @@ internal sealed class RestoreClaim(string hsm, string file)
     /// <returns>False if another HSM has claimed or filled the store.</returns>
     public async Task<bool> TryTakeAsync(IStore store, CancellationToken cancel)
     {
-        var own = Encoding.UTF8.GetBytes(hsm);
+        var ownId = Encoding.UTF8.GetBytes(hsm);
         if (await FindAsync(store, Path, cancel) is { } claim)
         {
-            return claim.Value.Span.SequenceEqual(own);
+            return claim.Value.Span.SequenceEqual(ownId);
         }
 
         if (await FindAsync(store, Head.Path, cancel) is { } head)
@@ -28,7 +28,7 @@ internal sealed class RestoreClaim(string hsm, string file)
             return File.Exists(file) && await File.ReadAllTextAsync(file, cancel) == head.Modified.ToString();
         }
 
-        await CommitAsync(store, new([new(Path, Revision.None), new(Head.Path, Revision.None)], [StoreOperation.Put(Path, own)]), cancel);
+        await CommitAsync(store, new([new(Path, Revision.None), new(Head.Path, Revision.None)], [StoreOperation.Put(Path, ownId)]), cancel);
         return true;
     }
 

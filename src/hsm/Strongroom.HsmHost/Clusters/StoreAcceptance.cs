@@ -16,7 +16,6 @@ namespace Strongroom.HsmHost.Clusters;
 /// </summary>
 internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
 {
-    /// <summary>The file that contains the decision.</summary>
     public const string Item = "acceptance.sealed";
 
     /// <summary>The limit keeps a forged backup from using up the numbers.</summary>
@@ -43,23 +42,18 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     )
     {
         using var identity = ClusterIdentity.Open(state, root);
+        var statement = asked.Statement(identity.Cluster) + (waivesFipsProvider ? ", and waive the FIPS provider" : "");
+        var lacksFipsProvider = !waivesFipsProvider && FipsModule.Loaded is null;
         return await Module.ProveAdminsAsync(
-            (consumer, token) =>
-                AnchoredStore.OpenAsync(
-                    state,
-                    root,
-                    identity,
-                    consumer,
-                    asked,
-                    (_, _) => Task.FromResult(Array.FindAll(new ForkFiles(state.Path).Missing, seen => !seen.IsOwn)),
-                    token
-                ),
+            (consumer, token) => AnchoredStore.OpenAsync(state, root, identity, consumer, asked, (_, _) => Task.FromResult(HeadsOfOthers()), token),
             credentials,
-            asked.Statement(identity.Cluster) + (waivesFipsProvider ? ", and waive the FIPS provider" : ""),
+            statement,
             clock,
             cancel,
-            lacksFipsProvider: !waivesFipsProvider && FipsModule.Loaded is null
+            lacksFipsProvider: lacksFipsProvider
         );
+
+        WitnessedHead[] HeadsOfOthers() => Array.FindAll(new ForkFiles(state.Path).Missing, missing => !missing.IsOwn);
     }
 
     /// <summary>Stores the admins' decision. It is carried out when the store is opened next, even after a crash.</summary>

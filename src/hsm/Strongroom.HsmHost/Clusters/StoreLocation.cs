@@ -20,7 +20,6 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     public StoreLocation(StateDirectory state)
         : this(state.Hsm.Store, state.File(FollowedAddresses.EtcdFileName)) { }
 
-    /// <summary>Whether the store already exists.</summary>
     public async Task<bool> ExistsAsync(CancellationToken cancel) => await _kind.ExistsAsync(location, cancel);
 
     /// <summary>The location as it is shown in messages.</summary>
@@ -64,11 +63,11 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     }
 
     /// <summary>Moves all records to an empty store, unless they are the beginning of a backup's records. A record is removed only when all are copied.</summary>
-    /// <param name="copied">Called before the first record is removed.</param>
+    /// <param name="onCopied">Called before the first record is removed.</param>
     public async Task MoveOthersAsync(
         Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages,
         StoreLocation aside,
-        Action copied,
+        Action onCopied,
         CancellationToken cancel
     )
     {
@@ -92,17 +91,17 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
             );
         }
 
-        copied();
-        foreach (var some in moved.Chunk(StoreLimits.Operations))
+        onCopied();
+        foreach (var chunk in moved.Chunk(StoreLimits.Operations))
         {
-            if ((await store.CommitAsync(new(some, [.. some.Select(record => StoreOperation.Delete(record.Path))]), cancel)).Status != CommitStatus.Committed)
+            var deleted = await store.CommitAsync(new(chunk, [.. chunk.Select(record => StoreOperation.Delete(record.Path))]), cancel);
+            if (deleted.Status != CommitStatus.Committed)
             {
                 throw new StateException($"the store at {Name} did not answer, or a KMS server still writes to it. Stop that server, and try again");
             }
         }
     }
 
-    /// <summary>Opens the store.</summary>
     public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
 
     /// <summary>

@@ -16,13 +16,14 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     private readonly ForkFiles _files = new(state.Path);
 
     /// <summary>Returns the heads of others that have stopped this HSM before.</summary>
-    public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, seen => !seen.IsOwn && Counts(seen));
+    public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, missing => !missing.IsOwn && CanStopCluster(missing));
 
     /// <summary>Also sends the members this HSM's own head, so that they stop if their store lacks it.</summary>
-    public async Task<WitnessedHead[]> CollectAsync(IStore store, HeadId own, ReportedBackups backups, CancellationToken cancel)
+    public async Task<WitnessedHead[]> CollectAsync(IStore store, HeadId ownHead, ReportedBackups backups, CancellationToken cancel)
     {
         // A restored backup needs an acceptance anyway, and a drill must not reach production.
-        if (own.Position.Sequence == ulong.MaxValue)
+        var isRestoredBackup = ownHead.Position.Sequence == ulong.MaxValue;
+        if (isRestoredBackup)
         {
             return [];
         }
@@ -30,11 +31,11 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
         await backups.WaitAsync(cancel);
         var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
         var members = new KnownMembers(state, root).Trusted(identity.Cluster.Value, hardware.PublicKey, stored.Members).Values;
-        var answers = await AskAsync(members, stored.Certificate, own, cancel);
+        var answers = await AskAsync(members, stored.Certificate, ownHead, cancel);
         return
         [
             .. Remembered,
-            .. answers.Select(answer => new WitnessedHead(answer.From, answer.Head)).Where(Counts),
+            .. answers.Select(answer => new WitnessedHead(answer.From, answer.Head)).Where(CanStopCluster),
             .. backups.Open(identity.Keys).Select(backup => backup.Cluster),
         ];
     }
@@ -42,19 +43,19 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     /// <summary>
     /// For a store that can't be decrypted. If both sides of a fork have replaced the cluster key, only the members can distinguish the fork from damage.
     /// </summary>
-    public async Task ReportAsync(HeadId own, CancellationToken cancel)
+    public async Task ReportAsync(HeadId ownHead, CancellationToken cancel)
     {
         var members = new LastMembers(state, root).ReadIfNewer(default) ?? [];
-        var answers = await AskAsync(members, new(default, identity.Certificate, identity.Anchor), own, cancel);
+        var answers = await AskAsync(members, new(default, identity.Certificate, identity.Anchor), ownHead, cancel);
         if (answers.Any(answer => answer.LacksOther))
         {
-            _files.NoteMissing([new(WitnessedHead.Own, own)]);
+            _files.NoteMissing([new(WitnessedHead.Own, ownHead)]);
         }
     }
 
-    private bool Counts(WitnessedHead seen) => ForkGuard.Counts(seen, identity.Keys.CurrentEpoch);
+    private bool CanStopCluster(WitnessedHead witnessed) => ForkGuard.Counts(witnessed, identity.Keys.CurrentEpoch);
 
-    private async Task<SeenHead[]> AskAsync(IEnumerable<Member> members, ClusterCertificate? certificate, HeadId own, CancellationToken cancel)
+    private async Task<SeenHead[]> AskAsync(IEnumerable<Member> members, ClusterCertificate? certificate, HeadId ownHead, CancellationToken cancel)
     {
         if (certificate is not { Certificate.Length: > 0 })
         {
@@ -63,7 +64,7 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
 
         var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
         var others = members.Where(member => member.Hsm != state.Hsm.Hsm);
-        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, own.IsOfCommit ? own : default, cancel)));
+        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, ownHead.IsOfCommit ? ownHead : default, cancel)));
         return [.. answers.OfType<SeenHead>()];
     }
 }

@@ -3,7 +3,7 @@ namespace Strongroom.HsmHost.CommandLine;
 /// <summary>A command of strongroom-hsm and its options. Each command accepts only its own options.</summary>
 internal sealed class Arguments
 {
-    private static readonly Dictionary<string, string[]> Values = new()
+    private static readonly Dictionary<string, string[]> Required = new()
     {
         ["run"] = ["--state"],
         ["create"] = ["--state", "--hsm", "--address", "--store", "--root-of-trust"],
@@ -57,7 +57,6 @@ internal sealed class Arguments
 
     private Arguments(string verb) => Verb = verb;
 
-    /// <summary>The command, for example run or create.</summary>
     public string Verb { get; }
 
     /// <summary>Reads a command line. The default command is "run".</summary>
@@ -71,20 +70,21 @@ internal sealed class Arguments
             _ when hasVerb => arguments[0],
             _ => "run",
         };
-        if (!Values.TryGetValue(verb, out var values))
+        if (!Required.TryGetValue(verb, out var required))
         {
             throw new UsageException($"there is no command {verb}");
         }
 
         var parsed = new Arguments(verb);
-        for (var i = hasVerb || verb == "help" ? 1 : 0; i < arguments.Length; i++)
+        var firstOption = hasVerb || verb == "help" ? 1 : 0;
+        for (var i = firstOption; i < arguments.Length; i++)
         {
             var option = arguments[i];
             if (Switches.GetValueOrDefault(verb, []).Contains(option))
             {
                 parsed._switches.Add(option);
             }
-            else if (!values.Contains(option) && !Optional.GetValueOrDefault(verb, []).Contains(option))
+            else if (!required.Contains(option) && !Optional.GetValueOrDefault(verb, []).Contains(option))
             {
                 throw new UsageException($"{verb} has no option {option}");
             }
@@ -94,23 +94,18 @@ internal sealed class Arguments
             }
         }
 
-        foreach (var option in values)
+        if (required.FirstOrDefault(option => !parsed._values.ContainsKey(option)) is { } missing)
         {
-            if (!parsed._values.ContainsKey(option))
-            {
-                throw new UsageException($"{verb} needs {option}");
-            }
+            throw new UsageException($"{verb} needs {missing}");
         }
 
         return parsed;
     }
 
-    /// <summary>Returns the value of an option.</summary>
     public string this[string option] => _values[option];
 
     /// <summary>Returns the value of an optional option, or null if it was not given.</summary>
     public string? Find(string option) => _values.GetValueOrDefault(option);
 
-    /// <summary>Whether a switch was given.</summary>
     public bool Has(string name) => _switches.Contains(name);
 }

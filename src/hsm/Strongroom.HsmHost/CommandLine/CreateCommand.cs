@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Security.Cryptography;
+using Strongroom.Files;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.RootsOfTrust.Shares;
@@ -18,84 +18,64 @@ internal static class CreateCommand
         fips?.Load();
         SecretArena.Initialize();
         SelfTests.Run();
-        var like = arguments.Find("--like") is { } other ? Like(other) : null;
+        var like = arguments.Find("--like") is { } other ? FindRootFile(other) : null;
         var choice = ReadChoice(arguments, default, like);
         var path = Path.GetFullPath(arguments["--state"]);
         var store = arguments["--store"];
-        var hsm = new HsmFile(
-            arguments["--hsm"],
-            arguments["--address"],
-            choice.Kind,
-            store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store)
-        )
-        {
-            Zone = arguments.Find("--zone") ?? "a",
-            Fips = fips,
-        };
+        var location = store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store);
+        var hsm = new HsmFile(arguments["--hsm"], arguments["--address"], choice.Kind, location) { Zone = arguments.Find("--zone") ?? "a", Fips = fips };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
-        if (!arguments.Has("--store-later") && !await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None) && arguments.Has("--store-exists"))
+        var isStoreMissing = !arguments.Has("--store-later") && !await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None);
+        if (isStoreMissing && arguments.Has("--store-exists"))
         {
             throw new StoreException($"There is no cluster at {new StoreLocation(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }
 
         var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
-        try
+        using var clearedOnExit = new ClearedBytes(passphrase);
+
+        // With other types, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
+        if (choice.Kind.HasRecoveryShares() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
         {
-            // With other types, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
-            if (choice.Kind.HasRecoveryShares() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
-            {
-                RequireRecoveryShares(choice.Kind, choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
-            }
-
-            using var state = StateDirectory.Create(path, hsm);
-            using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None);
-            using var identity = CreateIdentity(state, root);
-            if (choice.Set is not null)
-            {
-                await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}");
-            }
-
-            if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).WarningWhenChosen is { } banner)
-            {
-                await Console.Error.WriteLineAsync(banner);
-            }
-
-            return 0;
+            RequireRecoveryShares(choice.Kind, choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
         }
-        finally
+
+        using var state = StateDirectory.Create(path, hsm);
+        using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None);
+        using var identity = CreateIdentity(state, root);
+        if (choice.Set is not null)
         {
-            CryptographicOperations.ZeroMemory(passphrase.Span);
+            await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}");
         }
+
+        if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).WarningWhenChosen is { } banner)
+        {
+            await Console.Error.WriteLineAsync(banner);
+        }
+
+        return 0;
     }
 
-    /// <summary>Reads the options that describe a root of trust.</summary>
-    /// <param name="usual">The type if --root-of-trust is not given.</param>
+    /// <param name="defaultKind">The type if --root-of-trust is not given.</param>
     /// <param name="existing">Supplies the other options that are not given.</param>
-    public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind usual, RootFile? existing) =>
-        RootChoice.Of(
-            arguments.Find("--root-of-trust") is { } name
-                ? RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.NamesOf(_ => true)}")
-                : usual,
-            arguments.Find("--share-set") is { } set ? ShareSet.Read(set) : null,
-            arguments.Find("--tpm"),
-            arguments.Find("--pcrs"),
-            (arguments.Find("--external-key"), FullPathOf(arguments.Find("--external-key-env"))),
-            existing
-        );
+    public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind defaultKind, RootFile? existing)
+    {
+        var kind = arguments.Find("--root-of-trust") is { } name ? ParseKind(name) : defaultKind;
+        var set = arguments.Find("--share-set") is { } path ? ShareSet.Read(path) : null;
+        var externalKey = (arguments.Find("--external-key"), FullPathOf(arguments.Find("--external-key-env")));
+        return RootChoice.Of(kind, set, arguments.Find("--tpm"), arguments.Find("--pcrs"), externalKey, existing);
+    }
+
+    private static RootOfTrustKind ParseKind(string name) =>
+        RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.NamesOf(_ => true)}");
 
     private static void RequireRecoveryShares(RootOfTrustKind kind, ShareSet set, string hsm, bool fromPipe)
     {
         Console.Error.WriteLine($"Only the recovery shares open {hsm} and its backups if its {kind.Unsealer()} is lost. So they are checked now.");
         var combined = ShareInput.ReadEnough(set, fromPipe, "to check the recovery shares");
-        try
-        {
-            ShareSlot.RequireWorking(set, combined.Span, hsm);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(combined.Span);
-        }
+        using var clearedOnExit = new ClearedBytes(combined);
+        ShareSlot.RequireWorking(set, combined.Span, hsm);
     }
 
     // The caller deletes the directory of an unfinished HSM, and with it the only record of the HSM's entries in the TPM.
@@ -115,7 +95,7 @@ internal static class CreateCommand
     private static FipsSettings? ReadFips(Arguments arguments) =>
         (arguments.Find("--fips-module"), arguments.Find("--fips-config"), arguments.Find("--fips-certificate")) switch
         {
-            (null, null, null) => arguments.Find("--fips-like") is { } other ? HsmFile.Read(Path.Combine(other, StateDirectory.HsmFileName)).Fips : null,
+            (null, null, null) => arguments.Find("--fips-like") is { } other ? HsmFile.ReadFrom(other).Fips : null,
             ({ Length: > 0 } module, { Length: > 0 } config, var certificate) => new FipsSettings
             {
                 Module = Path.GetFullPath(module),
@@ -130,7 +110,7 @@ internal static class CreateCommand
     private static int NumberOrZero(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     // The path names the state directory of another HSM, or a backup.
-    private static RootFile? Like(string path)
+    private static RootFile? FindRootFile(string path)
     {
         if (!File.Exists(path))
         {

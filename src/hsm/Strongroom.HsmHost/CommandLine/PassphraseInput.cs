@@ -12,10 +12,7 @@ internal static class PassphraseInput
 {
     private const int MaxLength = 1024;
 
-    /// <summary>
-    /// Asks for a new passphrase twice, because a mistyped passphrase can't be recovered. Or reads the first line of standard input.
-    /// </summary>
-    /// <param name="hsm">The id of the HSM that gets the passphrase.</param>
+    /// <summary>Asks for a new passphrase twice, because a mistyped passphrase can't be recovered.</summary>
     /// <param name="fromPipe">Whether to read the first line of standard input instead.</param>
     /// <exception cref="PassphraseException">There is no terminal, the passphrase is empty or has more than 1024 bytes, the two entries
     /// differ, or the text is not secret.</exception>
@@ -59,13 +56,16 @@ internal static class PassphraseInput
     {
         try
         {
-            var refused = await send(passphrases[0]);
-            foreach (var earlier in passphrases[1..])
+            var firstRefusal = await send(passphrases[0]);
+            for (var i = 1; firstRefusal is not null && i < passphrases.Length; i++)
             {
-                refused = refused is null || await send(earlier) is null ? null : refused;
+                if (await send(passphrases[i]) is null)
+                {
+                    return null;
+                }
             }
 
-            return refused;
+            return firstRefusal;
         }
         finally
         {
@@ -89,12 +89,8 @@ internal static class PassphraseInput
             throw new PassphraseException($"the passphrase can't be read: {fault}");
         }
 
-        if (line.Text.Span.SequenceEqual(line.SavedBytes.Span))
-        {
-            return Forms(line.Text.Span);
-        }
-
-        return [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
+        var isUnchanged = line.Text.Span.SequenceEqual(line.SavedBytes.Span);
+        return isUnchanged ? Forms(line.Text.Span) : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
     }
 
     // The file's byte-order mark is already removed. Any further one has always been part of the passphrase.
@@ -120,19 +116,19 @@ internal static class PassphraseInput
         }
 
         var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true);
-        var length = FromTerminal(bytes, prompt);
+        var length = ReadKeys(bytes, prompt);
         return length <= MaxLength ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
     }
 
     private static Memory<byte> FromTerminal(string prompt) =>
         ReadHidden(prompt, "the passphrase") is { IsEmpty: false } typed ? typed : throw new PassphraseException("no passphrase was given");
 
-    private static int FromTerminal(byte[] bytes, string prompt)
+    private static int ReadKeys(byte[] bytes, string prompt)
     {
         _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt);
         var length = 0;
-        var starts = new Stack<int>();
+        var characterStarts = new Stack<int>();
         Span<char> character = stackalloc char[1];
         while (length <= MaxLength)
         {
@@ -144,11 +140,11 @@ internal static class PassphraseInput
 
             if (key.Key == ConsoleKey.Backspace)
             {
-                length = starts.TryPop(out var start) ? start : 0;
+                length = characterStarts.TryPop(out var start) ? start : 0;
             }
             else if (key.KeyChar != '\0')
             {
-                starts.Push(length);
+                characterStarts.Push(length);
                 character[0] = key.KeyChar;
                 length += Encoding.UTF8.GetBytes(character, bytes.AsSpan(length));
             }

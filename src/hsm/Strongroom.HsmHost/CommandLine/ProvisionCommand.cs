@@ -17,10 +17,10 @@ internal static class ProvisionCommand
         await using var results = Console.OpenStandardOutput();
         await using var secrets = SecretPipe.Shared;
         using var steps = new BinaryReader(pipe);
-        var ownEnd = 0;
-        for (var count = pipe.ReadByte(); count > 0; count = pipe.ReadByte())
+        var endOfOwnSecret = 0;
+        for (var wordCount = pipe.ReadByte(); wordCount > 0; wordCount = pipe.ReadByte())
         {
-            var words = Enumerable.Range(0, count).Select(_ => steps.ReadString()).ToArray();
+            var words = Enumerable.Range(0, wordCount).Select(_ => steps.ReadString()).ToArray();
             var step = Arguments.Parse(words);
             switch (step.Verb)
             {
@@ -31,21 +31,22 @@ internal static class ProvisionCommand
                     // The backup's secret follows the new HSM's, unless they are the same.
                     var root = RootFile.Find(step["--state"]);
                     var hasPassphrase = root?.Kind.HasPassphrase() != false; // Only HSMs with shares or a TPM have that file.
-                    secrets.Keep(!hasPassphrase && root?.Shares?.Set.Id == SetOf(step["--backup"]) ? 0 : ownEnd, orFromStart: hasPassphrase);
+                    var isSameSet = !hasPassphrase && root?.Shares?.Set.Id == ShareSetIdOf(step["--backup"]);
+                    secrets.Keep(isSameSet ? 0 : endOfOwnSecret, orFromStart: hasPassphrase);
                     break;
                 default:
                     throw new UsageException($"provision has no step {step.Verb}");
             }
 
             var status = await run(words);
-            ownEnd = step.Verb == "restore" ? ownEnd : secrets.Passed;
+            endOfOwnSecret = step.Verb == "restore" ? endOfOwnSecret : secrets.Passed;
             results.WriteByte((byte)status);
         }
 
         return 0;
     }
 
-    private static string? SetOf(string backup)
+    private static string? ShareSetIdOf(string backup)
     {
         try
         {

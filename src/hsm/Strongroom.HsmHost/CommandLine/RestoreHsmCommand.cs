@@ -15,20 +15,10 @@ internal static class RestoreHsmCommand
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        var atLeast = arguments.Find("--at-least")?.Split('.') switch
-        {
-            null => ((ulong, ulong, ulong)?)null,
-            [var first, var second, var third]
-                when ulong.TryParse(first, out var epoch) && ulong.TryParse(second, out var sequence) && ulong.TryParse(third, out var ofKms) => (
-                epoch,
-                sequence,
-                ofKms
-            ),
-            _ => throw new UsageException("--at-least needs three numbers with dots between them"),
-        };
+        var atLeast = arguments.Find("--at-least") is { } text ? ParsePosition(text) : null;
         try
         {
-            BackupReader.Open(arguments["--backup"]).Dispose();
+            BackupReader.Open(arguments["--backup"]).Dispose(); // Throws if the file's beginning is damaged.
         }
         catch (StateException damaged) when (atLeast is not null)
         {
@@ -39,13 +29,21 @@ internal static class RestoreHsmCommand
         return await RestoreAsync(arguments, atLeast);
     }
 
+    private static (ulong Epoch, ulong Sequence, ulong KmsSequence)? ParsePosition(string text) =>
+        text.Split('.') is [var first, var second, var third]
+        && ulong.TryParse(first, out var epoch)
+        && ulong.TryParse(second, out var sequence)
+        && ulong.TryParse(third, out var kmsSequence)
+            ? (epoch, sequence, kmsSequence)
+            : throw new UsageException("--at-least needs three numbers with dots between them");
+
     // The sets must be the same. Otherwise, access to the key would be enough to replace the share holders.
     private static Memory<byte>? TryExternalKey(string state, BackupReader backup)
     {
         if (
-            RootFile.Find(state) is not { External.Key: var key } own
+            RootFile.Find(state) is not { External.Key: var key } rootFile
             || ShareSlot.Decode(backup.Opener) is not { External: { Format: 1 } envelope, Set: var set }
-            || set.Statement != own.Shares!.Set.Statement
+            || set.Statement != rootFile.Shares!.Set.Statement
         )
         {
             return null;
@@ -53,7 +51,7 @@ internal static class RestoreHsmCommand
 
         try
         {
-            using var secret = new ExternalKeyProgram(own.Kind, key, state, backup.Header.Hsm).Unwrap(envelope.Wrapped);
+            using var secret = new ExternalKeyProgram(rootFile.Kind, key, state, backup.Header.Hsm).Unwrap(envelope.Wrapped);
             return PassphraseInput.Pinned(secret.Span);
         }
         catch (ExternalKeyException refused)
@@ -102,8 +100,8 @@ internal static class RestoreHsmCommand
                 return found.Damage;
             }
 
-            var (epoch, sequence, ofKms) = atLeast.Value;
-            if (found.Epoch < epoch || found.Sequence < sequence || found.KmsSequence < ofKms)
+            var (epoch, sequence, kmsSequence) = atLeast.Value;
+            if (found.Epoch < epoch || found.Sequence < sequence || found.KmsSequence < kmsSequence)
             {
                 isUnusable = true;
                 return $"{path} is older than its card says: it has epoch {found.Epoch}, sequence {found.Sequence}, and sequence {found.KmsSequence} of the KMS";
@@ -123,12 +121,13 @@ internal static class RestoreHsmCommand
             _ => [default],
         };
         var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);
-        await Console.Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it" : $"strongroom-hsm: {refused}");
         if (refused is null)
         {
+            await Console.Error.WriteLineAsync("restored; it serves once an admin has accepted it");
             return 0;
         }
 
+        await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}");
         return isUnusable ? Unusable : 1;
     }
 }

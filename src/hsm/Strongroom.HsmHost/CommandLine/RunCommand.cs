@@ -29,7 +29,8 @@ internal static class RunCommand
             return exitCode;
         }
 
-        throw new StartRefusedException(restart.Run(["run", "--state", state, .. arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : (string[])[]]));
+        string[] switches = arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : [];
+        throw new StartRefusedException(restart.Run(["run", "--state", state, .. switches]));
     }
 
     private static async Task<(int ExitCode, RestartSteps? Restart)> ServeAsync(string folder, Arguments arguments)
@@ -84,11 +85,13 @@ internal static class RunCommand
                 return (FailedExitCode, null);
             }
 
-            Log.Stopping(logger, stopCause.Task.IsCompleted ? await stopCause.Task : "it restarts into the installed program");
+            var cause = stopCause.Task.IsCompleted ? await stopCause.Task : "it restarts into the installed program";
+            Log.Stopping(logger, cause);
             await Task.Delay(hsm.Restarts.Planned.IsCompleted ? AnswerLeavesWithin : TimeSpan.Zero);
         }
 
-        return (0, stopCause.Task.IsCompleted || hsm.Failed.IsCompleted ? null : hsm.Restarts);
+        var mustEnd = stopCause.Task.IsCompleted || hsm.Failed.IsCompleted;
+        return (0, mustEnd ? null : hsm.Restarts);
 
         void StopBySignal(PosixSignalContext signal, string cause)
         {
@@ -123,13 +126,13 @@ internal static class RunCommand
     }
 
     // The supervisor has the other end of standard input. The kernel closes it when the supervisor ends, for whatever reason.
-    private static void WatchParent(Action<string> gone)
+    private static void WatchParent(Action<string> stop)
     {
         using var input = Console.OpenStandardInput();
         Span<byte> ignored = stackalloc byte[256];
         while (input.Read(ignored) > 0) { }
 
-        gone("the parent process is gone");
+        stop("the parent process is gone");
     }
 
     // Writes one line for each event to standard error. The supervisor writes them to hsm.log and limits its size.

@@ -51,10 +51,16 @@ internal sealed class SecretPipe : Stream
         var read = _next == _length ? _input.ReadByte() : -1;
         if (read >= 0)
         {
-            _kept.Span[_length < MaxKept ? _length++ : throw new PassphraseException("standard input is too long for passphrases and shares")] = (byte)read;
+            if (_length == MaxKept)
+            {
+                throw new PassphraseException("standard input is too long for passphrases and shares");
+            }
+
+            _kept.Span[_length++] = (byte)read;
         }
 
-        _next = _next == _length && _next == _restart ? 0 : _next;
+        var hasEndedAtRestart = _next == _length && _next == _restart;
+        _next = hasEndedAtRestart ? 0 : _next;
         _restart = -1;
         return _next < _length ? _kept.Span[_next++] : -1;
     }

@@ -13,23 +13,24 @@ internal static class SetHsmRootCommand
     {
         var state = Path.GetFullPath(arguments["--state"]);
         var fromPipe = arguments.Has("--passphrase-stdin");
-        var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
-        var present = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
-        var choice = CreateCommand.ReadChoice(arguments, present.Kind, present.Described);
+        var hsm = HsmFile.ReadFrom(state);
+        var presentRoot = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
+        var choice = CreateCommand.ReadChoice(arguments, presentRoot.Kind, presentRoot.Described);
         if (choice.Kind == RootOfTrustKind.File)
         {
             throw new StateException($"the root of trust can't be changed to file. Add --root-of-trust with {RootOfTrustKinds.NamesWithoutFile}");
         }
 
-        var presentSet = present.Described?.Shares?.Set;
-        var usesShares = arguments.Has("--shares") || present.Kind == RootOfTrustKind.Shares;
+        var presentSet = presentRoot.Described?.Shares?.Set;
+        var usesShares = arguments.Has("--shares") || presentRoot.Kind == RootOfTrustKind.Shares;
         if (usesShares && presentSet is null)
         {
             throw new StateException("this HSM has no shares. Leave out --shares");
         }
 
-        var usesPassphrase = present.Kind.HasPassphrase() && !usesShares;
-        var keepsPassphrase = usesPassphrase && choice.Kind == present.Kind && (arguments.Find("--pcrs") ?? arguments.Find("--share-set")) is not null;
+        var usesPassphrase = presentRoot.Kind.HasPassphrase() && !usesShares;
+        var namesPcrsOrShares = arguments.Find("--pcrs") is not null || arguments.Find("--share-set") is not null;
+        var keepsPassphrase = usesPassphrase && choice.Kind == presentRoot.Kind && namesPcrsOrShares;
         Memory<byte>[] passphrases = [default];
         Memory<byte> shares = default;
         Memory<byte> newPassphrase = default;
@@ -39,7 +40,7 @@ internal static class SetHsmRootCommand
             passphrases = usesPassphrase ? PassphraseInput.ReadExisting(fromPipe, "Present passphrase: ") : passphrases;
             shares = usesShares ? ShareInput.ReadEnough(presentSet!, fromPipe, "to allow the change") : default;
             newPassphrase = choice.Kind.HasPassphrase() && !keepsPassphrase ? PassphraseInput.ReadNew(hsm.Hsm, fromPipe) : default;
-            newShares = choice.NeedsProofOfShares(present.Described, usesShares)
+            newShares = choice.NeedsProofOfShares(presentRoot.Described, usesShares)
                 ? ShareInput.ReadEnough(choice.Set!, fromPipe, "to check the new set")
                 : default;
             var refused = await PassphraseInput.SendEachAsync(passphrases, SendAsync);
@@ -71,12 +72,8 @@ internal static class SetHsmRootCommand
             if (refused is null)
             {
                 await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
-                foreach (
-                    var warning in reply
-                        .Warning.Split('\n')
-                        .Append(RootOfTrust.Of(choice.Kind, state, hsm.Hsm).WarningWhenChosen)
-                        .Where(text => text is { Length: > 0 })
-                )
+                var chosenWarning = RootOfTrust.Of(choice.Kind, state, hsm.Hsm).WarningWhenChosen;
+                foreach (var warning in reply.Warning.Split('\n').Append(chosenWarning).Where(text => text is { Length: > 0 }))
                 {
                     await Console.Error.WriteLineAsync($"warning: {warning}");
                 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Files;
 using Strongroom.HsmHost.RootsOfTrust.Shares;
 
@@ -38,17 +37,12 @@ internal static class ShareInput
         while (true)
         {
             var typed = PassphraseInput.ReadHidden(prompt, "a share");
-            try
+            using var clearedOnExit = new ClearedBytes(typed);
+
+            // People paste a whole file, with its comments.
+            if (typed.Span.TrimStart(" \t"u8) is not [(byte)'#', ..])
             {
-                // People paste a whole file, with its comments.
-                if (typed.Span.TrimStart(" \t"u8) is not [(byte)'#', ..])
-                {
-                    return typed.IsEmpty ? null : SecretBuffer.CopyOf(typed.Span);
-                }
-            }
-            finally
-            {
-                CryptographicOperations.ZeroMemory(typed.Span);
+                return typed.IsEmpty ? null : SecretBuffer.CopyOf(typed.Span);
             }
         }
     }

@@ -57,23 +57,26 @@ internal static class SplitKeyCommand
         return 0;
     }
 
-    private static Holder ParseHolder(string text) =>
-        text.Split('=', 2) switch
+    private static Holder ParseHolder(string text)
+    {
+        var parts = text.Split('=', 2);
+        var name = parts[0];
+        if (!ShareHolder.IsName(name))
         {
-            [var name, ..] when !ShareHolder.IsName(name) => throw new ShareException(
-                $"'{name}' is not a holder's name. Use up to 32 letters, digits, dots, hyphens and underscores"
-            ),
-            [var name] => new(name),
-            [var name, var key] when key.StartsWith(CardKey.Prefix, StringComparison.Ordinal) => new(
-                name,
-                Card: CardKey.Read(name, key[CardKey.Prefix.Length..])
-            ),
-            [var name, var key] when key == ShareFiles.ByPassword || (key.StartsWith("age1", StringComparison.Ordinal) && key.All(char.IsAsciiLetterOrDigit)) =>
-                new(name, key),
-            var parts => throw new ShareException(
-                $"the protection of {parts[0]} is unknown. Write {parts[0]}=password, {parts[0]}=card:FILE with the public key of a smart card, or {parts[0]}=age1… with a public key of age"
+            throw new ShareException($"'{name}' is not a holder's name. Use up to 32 letters, digits, dots, hyphens and underscores");
+        }
+
+        return parts.ElementAtOrDefault(1) switch
+        {
+            null => new(name),
+            var key when key.StartsWith(CardKey.Prefix, StringComparison.Ordinal) => new(name, Card: CardKey.Read(name, key[CardKey.Prefix.Length..])),
+            ShareFiles.ByPassword => new(name, ShareFiles.ByPassword),
+            var key when key.StartsWith("age1", StringComparison.Ordinal) && key.All(char.IsAsciiLetterOrDigit) => new(name, key),
+            _ => throw new ShareException(
+                $"the protection of {name} is unknown. Write {name}=password, {name}=card:FILE with the public key of a smart card, or {name}=age1… with a public key of age"
             ),
         };
+    }
 
     // Each share is combined with the ones that follow it, and must open a trial key.
     private static void Verify(ShareSet set, Share[] shares)

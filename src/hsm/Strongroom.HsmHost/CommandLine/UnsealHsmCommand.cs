@@ -18,7 +18,8 @@ internal static class UnsealHsmCommand
         var fromPipe = arguments.Has("--passphrase-stdin");
         if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
         {
-            return await GiveSharesAsync([state, .. arguments.Has("--siblings") ? Siblings(state, set) : []], set, fromPipe);
+            var siblings = arguments.Has("--siblings") ? Siblings(state, set) : [];
+            return await GiveSharesAsync([state, .. siblings], set, fromPipe);
         }
 
         var refused = arguments.Has("--shares")
@@ -42,18 +43,14 @@ internal static class UnsealHsmCommand
         {
             var publicText = PublicText.Describe(forms[0].Span);
             var isGuess = !isUnattended && publicText is null;
-            var right = isGuess && forms.Length == 1 ? null : await FindRightFormAsync(state, forms, isGuess);
-            if (right is not null || isGuess)
+            var needsNoTrial = isGuess && forms.Length == 1;
+            var rightForm = needsNoTrial ? null : await FindRightFormAsync(state, forms, isGuess);
+            if (rightForm is not null || isGuess)
             {
-                return await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0]));
+                return await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(rightForm ?? forms[0]));
             }
 
-            if (publicText is null)
-            {
-                return StoredIsWrong;
-            }
-
-            return $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
+            return publicText is null ? StoredIsWrong : $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
         }
         finally
         {
@@ -63,7 +60,7 @@ internal static class UnsealHsmCommand
 
     private static async Task<Memory<byte>?> FindRightFormAsync(string state, Memory<byte>[] forms, bool isGuess)
     {
-        var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
+        var hsm = HsmFile.ReadFrom(state);
         var trust = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
         if (!trust.Kind.HasPassphrase())
         {
@@ -114,7 +111,12 @@ internal static class UnsealHsmCommand
                 var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share));
                 isAnyAccepted = isAnyAccepted || refused is null;
                 isLastRefused = isLastRefused || refused is not null;
-                var isUnsealed = refused is null && reply.Given >= reply.Needed && waiting.Remove(state);
+                var isUnsealed = refused is null && reply.Given >= reply.Needed;
+                if (isUnsealed)
+                {
+                    waiting.Remove(state);
+                }
+
                 var result = refused ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
                 await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}");
             }

@@ -20,13 +20,13 @@ internal static class ZeroizeHsmCommand
 
         // A damaged hsm.json must not prevent this, if the directory has the HSM's name.
         var hasItsName = Path.GetFileName(state) == hsm && Directory.Exists(state);
-        var found = hasItsName ? hsm : HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName)).Hsm;
+        var found = hasItsName ? hsm : HsmFile.ReadFrom(state).Hsm;
         if (found != hsm)
         {
             throw new StateException($"{state} contains {found}, not {hsm}; nothing was zeroized");
         }
 
-        var told = TellAsync(state, new ZeroizeRequest(hsm, reason));
+        var refusal = TellAsync(state, new ZeroizeRequest(hsm, reason));
         string? trouble;
         try
         {
@@ -34,13 +34,15 @@ internal static class ZeroizeHsmCommand
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            await Task.WhenAny(told, Task.Delay(AnswerWithin));
+            await Task.WhenAny(refusal, Task.Delay(AnswerWithin));
             throw new StateException($"{hsm} was not completely zeroized: {failed.Message}", failed);
         }
 
-        if (await Task.WhenAny(told, Task.Delay(AnswerWithin)) != told || await told is not null)
+        var hasAnswered = await Task.WhenAny(refusal, Task.Delay(AnswerWithin)) == refusal;
+        if (!hasAnswered || await refusal is not null)
         {
-            trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{(trouble is null ? "" : $". Also, {trouble}")}";
+            var also = trouble is null ? "" : $". Also, {trouble}";
+            trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{also}";
         }
 
         await Console.Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}");

@@ -24,15 +24,15 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     {
         Place? admitted = null;
         Place? evicted = null;
-        LimitCounters? reached;
+        LimitCounters? limit;
         lock (_gate)
         {
-            reached = FindReachedLimit();
-            if (reached is not null)
+            limit = FindReachedLimit();
+            if (limit is not null)
             {
                 var idleBefore = Environment.TickCount64 - (long)limits.IdleAfter.TotalMilliseconds;
-                evicted = FindSlowHandshake(idleBefore) ?? (reached == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
-                reached.Count(isEvicted: evicted is not null);
+                evicted = FindSlowHandshake(idleBefore) ?? (limit == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
+                limit.Count(isEvicted: evicted is not null);
             }
 
             if (evicted is not null)
@@ -40,21 +40,22 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
                 Move(evicted, _closing);
             }
 
-            if (reached is null || evicted is not null)
+            if (limit is null || evicted is not null)
             {
-                Move(admitted = new Place(this), _handshakes);
+                admitted = new Place(this);
+                Move(admitted, _handshakes);
             }
         }
 
         evicted?.Socket!.EndInput();
         if (evicted is not null && _evictions.TryPass())
         {
-            Log.Evicted(logger, evicted.Socket!.Address.ToString(), reached!.Max, reached.Name);
+            Log.Evicted(logger, evicted.Socket!.Address.ToString(), limit!.Max, limit.Name);
         }
 
         if (admitted is null && _refusals.TryPass())
         {
-            Log.TurnedAway(logger, connection.RemoteEndPoint?.ToString() ?? "unknown", $"there are {reached!.Max} {reached.Name}, and none can be closed");
+            Log.TurnedAway(logger, connection.RemoteEndPoint?.ToString() ?? "unknown", $"there are {limit!.Max} {limit.Name}, and none can be closed");
         }
 
         return admitted;
@@ -67,11 +68,11 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         Place? oldest = null;
         foreach (var place in _open)
         {
-            var since = place.Socket!.WaitingSince;
-            if (since < before && LosesNothing(place.Connection!))
+            var waitingSince = place.Socket!.WaitingSince;
+            if (waitingSince < before && LosesNothing(place.Connection!))
             {
                 oldest = place;
-                before = since;
+                before = waitingSince;
             }
         }
 
@@ -90,12 +91,10 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
 
     // The client connects again for its next call, and its ticket restores the login. A closing connection does not keep the instance.
     private bool LosesNothing(DataConnection connection) =>
-        !connection.HasRunningRequests
-        && (
-            connection.Caller is not { } caller
-            || caller.Connections - _closing.Count(closing => closing.Connection?.Caller == caller) > 1
-            || !caller.HasStateToLose
-        );
+        !connection.HasRunningRequests && (connection.Caller is not { } caller || HasOtherConnection(caller) || !caller.HasStateToLose);
+
+    private bool HasOtherConnection(Hsm.Sessions.CallingInstance caller) =>
+        caller.Connections - _closing.Count(closing => closing.Connection?.Caller == caller) > 1;
 
     private void Move(Place place, LinkedList<Place>? to)
     {

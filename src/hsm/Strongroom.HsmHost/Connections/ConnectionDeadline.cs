@@ -26,25 +26,22 @@ internal sealed class ConnectionDeadline : IAsyncDisposable
         _clock = clock;
         _logger = logger;
         _address = address;
-        _timer = clock.CreateTimer(static state => ((ConnectionDeadline)state!).Look(), this, Tick, Tick);
+        _timer = clock.CreateTimer(static state => ((ConnectionDeadline)state!).CheckDeadline(), this, Tick, Tick);
     }
 
-    /// <summary>Whether a time limit is running.</summary>
     public bool IsArmed => _due != 0;
 
-    /// <summary>Starts the time limit.</summary>
     public void Arm(string awaited, TimeSpan within)
     {
         _awaited = awaited;
         Volatile.Write(ref _due, _clock.GetTimestamp() + (long)(within.TotalSeconds * _clock.TimestampFrequency));
     }
 
-    /// <summary>Stops the time limit, because the event has occurred.</summary>
     public void Disarm() => Volatile.Write(ref _due, 0);
 
     public ValueTask DisposeAsync() => _timer.DisposeAsync();
 
-    private void Look()
+    private void CheckDeadline()
     {
         _connection.LookForClose();
         var due = Volatile.Read(ref _due);

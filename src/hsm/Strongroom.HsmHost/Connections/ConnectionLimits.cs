@@ -43,7 +43,6 @@ internal sealed record ConnectionLimits
     /// </summary>
     public TimeSpan IdleAfter { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time limit for the TLS handshake.</summary>
     public TimeSpan HandshakeWithin { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The time limit from the handshake until the application has proved that it has its instance key.</summary>

@@ -7,10 +7,10 @@ namespace Strongroom.HsmHost.Connections;
 internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket connection, ConnectionDeadline deadline, CancellationToken stopping)
 {
     // The quota for the long frame that is being read. It is returned when the reply has been sent. Only the reading loop uses this field.
-    private int _received;
+    private int _frameQuota;
 
     /// <summary>How many bytes may be read before they are served. A frame with quota is read only to its end.</summary>
-    public int ReadLimit => _received > 0 ? Frames.PrefixSize + _received : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
+    public int ReadLimit => _frameQuota > 0 ? Frames.PrefixSize + _frameQuota : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
 
     /// <summary>
     /// Waits for quota before the rest of a long frame is read. While it waits, nothing more is read from the socket, and no time limit
@@ -18,7 +18,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     /// </summary>
     public async ValueTask TakeForRestAsync(ReadOnlySequence<byte> part)
     {
-        if (_received > 0 || Frames.Announced(part) is not { } length || length <= hsm.Limits.SmallFrame)
+        if (_frameQuota > 0 || Frames.Announced(part) is not { } length || length <= hsm.Limits.SmallFrame)
         {
             return;
         }
@@ -26,16 +26,15 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
         deadline.Disarm();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.Closed);
         await hsm.FrameMemoryQuota.TakeAsync(host, length, ending.Token);
-        _received = length;
+        _frameQuota = length;
     }
 
-    /// <summary>Returns the quota for the frame that was read.</summary>
     public void GiveReceived()
     {
-        if (_received > 0)
+        if (_frameQuota > 0)
         {
-            hsm.FrameMemoryQuota.Give(host, _received);
-            _received = 0;
+            hsm.FrameMemoryQuota.Give(host, _frameQuota);
+            _frameQuota = 0;
         }
     }
 
@@ -60,7 +59,6 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
         }
     }
 
-    /// <summary>Returns the quota for a reply.</summary>
     public void GiveReply(int bytes)
     {
         if (bytes > 0)

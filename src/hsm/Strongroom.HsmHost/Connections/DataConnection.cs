@@ -16,7 +16,7 @@ namespace Strongroom.HsmHost.Connections;
 internal sealed class DataConnection : IAsyncDisposable
 {
     // A client has only one caller if this many reads in a row had one request.
-    private const int SingleCaller = 32;
+    private const int SingleCallerReads = 32;
 
     private static readonly Cause UnknownFunction = new(Rv.FunctionNotSupported, "this HSM does not serve the function");
 
@@ -34,7 +34,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
     // Whether the unsent replies of the loop report events other than uses of keys. Then these events must be written to disk before the
     // replies are sent.
-    private bool _tellsOfEvents;
+    private bool _repliesReportEvents;
 
     public DataConnection(ClientSocket connection, ClientIdentity client, ServingHsm hsm, TimeProvider clock, ILogger logger, CancellationToken stopping)
     {
@@ -42,7 +42,6 @@ internal sealed class DataConnection : IAsyncDisposable
         _logger = logger;
         _stopping = stopping;
         _peer = new Peer(hsm, connection) { ClientAnchor = client.Anchor };
-        ClientAnchor = client.Anchor;
         IsHsm = client.IsHsm;
         _socket = connection;
         _replies = new Replies(connection, _peer, hsm.Limits, logger);
@@ -52,8 +51,8 @@ internal sealed class DataConnection : IAsyncDisposable
         _deferred = new DeferredRequests(connection, hsm, _peer, _replies, _memory, logger, stopping);
     }
 
-    /// <summary>The trust anchor under which the client's certificate is valid. Null if the client presented no valid certificate.</summary>
-    public ClientTrustAnchor? ClientAnchor { get; }
+    /// <inheritdoc cref="Peer.ClientAnchor"/>
+    public ClientTrustAnchor? ClientAnchor => _peer.ClientAnchor;
 
     /// <summary>Whether the client presented the cluster's own certificate. Then it is another HSM, which can only compare heads.</summary>
     public bool IsHsm { get; }
@@ -121,14 +120,14 @@ internal sealed class DataConnection : IAsyncDisposable
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
         var singleRequests = 0;
-        while (await _socket.WaitAsync(mayPoll: singleRequests == SingleCaller))
+        while (await _socket.WaitAsync(mayPoll: singleRequests == SingleCallerReads))
         {
             var batchBytes = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
             _input.MaxExpected = batchBytes;
             _replies.Output.MaxExpected = batchBytes;
             _socket.Read(_input, _memory.ReadLimit);
             var requests = await ServeInputAsync();
-            singleRequests = requests == 1 ? Math.Min(singleRequests + 1, SingleCaller) : 0;
+            singleRequests = requests == 1 ? Math.Min(singleRequests + 1, SingleCallerReads) : 0;
             if (_peer.Ending is not null)
             {
                 return;
@@ -137,7 +136,7 @@ internal sealed class DataConnection : IAsyncDisposable
             if (_peer.Caller is not null)
             {
                 await _memory.TakeForRestAsync(new(_input.Written));
-                Await(requests, isPart: _input.Length > 0);
+                UpdateFrameDeadline(requests, hasPartialFrame: _input.Length > 0);
             }
         }
     }
@@ -145,7 +144,8 @@ internal sealed class DataConnection : IAsyncDisposable
     // Serves all complete frames, and returns their number.
     private async ValueTask<ulong> ServeInputAsync()
     {
-        for (ulong requests = 0; ; await _deferred.NextEndAsync())
+        ulong requests = 0;
+        while (true)
         {
             var progress = await ServeAllAsync();
             requests += progress.Requests;
@@ -160,13 +160,14 @@ internal sealed class DataConnection : IAsyncDisposable
             }
 
             _socket.Closed.ThrowIfCancellationRequested();
+            await _deferred.NextEndAsync();
         }
     }
 
     // A frame must be complete within a time limit, which starts with its first byte. Idle connections have no time limit.
-    private void Await(ulong served, bool isPart)
+    private void UpdateFrameDeadline(ulong served, bool hasPartialFrame)
     {
-        if (!isPart)
+        if (!hasPartialFrame)
         {
             _deadline.Disarm();
         }
@@ -186,7 +187,7 @@ internal sealed class DataConnection : IAsyncDisposable
             var isFull = false;
             while (_peer.Ending is null)
             {
-                var before = rest;
+                var fromThisFrame = rest;
                 if (!Frames.TryTake(ref rest, out var frame, _peer.Caller is null ? _hsm.Limits.FirstFrame : ProtocolLimits.Frame))
                 {
                     break;
@@ -199,7 +200,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
                 if (!Serve(frame.First))
                 {
-                    rest = before;
+                    rest = fromThisFrame;
                     isFull = true;
                     break;
                 }
@@ -239,11 +240,11 @@ internal sealed class DataConnection : IAsyncDisposable
     private async ValueTask CatchUpForTicketAsync(ReadOnlyMemory<byte> frame)
     {
         _exchange.Start(frame);
-        var seen = new Position(_exchange.Head.Epoch, _exchange.Head.Sequence);
+        var clientPosition = new Position(_exchange.Head.Epoch, _exchange.Head.Sequence);
         var ticket = _exchange.Head.Function == Function.Attach ? _exchange.Reader.Fields<AttachRequest>().Ticket : null;
-        if (seen > _hsm.Module.Position)
+        if (clientPosition > _hsm.Module.Position)
         {
-            _ = await _hsm.Module.CatchUpAsync(seen, _stopping);
+            _ = await _hsm.Module.CatchUpAsync(clientPosition, _stopping);
         }
 
         await _hsm.Recovery.CheckAsync(ticket ?? default, _stopping);
@@ -267,7 +268,8 @@ internal sealed class DataConnection : IAsyncDisposable
 
         // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
         var setsUp = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
-        if (!setsUp && head.Function == Function.Echo && !_hsm.Module.Audit.Admits && _hsm.Redirection.RedirectEcho(_peer.Version) is { } elsewhere)
+        var isEchoWithFullLog = !setsUp && head.Function == Function.Echo && !_hsm.Module.Audit.Admits;
+        if (isEchoWithFullLog && _hsm.Redirection.RedirectEcho(_peer.Version) is { } elsewhere)
         {
             _exchange.Refuse(elsewhere);
             return true;
@@ -292,14 +294,9 @@ internal sealed class DataConnection : IAsyncDisposable
         {
             var served = function.ServeAsync(_exchange, _stopping);
             Debug.Assert(served.IsCompletedSuccessfully, "an immediate function has answered when it returns");
-            if (_exchange.MustCatchUp)
+            if (_exchange.MustCatchUp || _exchange.SlowKey is not null)
             {
-                return _deferred.TryStart(function, frame.Span, replyBytes);
-            }
-
-            if (_exchange.SlowKey is { } key)
-            {
-                return _deferred.TryStart(function, frame.Span, replyBytes, key);
+                return _deferred.TryStart(function, frame.Span, replyBytes, _exchange.SlowKey);
             }
         }
         catch (Exception e) when (e is not WireFormatException)
@@ -309,14 +306,14 @@ internal sealed class DataConnection : IAsyncDisposable
             _exchange.RefuseAfterFailure();
         }
 
-        _tellsOfEvents |= AuditRequests.MarkOfThread != mark;
+        _repliesReportEvents |= AuditRequests.MarkOfThread != mark;
         return true;
     }
 
     private async ValueTask SendAsync()
     {
-        await _replies.SendAsync(_tellsOfEvents ? _peer.Caller : null);
-        _tellsOfEvents = false;
+        await _replies.SendAsync(_repliesReportEvents ? _peer.Caller : null);
+        _repliesReportEvents = false;
     }
 
     /// <param name="IsFull">Whether a frame must wait until running requests have ended.</param>

@@ -29,7 +29,6 @@ internal sealed class DataListener : IAsyncDisposable
     // Replaced after a renewal. The old context is finalized when its last connection has ended.
     private volatile Presented _presented;
 
-    /// <summary>Starts to serve.</summary>
     /// <param name="certificate">The cluster's certificate, with its private key in libcrypto.</param>
     /// <param name="chain">The intermediate certificates of the customer's CA, if there are any.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>

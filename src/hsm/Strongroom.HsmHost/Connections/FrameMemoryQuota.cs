@@ -19,7 +19,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
     /// </summary>
     public async Task TakeAsync(string source, int bytes, CancellationToken cancel)
     {
-        LinkedListNode<(string, int, TaskCompletionSource Granted)> turn;
+        LinkedListNode<(string, int, TaskCompletionSource Granted)> waiter;
         lock (_lock)
         {
             if (TryTake(source, bytes))
@@ -27,21 +27,21 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
                 return;
             }
 
-            turn = _waiting.AddLast((source, bytes, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)));
+            waiter = _waiting.AddLast((source, bytes, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)));
         }
 
-        using var registration = cancel.Register(() => turn.Value.Granted.TrySetCanceled(cancel));
+        using var registration = cancel.Register(() => waiter.Value.Granted.TrySetCanceled(cancel));
         try
         {
-            await turn.Value.Granted.Task;
+            await waiter.Value.Granted.Task;
         }
         catch (OperationCanceledException)
         {
             lock (_lock)
             {
-                if (turn.List is not null)
+                if (waiter.List is not null)
                 {
-                    _waiting.Remove(turn);
+                    _waiting.Remove(waiter);
                 }
             }
 
@@ -54,20 +54,21 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
         lock (_lock)
         {
             Return(source, bytes);
-            for (var turn = _waiting.First; turn is not null; )
+            var waiter = _waiting.First;
+            while (waiter is not null)
             {
-                var next = turn.Next;
-                if (TryTake(turn.Value.Source, turn.Value.Bytes))
+                var next = waiter.Next;
+                if (TryTake(waiter.Value.Source, waiter.Value.Bytes))
                 {
-                    _waiting.Remove(turn);
-                    if (!turn.Value.Granted.TrySetResult())
+                    _waiting.Remove(waiter);
+                    if (!waiter.Value.Granted.TrySetResult())
                     {
                         // The waiting request was cancelled in the meantime.
-                        Return(turn.Value.Source, turn.Value.Bytes);
+                        Return(waiter.Value.Source, waiter.Value.Bytes);
                     }
                 }
 
-                turn = next;
+                waiter = next;
             }
         }
     }
@@ -75,7 +76,8 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
     private void Return(string source, int bytes)
     {
         _taken -= bytes;
-        if ((_bySource[source] -= bytes) == 0)
+        _bySource[source] -= bytes;
+        if (_bySource[source] == 0)
         {
             _bySource.Remove(source);
         }
@@ -83,14 +85,14 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
 
     private bool TryTake(string source, int bytes)
     {
-        var ofSource = _bySource.GetValueOrDefault(source);
-        if (_taken + bytes > limits.LongFrames || ofSource + bytes > limits.LongFramesOfSource)
+        var takenBySource = _bySource.GetValueOrDefault(source);
+        if (_taken + bytes > limits.LongFrames || takenBySource + bytes > limits.LongFramesOfSource)
         {
             return false;
         }
 
         _taken += bytes;
-        _bySource[source] = ofSource + bytes;
+        _bySource[source] = takenBySource + bytes;
         return true;
     }
 }

@@ -14,7 +14,6 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
     private ulong _requests;
     private ulong _refused;
 
-    /// <summary>The number of open connections.</summary>
     public long Connections => Interlocked.Read(ref _connections);
 
     /// <summary>Counts all connections, including those in a handshake.</summary>
@@ -22,7 +21,6 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
 
     public LimitCounters HandshakeLimit { get; } = new("handshakes", limits.Handshakes);
 
-    /// <summary>The connections to the port of the metrics.</summary>
     public OpenConnections OfMetrics { get; } = new(limits.MetricsConnections);
 
     public void Opened()

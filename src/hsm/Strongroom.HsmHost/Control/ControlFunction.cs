@@ -8,16 +8,25 @@ namespace Strongroom.HsmHost.Control;
 /// </summary>
 internal abstract class ControlFunction
 {
-    /// <summary>The number of the function.</summary>
     public abstract Function Function { get; }
 
-    /// <summary>Serves the request that the reader contains.</summary>
     public abstract Task ServeAsync(HsmLifecycle hsm, FrameReader reader, FrameWriter writer, ulong id, IBufferWriter<byte> output, CancellationToken cancel);
 
-    /// <summary>Creates a function from its handler.</summary>
     public static ControlFunction Of<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task<Outcome<TReply>>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new Typed<TRequest, TReply>(handler);
+
+    /// <summary>For a step that refuses only with an exception, and whose reply has no fields.</summary>
+    public static ControlFunction WithEmptyReply<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task> step)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply> =>
+        new Typed<TRequest, TReply>(
+            async (hsm, request, cancel) =>
+            {
+                await step(hsm, request, cancel);
+                return default(TReply);
+            }
+        );
 
     private sealed class Typed<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task<Outcome<TReply>>> handler) : ControlFunction
         where TRequest : IWireRequest<TRequest, TReply>

@@ -24,23 +24,15 @@ internal static class ControlFunctions
         Of<GetIdentityRequestsRequest, GetIdentityRequestsReply>(
             async (hsm, _, cancel) => new GetIdentityRequestsReply(await hsm.Creation.GetIdentityRequestAsync(cancel))
         ),
-        Of<InstallIdentityRequest, InstallIdentityReply>(
-            async (hsm, request, cancel) =>
-            {
-                await hsm.Creation.InstallIdentityAsync(request.Owner, request.Manufacturer, cancel);
-                return new InstallIdentityReply();
-            }
+        WithEmptyReply<InstallIdentityRequest, InstallIdentityReply>(
+            (hsm, request, cancel) => hsm.Creation.InstallIdentityAsync(request.Owner, request.Manufacturer, cancel)
         ),
         Of<CreateClusterRequest, CreateClusterReply>(
             async (hsm, request, cancel) => new CreateClusterReply(await hsm.Creation.CreateClusterAsync(request.Cluster, request.Mode, cancel))
         ),
         Of<GetCertificatesRequest, GetCertificatesReply>(async (hsm, _, cancel) => await hsm.Creation.GetCertificatesAsync(cancel)),
-        Of<InitializeRequest, InitializeReply>(
-            async (hsm, request, cancel) =>
-            {
-                await hsm.Creation.InitializeAsync(request.SignedCert, request.TrustAnchor, cancel);
-                return new InitializeReply();
-            }
+        WithEmptyReply<InitializeRequest, InitializeReply>(
+            (hsm, request, cancel) => hsm.Creation.InitializeAsync(request.SignedCert, request.TrustAnchor, cancel)
         ),
         Of<UnsealRequest, UnsealReply>(
             async (hsm, request, cancel) => await hsm.Unsealing.UnsealAsync(request.Passphrase, cancel) ? new UnsealReply() : WrongPassphrase
@@ -53,13 +45,7 @@ internal static class ControlFunctions
             async (hsm, request, cancel) =>
                 await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? new SetExternalRootReply(changed.Description, changed.Warning) : NotProven
         ),
-        Of<ZeroizeRequest, ZeroizeReply>(
-            async (hsm, request, _) =>
-            {
-                await hsm.Zeroizing.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" "));
-                return new ZeroizeReply();
-            }
-        ),
+        WithEmptyReply<ZeroizeRequest, ZeroizeReply>((hsm, request, _) => hsm.Zeroizing.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" "))),
         Of<BackupRequest, BackupReply>(
             async (hsm, request, cancel) =>
             {
@@ -83,9 +69,10 @@ internal static class ControlFunctions
         Of<AcceptStoreRequest, AcceptStoreReply>(async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(CredentialsOf(request.Words), cancel)),
         Of<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(
             async (hsm, request, cancel) =>
-                (await hsm.Acceptance.AcceptStoreAsync(CredentialsOf(request.Words), cancel, waivesFipsProvider: true)).Then<AcceptStoreAndWaiveReply>(
-                    accepted => new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch)
-                )
+            {
+                var outcome = await hsm.Acceptance.AcceptStoreAsync(CredentialsOf(request.Words), cancel, waivesFipsProvider: true);
+                return outcome.Map(accepted => new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch));
+            }
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
             async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))
@@ -101,29 +88,15 @@ internal static class ControlFunctions
         Of<AdmitRemoteHsmRequest, AdmitRemoteHsmReply>(
             async (hsm, request, cancel) =>
             {
-                var admitted = await hsm.Membership.AdmitAsync(
-                    request.Application,
-                    (request.OwnerCertificate, request.ManufacturerCertificate),
-                    (request.OwnerRoot, request.ManufacturerRoot),
-                    CredentialsOf(request.Words),
-                    cancel
-                );
+                var issued = (request.OwnerCertificate, request.ManufacturerCertificate);
+                var roots = (request.OwnerRoot, request.ManufacturerRoot);
+                var admitted = await hsm.Membership.AdmitAsync(request.Application, issued, roots, CredentialsOf(request.Words), cancel);
                 return admitted.IsOk ? new AdmitRemoteHsmReply(admitted.Value) : admitted.Cause;
             }
         ),
-        Of<JoinRequest, JoinReply>(
-            async (hsm, request, cancel) =>
-            {
-                await hsm.Membership.JoinAsync(request.Admission, cancel);
-                return new JoinReply();
-            }
-        ),
+        WithEmptyReply<JoinRequest, JoinReply>((hsm, request, cancel) => hsm.Membership.JoinAsync(request.Admission, cancel)),
         Of<EraseRequest, EraseReply>(
-            async (hsm, request, cancel) =>
-            {
-                var erased = await hsm.Erasure.EraseAsync(request.Hsm, cancel);
-                return erased.IsOk ? new EraseReply(erased.Value) : erased.Cause;
-            }
+            async (hsm, request, cancel) => (await hsm.Erasure.EraseAsync(request.Hsm, cancel)).Map(receipt => new EraseReply(receipt))
         ),
         Of<ReleaseHsmRequest, ReleaseHsmReply>(
             async (hsm, request, cancel) => (await hsm.Membership.ReleaseAsync(request.Hsm, CredentialsOf(request.Words), cancel)).With(new ReleaseHsmReply())
@@ -178,16 +151,9 @@ internal static class ControlFunctions
         Of<BackupCopyRequest, BackupCopyReply>(async (hsm, request, cancel) => await hsm.Forks.BackUpCopyAsync(request, cancel)),
         Of<RestartRequest, RestartReply>(async (hsm, request, cancel) => new RestartReply(await hsm.Restarts.PlanAsync(request, cancel) ?? "")),
         Of<RunJobRequest, RunJobReply>(async (hsm, request, cancel) => (await hsm.Jobs.RunAsync(request, cancel)).With(new RunJobReply())),
-        Of<SkipEpochsRequest, SkipEpochsReply>(
-            async (hsm, request, cancel) =>
-            {
-                await hsm.Acceptance.SkipEpochsAsync(request.Last, cancel);
-                return new SkipEpochsReply();
-            }
-        ),
+        WithEmptyReply<SkipEpochsRequest, SkipEpochsReply>((hsm, request, cancel) => hsm.Acceptance.SkipEpochsAsync(request.Last, cancel)),
     }.ToDictionary(f => f.Function);
 
-    /// <summary>Returns the function with this number, or null.</summary>
     public static ControlFunction? Find(Function number) => All.GetValueOrDefault(number);
 
     private static AdminCredential[] CredentialsOf(WireAdminWord[] credentials) =>

@@ -17,8 +17,8 @@ internal sealed class ControlListener : IAsyncDisposable
 {
     private const int MaxConnections = 64;
     private const int MaxRequestLength = 65536;
-    private static readonly TimeSpan LookForCaller = TimeSpan.FromSeconds(1);
-    private static readonly Cause Unknown = new(Rv.FunctionNotSupported, "the control socket does not serve the function");
+    private static readonly TimeSpan CallerCheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly Cause UnknownFunction = new(Rv.FunctionNotSupported, "the control socket does not serve the function");
 
     private readonly UnixSocketServer _socket;
     private readonly HsmLifecycle _hsm;
@@ -85,8 +85,9 @@ internal sealed class ControlListener : IAsyncDisposable
         var answering = answer(wanted.Token);
         while (!answering.IsCompleted)
         {
-            await answering.WaitAsync(LookForCaller, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!answering.IsCompleted && connection.Poll(0, SelectMode.SelectRead) && connection.Available == 0)
+            await answering.WaitAsync(CallerCheckInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var hasCallerLeft = !answering.IsCompleted && connection.Poll(0, SelectMode.SelectRead) && connection.Available == 0;
+            if (hasCallerLeft)
             {
                 await wanted.CancelAsync();
                 throw new IOException("The caller has left.");
@@ -121,7 +122,7 @@ internal sealed class ControlListener : IAsyncDisposable
             }
 
             input.Advance(length);
-            for (var rest = new ReadOnlySequence<byte>(input.Written); Frames.TryTake(ref rest, out var frame, MaxRequestLength); rest = new(input.Written))
+            while (TryFindFrame(input, out var frame))
             {
                 // A step can outlive its connection, so it gets memory that no other connection uses afterwards.
                 var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
@@ -138,17 +139,24 @@ internal sealed class ControlListener : IAsyncDisposable
         }
     }
 
+    private static bool TryFindFrame(CleanBuffer input, out ReadOnlySequence<byte> frame)
+    {
+        var received = new ReadOnlySequence<byte>(input.Written);
+        return Frames.TryTake(ref received, out frame, MaxRequestLength);
+    }
+
     private async Task AnswerAsync(FrameReader reader, FrameWriter writer, RequestHead head, int frameBytes, FrameBuffer output, CancellationToken stopping)
     {
         if (ControlFunctions.Find(head.Function) is not { } function)
         {
-            Refuse(Unknown);
+            Refuse(UnknownFunction);
             return;
         }
 
         try
         {
-            using var room = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom(head.Function == Function.ApproveRepair ? frameBytes : 0) : EventRoom.Unneeded;
+            var textBytes = head.Function == Function.ApproveRepair ? frameBytes : 0;
+            using var room = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom(textBytes) : EventRoom.Unneeded;
             if (room is null)
             {
                 Refuse(Refusals.AuditFull);

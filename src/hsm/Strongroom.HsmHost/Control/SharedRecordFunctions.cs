@@ -34,7 +34,8 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         var page = new List<WireSharedRecord>();
         var bytes = 0;
         var isFull = false;
-        foreach (var record in version == request.Known ? [] : records.Where(record => string.CompareOrdinal(record.Name, request.After) > 0))
+        var wanted = version == request.Known ? [] : records.Where(record => string.CompareOrdinal(record.Name, request.After) > 0);
+        foreach (var record in wanted)
         {
             isFull = page.Count == PageRecords || bytes >= PageBytes;
             if (isFull)
@@ -55,21 +56,14 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
         // Admins may have approved the request at another HSM a moment ago.
         await module.FindStoreTroubleAsync(cancel);
+        var service = (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue);
         if (!request.Create)
         {
-            return new OpenRequestReply(
-                module.Approvals.Find(request.Acts, (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue)) is { } found
-                    ? [PendingRequests.ToWire(found)]
-                    : []
-            );
+            var found = module.Approvals.Find(request.Acts, service);
+            return new OpenRequestReply(found is null ? [] : [PendingRequests.ToWire(found)]);
         }
 
-        var opened = await module.Approvals.OpenAsync(
-            request.Acts,
-            request.Question,
-            (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue),
-            cancel
-        );
+        var opened = await module.Approvals.OpenAsync(request.Acts, request.Question, service, cancel);
         return opened.IsOk ? new OpenRequestReply([PendingRequests.ToWire(opened.Value)]) : opened.Cause;
     }
 
@@ -87,13 +81,9 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
             return KmsServers.KeyLength;
         }
 
-        var done = await module.KmsServers.ChangeAsync(
-            request.Name,
-            request.PublicKey.IsEmpty ? null : new InstanceKey(request.PublicKey.Span),
-            admins,
-            cancel
-        );
-        return done.IsOk ? new ChangeKmsServerReply(done.Value) : done.Cause;
+        InstanceKey? key = request.PublicKey.IsEmpty ? null : new InstanceKey(request.PublicKey.Span);
+        var changed = await module.KmsServers.ChangeAsync(request.Name, key, admins, cancel);
+        return changed.IsOk ? new ChangeKmsServerReply(changed.Value) : changed.Cause;
     }
 
     public async Task<Outcome<WriteSharedRecordReply>> WriteAsync(WriteSharedRecordRequest request, CancellationToken cancel)

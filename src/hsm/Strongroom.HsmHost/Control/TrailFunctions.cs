@@ -42,20 +42,16 @@ internal sealed class TrailFunctions(RunningHsm running)
             return new("the HSM can't read the cluster's store", []);
         }
 
-        return new(
-            "",
-            [
-                .. module.TrailAnchors.All.Select(anchor => new WireTrailAnchor(
-                    anchor.Log,
-                    anchor.Machine,
-                    anchor.Hsm,
-                    module.Membership.Members.Any(member => member.Hsm == anchor.Hsm),
-                    anchor.Sequence,
-                    (ulong)anchor.Time.ToUnixTimeSeconds(),
-                    anchor.Chain.ToArray()
-                )),
-            ]
-        );
+        var anchors = module.TrailAnchors.All.Select(anchor => new WireTrailAnchor(
+            anchor.Log,
+            anchor.Machine,
+            anchor.Hsm,
+            module.Membership.Members.Any(member => member.Hsm == anchor.Hsm),
+            anchor.Sequence,
+            (ulong)anchor.Time.ToUnixTimeSeconds(),
+            anchor.Chain.ToArray()
+        ));
+        return new("", [.. anchors]);
     }
 
     public async Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel)
@@ -65,8 +61,8 @@ internal sealed class TrailFunctions(RunningHsm running)
             return new([]);
         }
 
-        var newest = module.Audit.ListDepartures().OrderBy(one => one.Left).TakeLast(MaxDepartures);
-        return new([.. newest.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))]);
+        var newest = module.Audit.ListDepartures().OrderBy(departure => departure.Left).TakeLast(MaxDepartures);
+        return new([.. newest.Select(departure => new WireFormerHsm(departure.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(departure.Left))))]);
     }
 
     public async Task<PermitReadingReply> PermitReadingAsync(PermitReadingRequest request, CancellationToken cancel)

@@ -93,7 +93,7 @@ public static partial class ClosedStart
     /// <exception cref="StartRefusedException">The process can't be protected. The message says why.</exception>
     public static void Require()
     {
-        if ((Refuse(Environment.GetEnvironmentVariables()) ?? Refuse(AtStart())) is { } cause)
+        if ((Refuse(Environment.GetEnvironmentVariables()) ?? Refuse(ParseFirstEnvironment())) is { } cause)
         {
             throw new StartRefusedException(cause);
         }
@@ -103,15 +103,15 @@ public static partial class ClosedStart
             throw new StartRefusedException($"prctl(PR_SET_DUMPABLE, 0): {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        var none = default(ResourceLimit);
-        if (setrlimit(Core, in none) != 0)
+        var noCoreDumps = default(ResourceLimit);
+        if (setrlimit(Core, in noCoreDumps) != 0)
         {
             throw new StartRefusedException($"setrlimit(RLIMIT_CORE, 0): {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
 
     // Reads the environment that execve passed, because a preloaded library may have removed its own variable from the C library's copy.
-    private static Dictionary<string, string> AtStart() =>
+    private static Dictionary<string, string> ParseFirstEnvironment() =>
         ReadFirstEnvironment()
             .Split('\0', StringSplitOptions.RemoveEmptyEntries)
             .Select(text => text.Split('=', 2))

@@ -16,7 +16,6 @@ internal static partial class FreedMemory
     /// <summary>The environment variable that the launcher sets.</summary>
     public const string Tunables = "GLIBC_TUNABLES";
 
-    /// <summary>The value of this variable.</summary>
     public const string WithoutThreadCaches = "glibc.malloc.tcache_count=0";
 
     private const int Perturb = -6; // M_PERTURB, mallopt(3).

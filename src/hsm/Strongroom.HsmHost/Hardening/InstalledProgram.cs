@@ -37,12 +37,11 @@ internal sealed partial class InstalledProgram(string path)
     /// <summary>Returns how a user other than root could get a key that this program receives. Returns null if nobody could.</summary>
     public string? FindExposure(FipsSettings? fips)
     {
-        string[] folders = [System.IO.Path.GetDirectoryName(path)!, .. ClosedStart.Runtime is { } runtime ? [runtime] : (string[])[]];
+        var folder = System.IO.Path.GetDirectoryName(path)!;
+        string[] folders = ClosedStart.Runtime is { } runtime ? [folder, runtime] : [folder];
         string[] module = fips is null ? [] : [fips.Module, fips.Config];
-        if (
-            folders.Select(RootOnlyFiles.FindChangeableIn).Concat(module.Select(RootOnlyFiles.FindChangeable)).FirstOrDefault(found => found is not null) is
-            { } file
-        )
+        var changeable = folders.Select(RootOnlyFiles.FindChangeableIn).Concat(module.Select(RootOnlyFiles.FindChangeable));
+        if (changeable.OfType<string>().FirstOrDefault() is { } file)
         {
             return $"users other than root can change {file}";
         }

@@ -7,6 +7,7 @@ namespace Strongroom.HsmHost.Hardening;
 internal static partial class RootOnlyFiles
 {
     private const int MaxLinks = 40;
+    private const uint Root = 0;
 
     // With an ACL, the group's bits are the most that any named user or group has.
     private const UnixFileMode OthersWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
@@ -30,14 +31,13 @@ internal static partial class RootOnlyFiles
 
         for (var i = 0; i < names.Length; i++)
         {
-            // Only the owner can replace a file in a sticky folder such as /tmp.
-            if (ReadStatus(reached) is not (0, var folderMode) || ((folderMode & OthersWrite) != 0 && !folderMode.HasFlag(UnixFileMode.StickyBit)))
+            if (ReadStatus(reached) is not (Root, var folderMode) || LetsOthersReplaceFiles(folderMode))
             {
                 return reached;
             }
 
             var next = Path.GetFullPath(Path.Join(reached, names[i]));
-            if (ReadStatus(next) is not (0, _))
+            if (ReadStatus(next) is not (Root, _))
             {
                 return next;
             }
@@ -50,8 +50,11 @@ internal static partial class RootOnlyFiles
             reached = next;
         }
 
-        return ReadStatus(reached) is (0, var mode) && (mode & OthersWrite) == 0 ? null : reached;
+        return ReadStatus(reached) is (Root, var mode) && (mode & OthersWrite) == 0 ? null : reached;
     }
+
+    // Only the owner can replace a file in a sticky folder such as /tmp.
+    private static bool LetsOthersReplaceFiles(UnixFileMode folderMode) => (folderMode & OthersWrite) != 0 && !folderMode.HasFlag(UnixFileMode.StickyBit);
 
     private static (uint Owner, UnixFileMode Mode)? ReadStatus(string path)
     {

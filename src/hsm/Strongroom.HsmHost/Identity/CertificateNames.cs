@@ -20,7 +20,7 @@ internal static class CertificateNames
         try
         {
             certificates.ImportFromPem(pem);
-            var names = certificates.Select(one => $"{one.Subject}, valid until {one.NotAfter.ToUniversalTime():u}");
+            var names = certificates.Select(parsed => $"{parsed.Subject}, valid until {parsed.NotAfter.ToUniversalTime():u}");
             return OperationTexts.Shorten(OperationTexts.Escape(string.Join("; ", names)), MaxNamesLength);
         }
         catch (CryptographicException)

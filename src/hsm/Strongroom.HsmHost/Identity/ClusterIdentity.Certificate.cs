@@ -21,9 +21,7 @@ internal sealed partial class ClusterIdentity
     /// The new files are prepared before the record is written. So a full disk refuses the whole change. If the HSM crashes after some of
     /// the files are written, it completes the change at its next start.
     /// </summary>
-    /// <param name="trustAnchorPem">The customer's CA.</param>
     /// <param name="nextKey">The cluster's next key from <see cref="SealNextTlsKey"/>. Null if there is none.</param>
-    /// <param name="now">The current time, to check whether the certificates are valid.</param>
     /// <param name="publish">Writes the record: the certificate, the customer's CA, and the next key if the certificate is for it.</param>
     /// <exception cref="IdentityException">A certificate breaks a rule. Nothing is changed.</exception>
     public async ValueTask<Outcome> InstallAsync(
@@ -44,17 +42,14 @@ internal sealed partial class ClusterIdentity
 
         var anchors = CustomerCa.Read(trustAnchorPem);
         CustomerCa.RequireHolds(certificate, anchors, now);
-        var taken = new ClusterCertificate(
-            isForNextKey ? nextKey!.Value : default,
-            Pem.Certificate(certificate),
-            string.Concat(anchors.Select(Pem.Certificate))
-        );
+        var anchorPem = string.Concat(anchors.Select(Pem.Certificate));
+        var installed = new ClusterCertificate(isForNextKey ? nextKey!.Value : default, Pem.Certificate(certificate), anchorPem);
         lock (_changing)
         {
-            PrepareRenewal(taken, identity, now)?.Dispose();
+            PrepareRenewal(installed, identity, now)?.Dispose();
         }
 
-        var published = await publish(taken.Certificate, taken.CustomerCa, isForNextKey ? nextKey : null);
+        var published = await publish(installed.Certificate, installed.CustomerCa, isForNextKey ? nextKey : null);
         if (!published.IsOk)
         {
             lock (_changing)
@@ -66,7 +61,7 @@ internal sealed partial class ClusterIdentity
         }
 
         Fault.Point("renewal.written");
-        Take(taken, identity, now);
+        Take(installed, identity, now);
         return published;
     }
 
@@ -101,8 +96,8 @@ internal sealed partial class ClusterIdentity
     /// <summary>Generates the key pair that will replace the present one, and encrypts it in the same way.</summary>
     public byte[] SealNextTlsKey()
     {
-        using var drawn = ClusterTlsKey.DrawNext();
-        return drawn.Seal(Keys);
+        using var nextKey = ClusterTlsKey.DrawNext();
+        return nextKey.Seal(Keys);
     }
 
     /// <summary>Creates a certificate request for an encrypted key.</summary>
@@ -110,8 +105,8 @@ internal sealed partial class ClusterIdentity
     public (string Request, string KeySha256) RequestFor(ReadOnlyMemory<byte> sealedKey)
     {
         using var key = ClusterTlsKey.OpenPair(Keys, sealedKey);
-        using var present = Pem.OneCertificate(Certificate, CertificateItem);
-        return (key.Request(present.SubjectName), key.Sha256);
+        using var certificate = Pem.OneCertificate(Certificate, CertificateItem);
+        return (key.Request(certificate.SubjectName), key.Sha256);
     }
 
     /// <summary>Returns the certificate that the listener presents, with its private key as a libcrypto object.</summary>
@@ -155,15 +150,8 @@ internal sealed partial class ClusterIdentity
         }
 
         using var statement = identity.Certify(certificate.SubjectName, key.PublicKey, now);
-        byte[] texts =
-        [
-            .. certificates,
-            0,
-            .. Encoding.ASCII.GetBytes(key.Request(certificate.SubjectName)),
-            0,
-            .. Encoding.ASCII.GetBytes(Pem.Certificate(statement)),
-            0,
-        ];
+        var request = key.Request(certificate.SubjectName);
+        byte[] texts = [.. certificates, .. Encoding.ASCII.GetBytes($"\0{request}\0{Pem.Certificate(statement)}\0")];
         using var encoded = key.Encode();
         using var renewal = SecretBuffer.Allocate(texts.Length + encoded.Length);
         texts.CopyTo(renewal.Span);

@@ -74,15 +74,18 @@ internal sealed partial class ClusterIdentity : IDisposable
 
     /// <summary>Whether this state directory belongs to a cluster that was completely created.</summary>
     /// <exception cref="StateException">The cluster was created, but its encrypted item is missing.</exception>
-    public static bool Exists(StateDirectory state) =>
-        state.Has(CreationItem.Name)
-        || (
-            !state.Has(CertificateItem) || state.Has(RestoredItem) || state.Has(JoiningItem)
-                ? false
-                : throw new StateException(
-                    $"{state.File(CreationItem.Name)} is missing, although there is a cluster's certificate beside it; put it back from a copy of the directory"
-                )
-        );
+    public static bool Exists(StateDirectory state)
+    {
+        var isComplete = state.Has(CreationItem.Name);
+        if (!isComplete && state.Has(CertificateItem) && !state.Has(RestoredItem) && !state.Has(JoiningItem))
+        {
+            throw new StateException(
+                $"{state.File(CreationItem.Name)} is missing, although there is a cluster's certificate beside it; put it back from a copy of the directory"
+            );
+        }
+
+        return isComplete;
+    }
 
     /// <summary>
     /// Creates the keys and requests of a new cluster. They take effect when <see cref="Complete"/> is called. Until then,
@@ -96,11 +99,7 @@ internal sealed partial class ClusterIdentity : IDisposable
             throw new IdentityException($"{cluster} is not a cluster id (cluster- and 11 to 16 of 2-7 and a-z)");
         }
 
-        if (!identity.IsCertified)
-        {
-            throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
-        }
-
+        identity.RequireCertified();
         var tlsKey = ClusterTlsKey.Draw(state, root);
         EpochKeyItem.Draw(state, root);
 
@@ -120,7 +119,6 @@ internal sealed partial class ClusterIdentity : IDisposable
     public static void Discard(StateDirectory state) =>
         state.Remove(ClusterTlsKey.Item, EpochKeyItem.Name, TokenKeyItem.Name, CsrItem, HsmCertificateItem, CertificateItem, AnchorItem);
 
-    /// <summary>Opens a cluster that was completely created.</summary>
     /// <exception cref="StateException">An item is missing or was changed.</exception>
     public static ClusterIdentity Open(StateDirectory state, RootKey root)
     {
@@ -128,9 +126,10 @@ internal sealed partial class ClusterIdentity : IDisposable
         string[] renewed = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
         creation.RequireSameFiles(state, renewed);
         var opened = new ClusterIdentity(state, root, creation.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, creation.Cluster));
-        if (renewed.Length > 0 || !creation.IsWhole || (!creation.IsClaimed && opened.IsInitialized))
+        var isOfEarlierVersion = !creation.IsWhole;
+        if (renewed.Length > 0 || isOfEarlierVersion || (!creation.IsClaimed && opened.IsInitialized))
         {
-            opened.Complete(); // The item was written by an earlier version, or a change was interrupted before its end.
+            opened.Complete(); // Updates the item's format, or finishes a change that was interrupted.
             state.Remove(RenewalItem, IdentityRenewal.Item);
         }
 
@@ -152,10 +151,6 @@ internal sealed partial class ClusterIdentity : IDisposable
     /// Imports the items from <see cref="Export"/> into the state directory of another HSM. They take effect when <see cref="Complete"/> is
     /// called.
     /// </summary>
-    /// <param name="state">The state directory of the importing HSM.</param>
-    /// <param name="root">The root key of the importing HSM.</param>
-    /// <param name="identity">The identity of the importing HSM.</param>
-    /// <param name="cluster">The id of the cluster in the backup.</param>
     /// <param name="read">Returns an item of the backup.</param>
     /// <param name="now">The current time, at which the validity of the new certificate begins.</param>
     public static ClusterIdentity Import(
@@ -204,7 +199,7 @@ internal sealed partial class ClusterIdentity : IDisposable
             Keys.Add(epoch, SecretBuffer.CopyOf(key));
 
             // A full disk must not stop the HSM. The store keeps the key for this HSM until the HSM confirms that it has stored it.
-            TryKeepKeys(0);
+            TryKeepKeys(oldest: 0);
         }
     }
 
@@ -217,8 +212,8 @@ internal sealed partial class ClusterIdentity : IDisposable
         {
             try
             {
-                using var kept = Keys.Export(oldest);
-                EpochKeyItem.Replace(_state, _root, kept.Span);
+                using var remainingKeys = Keys.Export(oldest);
+                EpochKeyItem.Replace(_state, _root, remainingKeys.Span);
             }
             catch (StateException failed) when (failed.IsFullDisk)
             {

@@ -12,11 +12,7 @@ namespace Strongroom.HsmHost.Identity;
 /// </summary>
 internal sealed class ClusterTlsKey : IDisposable
 {
-    /// <summary>The encrypted file in the state directory.</summary>
     public const string Item = "cluster-tls-key.sealed";
-
-    private const string SealedName = ClusterCertificate.SealedName;
-    private const string SealingPurpose = ClusterCertificate.SealingPurpose;
 
     private readonly EvpKey _key;
     private readonly KeySignatures _signatures;
@@ -65,15 +61,15 @@ internal sealed class ClusterTlsKey : IDisposable
     public byte[] Seal(ClusterKeys keys)
     {
         using var encoded = _key.ToPkcs8();
-        using var sealer = new Sealer(keys, SealingPurpose);
-        return sealer.Seal(SealedName, 0, encoded.Span);
+        using var sealer = new Sealer(keys, ClusterCertificate.SealingPurpose);
+        return sealer.Seal(ClusterCertificate.SealedName, 0, encoded.Span);
     }
 
     /// <summary>Decrypts the result of <see cref="Seal"/>. Returns PKCS#8, which the caller must dispose.</summary>
     public static SecretBuffer Open(ClusterKeys keys, ReadOnlyMemory<byte> sealedKey)
     {
-        using var sealer = new Sealer(keys, SealingPurpose);
-        return sealer.OpenSecret(SealedName, sealedKey);
+        using var sealer = new Sealer(keys, ClusterCertificate.SealingPurpose);
+        return sealer.OpenSecret(ClusterCertificate.SealedName, sealedKey);
     }
 
     /// <summary>Returns the key pair that <see cref="Seal"/> encrypted.</summary>
@@ -94,7 +90,6 @@ internal sealed class ClusterTlsKey : IDisposable
     /// <summary>Signs with ECDSA and SHA-256. Returns DER.</summary>
     public byte[] Sign(ReadOnlySpan<byte> data) => _signatures.SignData(data.ToArray(), _signatures.Hash);
 
-    /// <summary>Whether a certificate is for this key.</summary>
     public bool IsKeyOf(X509Certificate2 certificate) => certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(_key.SubjectPublicKeyInfo());
 
     /// <summary>Returns a copy of the key's certificate with the private key as a libcrypto object, for the listener.</summary>

@@ -10,7 +10,6 @@ namespace Strongroom.HsmHost.Identity;
 /// Its content is [3, SHA-256 of each public file, cluster id]. A file that does not exist yet has the digest of the empty string. Earlier
 /// versions wrote [1, cluster id], and [2, SHA-256 of cluster.crt, SHA-256 of customerCA.crt, cluster id].
 /// </summary>
-/// <param name="Cluster">The id of the cluster.</param>
 /// <param name="Digests">The digests of the public files. Items from earlier versions have fewer of them.</param>
 internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]> Digests)
 {
@@ -39,7 +38,6 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     /// <summary>Whether the item contains the digests of all public files.</summary>
     public bool IsWhole => Digests.Count == PublicFiles.Length;
 
-    /// <summary>Writes the item with the digests of the current public files.</summary>
     public static void Write(StateDirectory state, RootKey root, StoreClusterId cluster) =>
         state.WriteSealed(root, Name, [FormatVersion, .. PublicFiles.SelectMany(file => DigestOf(state, file)), .. Encoding.ASCII.GetBytes(cluster.Value)]);
 
@@ -54,17 +52,11 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
             1 => 0,
             _ => throw new StateException($"{state.File(Name)} has a format of another version"),
         };
-        var digests = new byte[count][];
-        for (var i = 0; i < count; i++)
-        {
-            digests[i] = item.Span.Slice(1 + (i * DigestSize), DigestSize).ToArray();
-        }
-
+        var digests = item.Span.Slice(1, count * DigestSize).ToArray().Chunk(DigestSize).ToArray();
         return new CreationItem(new StoreClusterId(Encoding.ASCII.GetString(item.Span[(1 + (count * DigestSize))..])), digests);
     }
 
     /// <summary>Checks that the public files are those that this HSM wrote.</summary>
-    /// <param name="state">The state directory with the files.</param>
     /// <param name="renewed">The files that a renewal has replaced since the item was written.</param>
     /// <exception cref="StateException">A file is missing or was changed.</exception>
     public void RequireSameFiles(StateDirectory state, string[] renewed)

@@ -31,7 +31,6 @@ internal static class CustomerCa
 
     private static readonly HashSet<string> Curves = ["1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35"];
 
-    /// <summary>Reads and checks the customer's CA.</summary>
     /// <exception cref="IdentityException">It breaks a rule, which the message names.</exception>
     public static X509Certificate2Collection Read(string pem)
     {
@@ -67,10 +66,8 @@ internal static class CustomerCa
             );
         }
 
-        if (
-            chain.ChainElements.Count != anchors.Count + 1
-            || !chain.ChainElements.Skip(1).Select(e => e.Certificate.Thumbprint).SequenceEqual(anchors.Select(a => a.Thumbprint))
-        )
+        var issuers = chain.ChainElements.Skip(1).Select(element => element.Certificate.Thumbprint);
+        if (chain.ChainElements.Count != anchors.Count + 1 || !issuers.SequenceEqual(anchors.Select(anchor => anchor.Thumbprint)))
         {
             throw new IdentityException("the trust anchor is not the signed certificate's chain in order: issuing CA first, root last");
         }
@@ -107,13 +104,13 @@ internal static class CustomerCa
     {
         using var rsa = anchor.GetRSAPublicKey();
         using var ec = anchor.GetECDsaPublicKey();
-        var isTaken = (rsa, ec) switch
+        var isSupported = (rsa, ec) switch
         {
             ({ } key, _) => key.KeySize is 2048 or 3072 or 4096,
             (_, { } key) => Curves.Contains(key.ExportParameters(includePrivateParameters: false).Curve.Oid.Value ?? ""),
             _ => false,
         };
-        if (!isTaken)
+        if (!isSupported)
         {
             throw new IdentityException($"{anchor.Subject} has a key that is not RSA 2048, 3072, 4096 or ECDSA P-256, P-384, P-521");
         }

@@ -33,29 +33,24 @@ internal static class EpochKeyItem
         }
     }
 
-    /// <summary>Reads the keys from a state directory.</summary>
     /// <exception cref="StateException">The item is missing or was changed.</exception>
     public static ClusterKeys Read(StateDirectory state, RootKey root, StoreClusterId cluster) => Read(state.ReadSealed(root, Name), cluster, state.File(Name));
 
-    /// <summary>Reads the keys from their stored format.</summary>
-    /// <param name="kept">The stored keys. This method disposes them.</param>
-    /// <param name="cluster">The id of the cluster.</param>
+    /// <param name="storedKeys">The stored keys. This method disposes them.</param>
     /// <param name="path">The path of the item, for error messages.</param>
-    public static ClusterKeys Read(SecretBuffer kept, StoreClusterId cluster, string path)
+    public static ClusterKeys Read(SecretBuffer storedKeys, StoreClusterId cluster, string path)
     {
-        using var record = kept;
+        using var record = storedKeys;
         if (record.Length == 0 || record.Length % EntrySize != 0)
         {
             throw new StateException($"{path} has {record.Length} bytes, not a multiple of {EntrySize}");
         }
 
         var keys = new ClusterKeys(cluster);
-        for (var at = 0; at < record.Length; at += EntrySize)
+        for (var offset = 0; offset < record.Length; offset += EntrySize)
         {
-            keys.Add(
-                BinaryPrimitives.ReadUInt64BigEndian(record.Span[at..]),
-                SecretBuffer.CopyOf(record.Span.Slice(at + sizeof(ulong), ClusterKeys.KeyLength))
-            );
+            var epoch = BinaryPrimitives.ReadUInt64BigEndian(record.Span[offset..]);
+            keys.Add(epoch, SecretBuffer.CopyOf(record.Span.Slice(offset + sizeof(ulong), ClusterKeys.KeyLength)));
         }
 
         return keys;

@@ -54,20 +54,27 @@ internal sealed class HardwareIdentity : IDisposable
     /// <summary>Whether the HSM has both certificates from the ceremony.</summary>
     public bool IsCertified => _state.Has(OwnerItem) && _state.Has(ManufacturerItem);
 
+    public void RequireCertified()
+    {
+        if (!IsCertified)
+        {
+            throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
+        }
+    }
+
     /// <summary>Returns the common name in the hardware certificates of an HSM.</summary>
     public static string NameOf(string hsm) => $"HSM:{hsm}";
 
     /// <summary>Whether a hardware certificate in PEM says that its HSM was created with a FIPS provider.</summary>
     public static bool NamesFipsModule(string certificate)
     {
-        using var read = X509Certificate2.CreateFromPem(certificate);
-        return read
-            .SubjectName.EnumerateRelativeDistinguishedNames()
-            .Any(part =>
-                !part.HasMultipleElements
-                && part.GetSingleElementType().Value == Description
-                && part.GetSingleElementValue()?.StartsWith(FipsModulePrefix, StringComparison.Ordinal) == true
-            );
+        using var parsed = X509Certificate2.CreateFromPem(certificate);
+        return parsed.SubjectName.EnumerateRelativeDistinguishedNames().Any(IsFipsModule);
+
+        static bool IsFipsModule(X500RelativeDistinguishedName name) =>
+            !name.HasMultipleElements
+            && name.GetSingleElementType().Value == Description
+            && name.GetSingleElementValue()?.StartsWith(FipsModulePrefix, StringComparison.Ordinal) == true;
     }
 
     /// <summary>Generates the key pair. This happens only when the HSM is created.</summary>
@@ -106,7 +113,6 @@ internal sealed class HardwareIdentity : IDisposable
         return new HardwareIdentity(state, key);
     }
 
-    /// <summary>Opens the key pair.</summary>
     /// <exception cref="StateException">It is missing or damaged.</exception>
     public static HardwareIdentity Open(StateDirectory state, RootKey root)
     {

@@ -9,9 +9,7 @@ internal sealed class IdentitySigner(EvpKey key) : IAuditSigner
 {
     private readonly KeySignatures _signatures = new(key);
 
-    /// <inheritdoc/>
     public AuditDigest PublicKeySha256 { get; } = AuditDigest.From(SHA256.HashData(key.SubjectPublicKeyInfo()));
 
-    /// <inheritdoc/>
     public byte[] Sign(ReadOnlySpan<byte> data) => _signatures.SignData(data.ToArray(), _signatures.Hash);
 }

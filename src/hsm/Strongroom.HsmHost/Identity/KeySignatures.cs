@@ -15,13 +15,10 @@ internal sealed class KeySignatures(EvpKey key) : X509SignatureGenerator
 
     private readonly bool _isP384 = key.Curve == EcCurve.P384;
 
-    /// <summary>The hash that is used with the key's curve.</summary>
     public HashAlgorithmName Hash => _isP384 ? HashAlgorithmName.SHA384 : HashAlgorithmName.SHA256;
 
-    /// <inheritdoc/>
     public override byte[] GetSignatureAlgorithmIdentifier(HashAlgorithmName hashAlgorithm) => _isP384 ? EcdsaWithSha384 : EcdsaWithSha256;
 
-    /// <inheritdoc/>
     public override byte[] SignData(byte[] data, HashAlgorithmName hashAlgorithm)
     {
         ArgumentNullException.ThrowIfNull(data);
@@ -34,9 +31,5 @@ internal sealed class KeySignatures(EvpKey key) : X509SignatureGenerator
         return der[..EcdsaSignature.ToDer(plain, der)];
     }
 
-    /// <inheritdoc/>
-    protected override PublicKey BuildPublicKey() => PublicKeyOf(key);
-
-    /// <summary>Returns the public key in the format that .NET needs for certificates.</summary>
-    public static PublicKey PublicKeyOf(EvpKey key) => PublicKey.CreateFromSubjectPublicKeyInfo(key.SubjectPublicKeyInfo(), out _);
+    protected override PublicKey BuildPublicKey() => PublicKey.CreateFromSubjectPublicKeyInfo(key.SubjectPublicKeyInfo(), out _);
 }

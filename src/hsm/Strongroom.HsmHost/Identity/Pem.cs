@@ -10,19 +10,14 @@ internal static class Pem
 
     public static string Certificate(X509Certificate2 certificate) => certificate.ExportCertificatePem() + "\n";
 
-    /// <summary>Reads exactly one certificate.</summary>
     /// <exception cref="IdentityException">The text contains no certificate, or more than one.</exception>
-    public static X509Certificate2 OneCertificate(string pem, string what)
-    {
-        var all = Certificates(pem, what, 1);
-        return all[0];
-    }
+    public static X509Certificate2 OneCertificate(string pem, string what) => Certificates(pem, what, 1)[0];
 
     /// <summary>Reads 1 to <paramref name="most"/> certificates.</summary>
     /// <exception cref="IdentityException">The text contains no certificate, too many, or something else.</exception>
     public static X509Certificate2Collection Certificates(string pem, string what, int most)
     {
-        var all = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         var rest = pem.AsSpan();
         while (PemEncoding.TryFind(rest, out var fields))
         {
@@ -31,14 +26,14 @@ internal static class Pem
                 throw new IdentityException($"{what} contains a PEM block that is not a certificate");
             }
 
-            if (all.Count == most)
+            if (certificates.Count == most)
             {
                 throw new IdentityException($"{what} contains more than {most} certificate(s)");
             }
 
             try
             {
-                all.Add(X509CertificateLoader.LoadCertificate(Convert.FromBase64String(new string(rest[fields.Base64Data]))));
+                certificates.Add(X509CertificateLoader.LoadCertificate(Convert.FromBase64String(new string(rest[fields.Base64Data]))));
             }
             catch (CryptographicException e)
             {
@@ -48,6 +43,6 @@ internal static class Pem
             rest = rest[fields.Location.End..];
         }
 
-        return all.Count > 0 ? all : throw new IdentityException($"{what} contains no PEM certificate");
+        return certificates.Count > 0 ? certificates : throw new IdentityException($"{what} contains no PEM certificate");
     }
 }

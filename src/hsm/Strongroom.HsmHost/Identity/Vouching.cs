@@ -5,7 +5,6 @@ namespace Strongroom.HsmHost.Identity;
 
 /// <summary>Signs attestations with the HSM's and the cluster's keys, renews the cluster's certificate, and reports when certificates expire.</summary>
 /// <param name="module">The module, which contains the trust anchors for clients.</param>
-/// <param name="clock">The clock, to check which certificates are valid.</param>
 /// <param name="present">Makes the listener present the current certificate to new connections.</param>
 internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluster, Module module, TimeProvider clock, Action present)
 {
@@ -29,13 +28,13 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     /// <returns>The request in PEM, and the key's SHA-256 for the clients' configurations.</returns>
     public async ValueTask<Outcome<(string Request, string KeySha256)>> RequestForNextKeyAsync(Mandate mandate, CancellationToken cancel)
     {
-        if (module.Membership.NextKey is { } known)
+        if (module.Membership.NextKey is { } storedKey)
         {
-            return cluster.RequestFor(known);
+            return cluster.RequestFor(storedKey);
         }
 
-        var kept = await module.Membership.KeepNextKeyAsync(mandate, cluster.SealNextTlsKey(), cancel);
-        return kept.IsOk ? cluster.RequestFor(kept.Value) : kept.Cause;
+        var stored = await module.Membership.KeepNextKeyAsync(mandate, cluster.SealNextTlsKey(), cancel);
+        return stored.IsOk ? cluster.RequestFor(stored.Value) : stored.Cause;
     }
 
     /// <summary>Installs a new certificate for the cluster's present or next key, and presents it to new connections.</summary>
@@ -70,14 +69,12 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
         return (key, nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
     }
 
-    /// <summary>Returns every certificate with its expiry and warning level.</summary>
     public IReadOnlyList<(CertificateExpiry Expiry, int Warning)> Expiries()
     {
         var now = clock.GetUtcNow();
         return [.. ExpiriesOf(cluster, identity, module).Select(expiry => (expiry, expiry.Warning(now)))];
     }
 
-    /// <summary>Returns every certificate that already exists, with its expiry.</summary>
     public static IEnumerable<CertificateExpiry> ExpiriesOf(ClusterIdentity? cluster, HardwareIdentity? identity, Module? module) =>
         [
             .. CertificateExpiry.Of("cluster", cluster?.Certificate ?? ""),

@@ -26,23 +26,17 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             async () =>
             {
                 _ = running.Unsealed();
-                if (running.Unaccepted is not { } asked)
-                {
-                    throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
-                }
-
+                var asked = running.Unaccepted ?? throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
                 if (asked.IsOfBackup)
                 {
                     state.ReadInheritedSettings();
                 }
 
-                if (
-                    !await running.TryFollowAsync(running.Root!, cancel)
-                    && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, credentials, cancel) is { } wrong
-                )
+                var wasAcceptedElsewhere = await running.TryFollowAsync(running.Root!, cancel);
+                if (!wasAcceptedElsewhere && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, credentials, cancel) is { } wrongAdmin)
                 {
                     await PunishAsync(cancel);
-                    return wrong;
+                    return wrongAdmin;
                 }
 
                 var position = running.Cluster?.Module.Position
@@ -127,7 +121,10 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         {
             var events = new PendingEvents(state, running.Root!);
             events.Add(AuditOperation.Login, [$"password check of an admin at {clock.GetUtcNow():u}, while the HSM did not serve"]);
-            await (running.Cluster is { } open ? events.LogAsync(open.Module) : Task.CompletedTask);
+            if (running.Cluster is { } open)
+            {
+                await events.LogAsync(open.Module);
+            }
         }
         finally
         {
@@ -156,11 +153,11 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                 return IsWrongAdmin(proven.Cause, credentials.Count) ? proven.Cause : throw new NotNowException(proven.Cause.ToString());
             }
         }
-        catch (DamagedRecordsException more) when (more.Acceptable!.Damaged != asked.Damaged)
+        catch (DamagedRecordsException damage) when (damage.Acceptable!.Damaged != asked.Damaged)
         {
             // The admins knew that the store is older, but not yet that some of its records are damaged.
-            running.WaitForAcceptance(more.Acceptable!, more.Message, root);
-            throw new NotNowException($"nothing was accepted yet: {more.Message.TrimEnd('.')}. Accept that, too");
+            running.WaitForAcceptance(damage.Acceptable!, damage.Message, root);
+            throw new NotNowException($"nothing was accepted yet: {damage.Message.TrimEnd('.')}. Accept that, too");
         }
         catch (StoreException old) when (old.GetBaseException() is UnknownEpochException { IsDestroyed: true } destroyed)
         {

@@ -20,9 +20,11 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
             async () =>
             {
                 _ = running.Unsealed();
-                var cluster = running.Cluster is { Identity.IsInitialized: true } open
-                    ? open
-                    : throw new NotNowException("there is nothing to back up before the cluster is initialized");
+                if (running.Cluster is not { Identity.IsInitialized: true } cluster)
+                {
+                    throw new NotNowException("there is nothing to back up before the cluster is initialized");
+                }
+
                 if (!Path.IsPathFullyQualified(path) || path.EndsWith('/'))
                 {
                     throw new NotNowException($"{path} is not the absolute path of a file");
@@ -64,7 +66,11 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
             {
                 _ = running.Unsealed();
                 var found = await BackupInspection.RunAsync(request, running.Root!, cancel);
-                await (found is null ? guesses.PunishAsync(cancel) : Task.CompletedTask);
+                if (found is null)
+                {
+                    await guesses.PunishAsync(cancel);
+                }
+
                 return found;
             },
             cancel
@@ -75,10 +81,8 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
 
     /// <summary>Restores a backup to this blank HSM. The HSM serves when admins have accepted the store.</summary>
     /// <param name="path">The absolute path of the backup.</param>
-    /// <param name="passphrase">The passphrase of the HSM that made the backup. Empty if its root of trust was a file.</param>
-    /// <param name="rootKeyFile">A copy of that HSM's root.key. Empty if its root of trust was a passphrase.</param>
-    /// <param name="kms">Where to restore the KMS in the backup. Null: do not restore it.</param>
     /// <returns>False if the passphrase or key file is wrong.</returns>
+    /// <seealso cref="ClusterBackups.RestoreAsync"/>
     public Task<bool> RestoreAsync(string path, ReadOnlyMemory<byte> passphrase, string rootKeyFile, KmsTarget? kms, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
@@ -89,11 +93,7 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
                     throw new NotNowException("this HSM already has a cluster; a backup is restored into a new one");
                 }
 
-                if (!identity.IsCertified)
-                {
-                    throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
-                }
-
+                identity.RequireCertified();
                 if (!state.Has(ClusterIdentity.RestoredItem))
                 {
                     await new StoreLocation(state).RequireAbsentAsync("a restore into another HSM was interrupted", cancel);

@@ -11,7 +11,6 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
     /// <summary>Returns the certificate request of the hardware identity in PEM.</summary>
     public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => steps.RunAsync(() => Task.FromResult(running.Unsealed().Request), cancel);
 
-    /// <summary>Installs the certificates from the hardware ceremony.</summary>
     public Task InstallIdentityAsync(string owner, string manufacturer, CancellationToken cancel) =>
         steps.RunAsync(
             () =>
@@ -22,7 +21,6 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
             cancel
         );
 
-    /// <summary>Creates a cluster.</summary>
     /// <returns>The one-time activation code.</returns>
     public Task<string> CreateClusterAsync(string cluster, string mode, CancellationToken cancel) =>
         steps.RunAsync(
@@ -39,7 +37,8 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     "NON_FIPS" => ClusterMode.NonFips,
                     _ => throw new IdentityException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
-                if (!await StoreLocation.RefuseIfAwayAsync(new InterruptedCreation(state, root).TryClearAsync(new(cluster), cancel)))
+                var clearing = new InterruptedCreation(state, root).TryClearAsync(new(cluster), cancel);
+                if (!await StoreLocation.RefuseIfAwayAsync(clearing))
                 {
                     await new StoreLocation(state).RequireAbsentAsync("a creation on another HSM was interrupted before it showed the activation code", cancel);
                 }
@@ -55,31 +54,21 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
             cancel
         );
 
-    /// <summary>Returns all certificates that already exist.</summary>
     public Task<GetCertificatesReply> GetCertificatesAsync(CancellationToken cancel) =>
         steps.RunAsync(
             () =>
             {
                 var identity = running.Unsealed();
-                return Task.FromResult(
-                    running.Cluster is { Identity: var cluster }
-                        ? new GetCertificatesReply(
-                            cluster.Csr,
-                            cluster.HsmCertificate,
-                            identity.OwnerCertificate,
-                            identity.ManufacturerCertificate,
-                            cluster.Certificate,
-                            cluster.Anchor
-                        )
-                        : new GetCertificatesReply(
-                            "",
-                            "",
-                            identity.OwnerCertificate,
-                            identity.ManufacturerCertificate,
-                            "",
-                            state.ReadText(ClusterIdentity.AnchorItem)
-                        )
+                var cluster = running.Cluster?.Identity;
+                var certificates = new GetCertificatesReply(
+                    cluster?.Csr ?? "",
+                    cluster?.HsmCertificate ?? "",
+                    identity.OwnerCertificate,
+                    identity.ManufacturerCertificate,
+                    cluster?.Certificate ?? "",
+                    state.ReadText(ClusterIdentity.AnchorItem)
                 );
+                return Task.FromResult(certificates);
             },
             cancel
         );
@@ -90,20 +79,17 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
             () =>
             {
                 var identity = running.Unsealed();
-                return running.Cluster is { Identity.IsInitialized: true } cluster
-                    ? renew(
-                        new Renewals(
-                            identity,
-                            cluster,
-                            new Vouching(identity, cluster.Identity, cluster.Module, clock, running.Service!.PresentCertificate),
-                            clock
-                        )
-                    )
-                    : throw new NotNowException(
+                if (running.Cluster is not { Identity.IsInitialized: true } cluster)
+                {
+                    throw new NotNowException(
                         running.Unaccepted is null
                             ? "this HSM has no initialized cluster"
                             : "admins must first accept this HSM's store: strongroom store accept"
                     );
+                }
+
+                var vouching = new Vouching(identity, cluster.Identity, cluster.Module, clock, running.Service!.PresentCertificate);
+                return renew(new Renewals(identity, cluster, vouching, clock));
             },
             cancel
         );

@@ -1,10 +1,10 @@
-using System.Formats.Cbor;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Membership;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Membership;
+using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -16,7 +16,6 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
     private const string ReceiptItem = "erased.receipt";
     private const string ErasingItem = "erasing.receipt";
 
-    /// <summary>Destroys the keys of this HSM.</summary>
     /// <param name="hsm">The id of this HSM, to confirm the erasure.</param>
     /// <param name="cancel">Cancels the call before anything is destroyed.</param>
     /// <returns>The proof for <see cref="MembershipSteps.WithdrawAsync"/>.</returns>
@@ -37,12 +36,10 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
                     );
                 }
 
-                if (
-                    running.Cluster is { } leaving
-                    && await new Leaving(state.Hsm.Hsm, identity, leaving.Identity, leaving.Module).BeginAsync(cancel) is { IsOk: false } refusal
-                )
+                var left = running.Cluster is { } cluster ? await new Leaving(hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel) : Outcome.Ok;
+                if (!left.IsOk)
                 {
-                    return refusal.Cause;
+                    return left.Cause;
                 }
 
                 var receipt = await BeginErasureAsync(identity, hsm, cancel);
@@ -91,11 +88,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         var path = state.File(ErasingItem);
         try
         {
-            if (running.Cluster is { } open)
-            {
-                await open.Module.Audit.RecordAsync(AuditOperation.EraseHsm, hsm);
-            }
-
+            await running.RecordAsync(AuditOperation.EraseHsm, hsm);
             StateFile.Write(path, receipt);
             return receipt;
         }
@@ -107,8 +100,8 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
                 Files.DiskSync.DirectoryOf(path);
             }
 
-            var isBack = running.Cluster is null || (await running.Cluster.Module.Membership.StayAsync(cancel)).IsOk;
-            var consequence = isBack ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
+            var stays = running.Cluster is null || (await running.Cluster.Module.Membership.StayAsync(cancel)).IsOk;
+            var consequence = stays ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
             throw new NotNowException($"{PassingFault.Describe(failed)}. Nothing was erased, {consequence}. When the cause is removed, erase it again");
         }
     }
@@ -128,14 +121,9 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         Files.DiskSync.DirectoryOf(state.File(ReceiptItem));
     }
 
-    private static byte[] Receipt(string cluster, string hsm)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(3);
-        writer.WriteInt32(ReceiptFormat);
-        writer.WriteTextString(cluster);
-        writer.WriteTextString(hsm);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    private static byte[] Receipt(string cluster, string hsm) => RecordCbor.Write(length: 3, ReceiptFormat, writer =>
+        {
+            writer.WriteTextString(cluster);
+            writer.WriteTextString(hsm);
+        });
 }

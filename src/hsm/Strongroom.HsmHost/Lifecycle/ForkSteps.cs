@@ -21,8 +21,8 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
                 using var seal = reader.TryOpen(running.Root!) ?? throw new IdentityException($"{path} was made under another root of trust");
                 using var kmsKeys = reader.Header.HasKms ? cluster.Module.KeyTokens.OwnRecordKeys() : null;
                 var head = await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), cluster.Identity.Keys);
-                var ofKms = kmsKeys is null ? default : await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), kmsKeys);
-                return new BackupProof(head, ofKms).Seal(cluster.Identity.Keys);
+                var kmsHead = kmsKeys is null ? default : await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), kmsKeys);
+                return new BackupProof(head, kmsHead).Seal(cluster.Identity.Keys);
             },
             cancel
         );

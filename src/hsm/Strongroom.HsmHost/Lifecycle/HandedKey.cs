@@ -37,10 +37,8 @@ internal sealed class HandedKey : IDisposable
     public static HandedKey? Receive(int descriptor, HsmFile hsm)
     {
         var handed = new HandedKey();
-        if (
-            KeyPipe.Drain(descriptor, handed._key)?.Split('\0') is [Format, var before, var rootOfTrust, var recovered, var anchor, var program]
-            && before == Describe(hsm)
-        )
+        var facts = KeyPipe.Drain(descriptor, handed._key)?.Split('\0');
+        if (facts is [Format, var earlierSettings, var rootOfTrust, var recovered, var anchor, var program] && earlierSettings == Describe(hsm))
         {
             new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
             handed.RootOfTrust = rootOfTrust;

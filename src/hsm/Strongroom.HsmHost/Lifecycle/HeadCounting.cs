@@ -12,12 +12,12 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
     private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
 
     // Only life cycle steps (StepRunner) use these fields.
-    private HeadPosition? _counted;
+    private HeadPosition? _countedPosition;
     private bool _isCounting;
 
     public void Begin()
     {
-        _counted = trust.Current.CounterOf(running.Root!)?.ReadHead()?.Position;
+        _countedPosition = trust.Current.CounterOf(running.Root!)?.ReadHead()?.Position;
         if (trust.Current.Kind.HasTpm() && !_isCounting)
         {
             _isCounting = true;
@@ -28,12 +28,12 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
     /// <summary>Returns whether it has used the TPM. A TPM that fails does not stop a running HSM, but the next start will need recovery shares.</summary>
     public bool CountNewHead()
     {
-        if (
-            trust.IsRecovered
-            || running.Cluster?.Module.Newest is not { } head
-            || head.Position == _counted
-            || trust.Current.CounterOf(running.Root!) is not { } counter
-        )
+        if (trust.IsRecovered || running.Cluster?.Module.Newest is not { } head || head.Position == _countedPosition)
+        {
+            return false;
+        }
+
+        if (trust.Current.CounterOf(running.Root!) is not { } counter)
         {
             return false;
         }
@@ -41,7 +41,7 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         try
         {
             counter.Advance(head);
-            _counted = head.Position;
+            _countedPosition = head.Position;
             trust.Trouble = null;
         }
         catch (Exception failed) when (failed is TpmException or StateException)

@@ -46,7 +46,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         _started = clock.GetTimestamp();
         _backups = new ClusterBackups(state, () => _trust.Current, clock);
         var store = new StoreLocation(state);
-        _disks = new Disks(clock, [("state", state.Path), .. store.Folder is { } folder ? [("store", folder)] : Array.Empty<(string, string)>()]);
+        (string, string)[] disks = store.Folder is { } folder ? [("state", state.Path), ("store", folder)] : [("state", state.Path)];
+        _disks = new Disks(clock, disks);
         _readings = new MetricsCollector(state, _counters, _disks, clock);
         _running = new RunningHsm(state, _steps, CreateServingHsm, clock, loggers, _logger);
         _counting = new HeadCounting(_running, _trust, _steps, _logger);
@@ -143,11 +144,10 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public async Task<GetHsmReportReply> ReportAsync(CancellationToken cancel)
     {
         var report = await ReadReportAsync(cancel);
-        var counters = CountersOf(report).GroupBy(one => one.Name).ToDictionary(same => same.Key, same => same.Last().Value);
+        var counters = CountersOf(report).GroupBy(counter => counter.Name).ToDictionary(group => group.Key, group => group.Last().Value);
         return new GetHsmReportReply(HsmReport.Format, (report with { Counters = counters }).Encode());
     }
 
-    /// <summary>Returns the text of /metrics.</summary>
     public Task<string> MetricsAsync(CancellationToken cancel) =>
         _readings.TextAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
 
@@ -181,7 +181,11 @@ internal sealed class HsmLifecycle : IAsyncDisposable
 
         if (_running.Cluster is { } cluster)
         {
-            _ = !Failed.IsCompleted && _counting.CountNewHead();
+            if (!Failed.IsCompleted)
+            {
+                _counting.CountNewHead();
+            }
+
             await cluster.DisposeAsync();
             Restarts.SendKeyIfPlanned();
         }

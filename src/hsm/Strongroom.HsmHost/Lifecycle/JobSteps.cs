@@ -36,15 +36,15 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
     private async Task AddReceiverAsync(JsonNode approved)
     {
         var written = state.ReadSettingsAgain();
-        var receiver = written.Audit.Forward.FirstOrDefault(one => one.Name == (string?)approved["name"] && one.To == (string?)approved["to"])
+        var receiver = written.Audit.Forward.FirstOrDefault(candidate => candidate.Name == (string?)approved["name"] && candidate.To == (string?)approved["to"])
             ?? throw new NotNowException("hsm.json lacks the receiver of the job");
-        if (state.Hsm.Audit.Forward.FirstOrDefault(one => one.Name == receiver.Name) is not { } known)
+        if (state.Hsm.Audit.Forward.FirstOrDefault(candidate => candidate.Name == receiver.Name) is not { } inUse)
         {
             await running.RecordAsync(AuditOperation.ChangeSetting, $"receiver {receiver.Name} added");
             state.Hsm.Audit.Forward = [.. state.Hsm.Audit.Forward, receiver];
             running.Service!.Receivers.Start(receiver);
         }
-        else if (known.To != receiver.To)
+        else if ((inUse.To, inUse.Kind, inUse.Ca) != (receiver.To, receiver.Kind, receiver.Ca))
         {
             throw new NotNowException($"this HSM still sends to another receiver named {receiver.Name}. Restart it first");
         }

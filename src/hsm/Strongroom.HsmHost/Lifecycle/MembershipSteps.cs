@@ -19,7 +19,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
             () =>
             {
                 var identity = running.Unjoined();
-                return Task.FromResult(MemberApplication.Write(state, running.Root!, identity, cluster, state.Hsm.Zone));
+                return Task.FromResult(MemberApplication.Write(state, running.Root!, identity, cluster));
             },
             cancel
         );
@@ -27,7 +27,11 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
     /// <summary>Lets HSMs join without an admin's approval, as long as the cluster has no admin.</summary>
     public Task<Outcome> LetHsmsJoinAsync(CancellationToken cancel) =>
         steps.RunAsync(
-            async () => await (running.Cluster ?? throw new NotNowException("this HSM has no cluster yet")).Module.Cluster.LetHsmsJoinAsync(cancel),
+            async () =>
+            {
+                var cluster = running.Cluster ?? throw new NotNowException("this HSM has no cluster yet");
+                return await cluster.Module.Cluster.LetHsmsJoinAsync(cancel);
+            },
             cancel
         );
 
@@ -80,28 +84,30 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         steps.RunAsync(
             async () =>
             {
-                var identity = Blank();
+                var identity = running.Unjoined();
+                identity.RequireCertified();
                 state.ReadInheritedSettings();
-                var given = MemberAdmission.Read(admission, identity, clock.GetUtcNow());
-                if (given.Hsm != state.Hsm.Hsm)
+                var admitted = MemberAdmission.Read(admission, identity, clock.GetUtcNow());
+                if (admitted.Hsm != state.Hsm.Hsm)
                 {
-                    throw new IdentityException($"that admission is for {given.Hsm}");
+                    throw new IdentityException($"that admission is for {admitted.Hsm}");
                 }
 
                 using var wrapping = MemberKey.Open(state, running.Root!);
-                using var keys = KeyEnvelope.TryOpen(wrapping, MemberAdmission.Purpose(given.Cluster, given.Hsm), given.Envelope)
+                using var keys = KeyEnvelope.TryOpen(wrapping, MemberAdmission.Purpose(admitted.Cluster, admitted.Hsm), admitted.Envelope)
                     ?? throw new IdentityException("the keys in the admission are not for this HSM");
-                var cluster = new StoreClusterId(given.Cluster);
-                var certificate = await StoreLocation.RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel));
+                var cluster = new StoreClusterId(admitted.Cluster);
+                var stored = await StoreLocation.RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel));
+                using var tlsKey = stored.TlsKey;
 
                 ClusterIdentity.Discard(state);
 
                 // Write this first. Otherwise an interrupted join would look like a damaged cluster.
-                state.WriteText(ClusterIdentity.JoiningItem, given.Cluster);
-                using (var joined = ClusterIdentity.Import(state, running.Root!, identity, cluster, Item, clock.GetUtcNow()))
+                state.WriteText(ClusterIdentity.JoiningItem, admitted.Cluster);
+                using (var joined = ClusterIdentity.Import(state, running.Root!, identity, cluster, CopyItem, clock.GetUtcNow()))
                 {
-                    AnchoredStore.RememberHead(state, running.Root!, cluster, given.Position, given.Head);
-                    new KnownMembers(state, running.Root!).Keep(certificate.Members); // one of them may begin an epoch before the store is open
+                    AnchoredStore.RememberHead(state, running.Root!, cluster, admitted.Position, admitted.Head);
+                    new KnownMembers(state, running.Root!).Keep(stored.Members); // one of them may begin an epoch before the store is open
                     joined.Complete();
                 }
 
@@ -109,13 +115,13 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                 await running.WhenPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
                 running.LogState();
 
-                SecretBuffer Item(string item) =>
+                SecretBuffer CopyItem(string item) =>
                     item switch
                     {
-                        BackupReader.TlsKey => SecretBuffer.CopyOf(certificate.TlsKey.Span),
+                        BackupReader.TlsKey => SecretBuffer.CopyOf(tlsKey.Span),
                         BackupReader.ClusterKey => SecretBuffer.CopyOf(keys.Span),
-                        BackupReader.Certificate => SecretBuffer.CopyOf(System.Text.Encoding.UTF8.GetBytes(certificate.Certificate.Certificate)),
-                        _ => SecretBuffer.CopyOf(System.Text.Encoding.UTF8.GetBytes(certificate.Certificate.CustomerCa)),
+                        BackupReader.Certificate => SecretBuffer.CopyOf(System.Text.Encoding.UTF8.GetBytes(stored.Certificate.Certificate)),
+                        _ => SecretBuffer.CopyOf(System.Text.Encoding.UTF8.GetBytes(stored.Certificate.CustomerCa)),
                     };
             },
             cancel
@@ -131,7 +137,6 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
             cancel
         );
 
-    /// <summary>Lets admins approve a repair of the KMS.</summary>
     /// <returns>The proof of the approval for the KMS.</returns>
     public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
         steps.RunAsync(async () => await running.Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, credentials, cancel), cancel);
@@ -178,23 +183,18 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
 
     private async Task<JoinedCertificate> ReadCertificateAsync(StoreClusterId cluster, SecretBuffer keys, CancellationToken cancel)
     {
-        using var opened = EpochKeyItem.Read(SecretBuffer.CopyOf(keys.Span), cluster, "the admission");
+        using var clusterKeys = EpochKeyItem.Read(SecretBuffer.CopyOf(keys.Span), cluster, "the admission");
         await using var store = await new StoreLocation(state).OpenAsync(cancel);
-        var stored = await StoredMembership.ReadAsync(store, opened, cancel);
-        if (stored.Epochs.Any(epoch => !opened.Has(epoch.Epoch)))
+        var stored = await StoredMembership.ReadAsync(store, clusterKeys, cancel);
+        if (stored.Epochs.Any(epoch => !clusterKeys.Has(epoch.Epoch)))
         {
             throw new IdentityException($"{cluster} has begun a new epoch since this HSM was admitted. Admit it again, and join with the new admission");
         }
 
         return stored.Certificate is { Certificate.Length: > 0 } certificate
-            ? new JoinedCertificate(certificate, ClusterTlsKey.Open(opened, certificate.SealedKey), stored.Members)
+            ? new JoinedCertificate(certificate, ClusterTlsKey.Open(clusterKeys, certificate.SealedKey), stored.Members)
             : throw new IdentityException($"the store at {state.Hsm.Store} is not the one of {cluster}, or the cluster is not initialized yet");
     }
-
-    private HardwareIdentity Blank() =>
-        running.Unjoined() is { IsCertified: true } identity
-            ? identity
-            : throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
 
     private sealed record JoinedCertificate(ClusterCertificate Certificate, SecretBuffer TlsKey, IReadOnlyList<Member> Members);
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Strongroom.Audit;
@@ -9,26 +10,20 @@ using Strongroom.HsmHost.Protocol;
 namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>Renews certificates over the control socket. This needs no TLS connection, so it also works after a certificate has expired.</summary>
-/// <param name="cluster">Its initialized cluster.</param>
-/// <param name="vouching">Installs the cluster's certificate.</param>
-/// <param name="clock">The clock, to check that the new certificates are valid.</param>
 internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, Vouching vouching, TimeProvider clock)
 {
     /// <summary>Installs a new certificate of the cluster.</summary>
-    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(
-        RenewCertificateRequest request,
-        AdminCredential[] credentials,
-        CancellationToken cancel
-    ) =>
-        (
-            await cluster.Module.Renewals.RenewCertificateAsync(
-                request.Certificate + request.TrustAnchor,
-                CertificateNames.Of($"{request.Certificate}\n{request.TrustAnchor}"),
-                credentials,
-                mandate => Certificates.RenewAsync(vouching, mandate, request.Certificate, request.TrustAnchor, cancel),
-                cancel
-            )
-        ).With(new RenewCertificateReply());
+    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(RenewCertificateRequest request, AdminCredential[] credentials, CancellationToken cancel)
+    {
+        var renewed = await cluster.Module.Renewals.RenewCertificateAsync(
+            request.Certificate + request.TrustAnchor,
+            CertificateNames.Of($"{request.Certificate}\n{request.TrustAnchor}"),
+            credentials,
+            mandate => Certificates.RenewAsync(vouching, mandate, request.Certificate, request.TrustAnchor, cancel),
+            cancel
+        );
+        return renewed.With(new RenewCertificateReply());
+    }
 
     /// <summary>Registers a CA for client certificates, or replaces one.</summary>
     public async Task<Outcome<RenewTrustAnchorReply>> OfTrustAnchorAsync(
@@ -44,13 +39,8 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         }
 
         var replaced = request.Replaces == 0 ? (int?)null : (int)Math.Min(request.Replaces, int.MaxValue);
-        var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(
-            certificates.Value,
-            CertificateNames.Of(certificates.Value),
-            replaced,
-            credentials,
-            cancel
-        );
+        var names = CertificateNames.Of(certificates.Value);
+        var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, names, replaced, credentials, cancel);
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
@@ -59,7 +49,8 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
     public async Task<Outcome> OfJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
     {
         // An HSM that has joined since has new certificates anyway.
-        if (arguments["hsms"]!.AsArray().Any(named => (string?)named == hsm) && arguments["identities"]?[hsm] is JsonArray and [var owner, var manufacturer])
+        var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == hsm);
+        if (isInJob && arguments["identities"]?[hsm] is JsonArray and [var owner, var manufacturer])
         {
             var request = new RenewIdentityRequest(
                 (string)owner!,
@@ -72,7 +63,9 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             await (EndsLater(request.Owner, identity.OwnerCertificate) ? OfIdentityAsync(request) : Task.CompletedTask);
         }
 
-        if ((bool?)arguments["with_cluster"] != true || !EndsLater((string)arguments["cluster"]!, cluster.Identity.Certificate))
+        // All HSMs share the cluster's certificate. A late part must not replace one that admins have installed since the job began.
+        var isReplaced = (string?)arguments["replaces"] is { } former && !HasSha256(former, cluster.Identity.Certificate);
+        if ((bool?)arguments["with_cluster"] != true || isReplaced || !EndsLater((string)arguments["cluster"]!, cluster.Identity.Certificate))
         {
             return Outcome.Ok;
         }
@@ -103,6 +96,12 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         return new RenewIdentityReply();
     }
 
+    private static bool HasSha256(string sha256, string pem)
+    {
+        using X509Certificate2 present = Pem.OneCertificate(pem, "the present certificate");
+        return present.GetCertHashString(HashAlgorithmName.SHA256) == sha256;
+    }
+
     private static bool EndsLater(string renewedPem, string presentPem)
     {
         using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate");
@@ -112,5 +111,5 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
 
     private static IEnumerable<string> NamesAndKeysOf(string pem) =>
         Pem.Certificates(pem, "the job's certificates", CustomerCa.MaxCertificates + 1)
-            .Select(one => Convert.ToHexString([.. one.SubjectName.RawData, .. one.PublicKey.ExportSubjectPublicKeyInfo()]));
+            .Select(certificate => Convert.ToHexString([.. certificate.SubjectName.RawData, .. certificate.PublicKey.ExportSubjectPublicKeyInfo()]));
 }

@@ -14,9 +14,11 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     private readonly TaskCompletionSource _planned = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The descriptor of the next program. It is set once, before the restart is planned.
-    private int _next;
+    private int _nextProgram;
 
     private InstalledProgram Program { get; } = new(Environment.ProcessPath!);
+
+    private bool StartsWithoutPerson => !trust.Current.Kind.HasPassphrase() && trust.Current.Kind != RootOfTrustKind.Shares && !trust.IsRecovered;
 
     /// <summary>Completes when the HSM must stop for the restart.</summary>
     public Task Planned => _planned.Task;
@@ -32,6 +34,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         using var pinned = Program.Pin();
         if (FindObstacle(request.Program) is { } obstacle)
         {
+            await RequireStartAsync(request, cancel);
             return StepRunner.Shorten(obstacle);
         }
 
@@ -47,9 +50,8 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             return $"{Program.Path}.sha256 is missing, so the log could not name the program";
         }
 
-        return request.CheckOnly
-            ? null
-            : await steps.RunAsync(() => LogAndPlanAsync(request.Program, pinned, $"handed over to version {version}, SHA-256 {hash}"), cancel);
+        var eventText = $"handed over to version {version}, SHA-256 {hash}";
+        return request.CheckOnly ? null : await steps.RunAsync(() => LogAndPlanAsync(request.Program, pinned, eventText), cancel);
     }
 
     /// <summary>Call this after the cluster's last commit.</summary>
@@ -57,7 +59,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     {
         if (Planned.IsCompleted && !steps.Failed.IsCompleted)
         {
-            Pipe = HandedKey.Send(running.Root!, state.Hsm, trust, running.Cluster!.Anchor.Newest, _next);
+            Pipe = HandedKey.Send(running.Root!, state.Hsm, trust, running.Cluster!.Anchor.Newest, _nextProgram);
         }
     }
 
@@ -66,7 +68,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     {
         Directory.SetCurrentDirectory("/");
         string[] command = [Program.Path, .. arguments, "--key-from", $"{KeyPipe.PassOn((int)Pipe!.DangerousGetHandle())}"];
-        return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.PassOn(_next)}", command, ClosedStart.ListCleanVariables());
+        return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.PassOn(_nextProgram)}", command, ClosedStart.ListCleanVariables());
     }
 
     private async Task<string?> LogAndPlanAsync(string expected, SafeFileHandle pinned, string text)
@@ -82,10 +84,20 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         }
 
         await running.RecordAsync(AuditOperation.Unseal, text);
-        _next = (int)pinned.DangerousGetHandle();
+        _nextProgram = (int)pinned.DangerousGetHandle();
         pinned.SetHandleAsInvalid();
         _planned.SetResult();
         return null;
+    }
+
+    // The caller may end this HSM instead. It must not do that if the installed program fails.
+    private async Task RequireStartAsync(RestartRequest request, CancellationToken cancel)
+    {
+        var getsNoKey = running.State == HsmState.Active && (StartsWithoutPerson || !running.Cluster!.Module.Cluster.AllowsUnsealedRestart);
+        if (getsNoKey && request.CheckOnly && request.Program == Program.Path && HandedKey.Fits(state.Hsm, state.ReadSettingsAgain()))
+        {
+            await TryStartAsync(cancel);
+        }
     }
 
     private async Task<Version> TryStartAsync(CancellationToken cancel)
@@ -107,7 +119,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             return "it does not serve";
         }
 
-        if (!trust.Current.Kind.HasPassphrase() && trust.Current.Kind != RootOfTrustKind.Shares && !trust.IsRecovered)
+        if (StartsWithoutPerson)
         {
             return "it starts without a person";
         }

@@ -60,7 +60,8 @@ internal sealed class RootOfTrustSteps(
                 {
                     var choice = ChoiceOf(request, external);
                     // A TPM or external key must open the present root key in a job too. Otherwise the HSM's user could put in their own.
-                    if (!(isOfJob && choice.Kind == RootOfTrustKind.Shares) && !await IsProvenAsync(request, choice, cancel))
+                    var needsProof = !isOfJob || choice.Kind != RootOfTrustKind.Shares;
+                    if (needsProof && !await IsProvenAsync(request, choice, cancel))
                     {
                         await guesses.PunishAsync(cancel);
                         Log.WrongPassphrase(logger, guesses.Wrong);
@@ -91,24 +92,26 @@ internal sealed class RootOfTrustSteps(
                     if (IsInstalled(previous))
                     {
                         _ = TpmLeftovers.RemoveUnused(state.Path);
-                        await RecordFailureAsync(change + wanted);
+                        if (running.Cluster is { } cluster)
+                        {
+                            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change + wanted);
+                        }
                     }
                 }
             },
             cancel
         );
 
-    private RootChoice ChoiceOf(SetRootOfTrustRequest request, (string?, string?) external) =>
-        RootOfTrustKinds.Find(request.RootOfTrust) is { } kind and not RootOfTrustKind.File
-            ? RootChoice.Of(
-                kind,
-                request.ShareSet is { } set ? ShareSet.Parse(set, "the set") : null,
-                request.Tpm,
-                request.Pcrs,
-                external,
-                trust.Current.Described
-            )
-            : throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose {RootOfTrustKinds.NamesWithoutFile}");
+    private RootChoice ChoiceOf(SetRootOfTrustRequest request, (string?, string?) external)
+    {
+        if (RootOfTrustKinds.Find(request.RootOfTrust) is not { } kind || kind == RootOfTrustKind.File)
+        {
+            throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose {RootOfTrustKinds.NamesWithoutFile}");
+        }
+
+        var set = request.ShareSet is { } json ? ShareSet.Parse(json, "the set") : null;
+        return RootChoice.Of(kind, set, request.Tpm, request.Pcrs, external, trust.Current.Described);
+    }
 
     private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
@@ -149,16 +152,14 @@ internal sealed class RootOfTrustSteps(
     // Returns the variables that admins have approved, or null if the change needs no approval.
     private async Task<string?> RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
-        if (
-            !request.Shares.IsEmpty
-            || !ClusterIdentity.Exists(state)
-            || trust.Current.Described is not { Shares.Set: var set } present
-            || (
-                choice.Set?.Statement == set.Statement
-                && (choice.Device is null || choice.Device == present.Tpm?.Device)
-                && (choice.External is null || choice.External == present.External?.Key)
-            )
-        )
+        if (!request.Shares.IsEmpty || !ClusterIdentity.Exists(state) || trust.Current.Described is not { Shares.Set: var set } present)
+        {
+            return null;
+        }
+
+        var addsNoTpm = choice.Device is null || choice.Device == present.Tpm?.Device;
+        var addsNoKey = choice.External is null || choice.External == present.External?.Key;
+        if (choice.Set?.Statement == set.Statement && addsNoTpm && addsNoKey)
         {
             return null;
         }
@@ -180,13 +181,13 @@ internal sealed class RootOfTrustSteps(
 
     private async Task RequireNewSharesAsync(SetRootOfTrustRequest request, RootChoice choice, bool isOfJob, CancellationToken cancel)
     {
-        var present = trust.Current.Described?.Shares?.Set;
+        var oldSet = trust.Current.Described?.Shares?.Set;
         var jobs = running.Cluster?.Module.Jobs;
         if (isOfJob)
         {
-            if (jobs?.HaveHoldersAgreed(present!.Statement, choice.Set!.Statement) != true)
+            if (jobs?.HaveHoldersAgreed(oldSet!.Statement, choice.Set!.Statement) != true)
             {
-                throw new StateException($"the holders of {present!.Summary} have not shown their shares for this job");
+                throw new StateException($"the holders of {oldSet!.Summary} have not shown their shares for this job");
             }
 
             return;
@@ -195,11 +196,8 @@ internal sealed class RootOfTrustSteps(
         if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
         {
             ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, state.Hsm.Hsm);
-            if (
-                !request.Shares.IsEmpty
-                && jobs is not null
-                && await jobs.NoteHoldersAsync(present!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed
-            )
+            var notesHolders = !request.Shares.IsEmpty && jobs is not null;
+            if (notesHolders && await jobs!.NoteHoldersAsync(oldSet!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed)
             {
                 throw new StateException(failed.Cause.Text);
             }
@@ -223,15 +221,8 @@ internal sealed class RootOfTrustSteps(
         var onlySealsAgain = choice.Kind.HasTpm() && choice.Kind == previous.Kind && keepsShares && keepsPassphrase;
         var hasCluster = ClusterIdentity.Exists(state);
         using var root = RootKey.Generate(state.Hsm.Hsm);
-        var next = await DescribedRootOfTrust.PrepareAsync(
-            state.Path,
-            state.Hsm.Hsm,
-            root,
-            choice,
-            request.NewPassphrase,
-            running.Cluster?.Module.Newest ?? default,
-            cancel
-        );
+        var head = running.Cluster?.Module.Newest ?? default;
+        var next = await DescribedRootOfTrust.PrepareAsync(state.Path, state.Hsm.Hsm, root, choice, request.NewPassphrase, head, cancel);
 
         if (approvedVariables is not null && approvedVariables != VariablesText.Of(choice.External?.VariablesFile, running.Root!))
         {
@@ -250,43 +241,33 @@ internal sealed class RootOfTrustSteps(
             new PendingEvents(state, running.Root!).Add(AuditOperation.ChangeSetting, events);
         }
 
-        using (
-            var unused =
-                hasCluster && running.Cluster is null ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null
-        )
+        var isClosed = hasCluster && running.Cluster is null;
+        using (var closedAnchor = isClosed ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null)
         {
-            var anchor = running.Cluster?.Anchor ?? unused;
+            var anchor = running.Cluster?.Anchor ?? closedAnchor;
             new RootKeyChange(state, running.Root!).Run(root, anchor, hasCluster && !onlySealsAgain, next.Install, () => IsInstalled(previous));
         }
 
         trust.Replace(next);
         counting.Begin();
-        return onlySealsAgain
-            ? []
-            :
-            [
-                keepsShares ? "the shares are the same, so they also open later backups. If they have leaked, repeat the command with a new --share-set" : null,
-                choice.External is not null && choice.External.Name == previous.Described?.External?.Key.Name
-                    ? "the external key is the same, so it also opens later backups"
-                    : null,
-                choice.Kind.HasPassphrase() && keepsPassphrase ? "the passphrase is the same. If it has leaked, repeat the command with a new one" : null,
-                !hasCluster && MemberKey.Exists(state)
-                    ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined"
-                    : null,
-                hasCluster && await running.PublishMemberKeyAsync() is { } obstacle
-                    ? $"the cluster key is not replaced yet: {obstacle}. The HSM keeps trying"
-                    : null,
-            ];
+        if (onlySealsAgain)
+        {
+            return [];
+        }
+
+        var keepsKey = choice.External is not null && choice.External.Name == previous.Described?.External?.Key.Name;
+        var hasApplied = !hasCluster && state.Has(MemberKey.Item);
+        var obstacle = hasCluster ? await running.PublishMemberKeyAsync() : null;
+        return
+        [
+            keepsShares ? "the shares are the same, so they also open later backups. If they have leaked, repeat the command with a new --share-set" : null,
+            keepsKey ? "the external key is the same, so it also opens later backups" : null,
+            choice.Kind.HasPassphrase() && keepsPassphrase ? "the passphrase is the same. If it has leaked, repeat the command with a new one" : null,
+            hasApplied ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined" : null,
+            obstacle is null ? null : $"the cluster key is not replaced yet: {obstacle}. The HSM keeps trying",
+        ];
     }
 
     // Reads the disk, because writing root.json can fail after the file was replaced.
     private bool IsInstalled(RootOfTrust wanted) => RootFile.Find(state.Path)?.Tag.AsSpan().SequenceEqual(wanted.Described?.Tag) ?? wanted.Described is null;
-
-    private async Task RecordFailureAsync(string change)
-    {
-        if (running.Cluster is { } cluster)
-        {
-            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change);
-        }
-    }
 }

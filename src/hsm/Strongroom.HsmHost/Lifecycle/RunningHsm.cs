@@ -25,9 +25,9 @@ internal sealed class RunningHsm(
     ILogger logger
 )
 {
-    private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PublishAgainAfter = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LookForAcceptance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AcceptanceCheckInterval = TimeSpan.FromSeconds(1);
 
     private volatile bool _isWaiting; // Whether the HSM waits for its store or a disk before it can open the cluster.
     private volatile RootKey? _root;
@@ -88,13 +88,13 @@ internal sealed class RunningHsm(
     }
 
     /// <exception cref="NotNowException">The HSM has no initialized cluster.</exception>
-    public (HardwareIdentity Identity, OpenCluster Cluster) Serving() =>
-        (
-            Unsealed(),
-            _cluster is { Identity.IsInitialized: true } cluster
-                ? cluster
-                : throw new NotNowException("this HSM has no initialized cluster, which others could join or leave")
-        );
+    public (HardwareIdentity Identity, OpenCluster Cluster) Serving()
+    {
+        var identity = Unsealed();
+        return _cluster is { Identity.IsInitialized: true } cluster
+            ? (identity, cluster)
+            : throw new NotNowException("this HSM has no initialized cluster, which others could join or leave");
+    }
 
     /// <summary>Writes an audit event if the cluster is open.</summary>
     public async Task RecordAsync(AuditOperation operation, string text)
@@ -153,7 +153,7 @@ internal sealed class RunningHsm(
         Log.Opened(logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
         Keep(cluster);
         await new PendingEvents(state, root).LogAsync(cluster.Module);
-        _ = await PublishMemberKeyAsync();
+        _ = await PublishMemberKeyAsync(); // It tries again by itself.
         if (cluster.Identity.IsInitialized)
         {
             Serve(cluster, root);
@@ -169,7 +169,11 @@ internal sealed class RunningHsm(
         }
 
         var obstacle = await _cluster.PublishMemberKeyAsync();
-        _ = obstacle is null ? null : steps.RunLaterAsync(PublishAgainAfter, PublishMemberKeyAsync, CancellationToken.None);
+        if (obstacle is not null)
+        {
+            _ = steps.RunLaterAsync(PublishAgainAfter, PublishMemberKeyAsync, CancellationToken.None);
+        }
+
         return obstacle;
     }
 
@@ -209,7 +213,7 @@ internal sealed class RunningHsm(
                 WaitsFor = new(SealedReason.Opening, cause);
                 _isWaiting = true;
 
-                await Task.Delay(AgainAfter, clock, cancel);
+                await Task.Delay(OpenAgainAfter, clock, cancel);
             }
         }
     }
@@ -243,9 +247,10 @@ internal sealed class RunningHsm(
     }
 
     // In a fork between machines, the store is checked again. That tells members that have started since, and keeps the admins' question current.
-    private async Task LookAgainAsync(Acceptance asked, RootKey root)
+    private async Task CheckStoreAgainAsync(Acceptance asked, RootKey root)
     {
-        var isFork = asked is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null && new ForkFiles(state.Path).Missing is not [];
+        var isBetweenMachines = asked is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null;
+        var isFork = isBetweenMachines && new ForkFiles(state.Path).Missing is not [];
         if (!await TryFollowAsync(root, CancellationToken.None) && isFork)
         {
             await OpenClusterAsync(root, CancellationToken.None);
@@ -257,11 +262,11 @@ internal sealed class RunningHsm(
     {
         while (ReferenceEquals(_unaccepted, asked) && !steps.AreOver && !steps.Failed.IsCompleted)
         {
-            await Task.Delay(LookForAcceptance, clock);
+            await Task.Delay(AcceptanceCheckInterval, clock);
             try
             {
                 await steps.RunAsync(
-                    () => ReferenceEquals(_unaccepted, asked) && !steps.AreOver ? LookAgainAsync(asked, root) : Task.CompletedTask,
+                    () => ReferenceEquals(_unaccepted, asked) && !steps.AreOver ? CheckStoreAgainAsync(asked, root) : Task.CompletedTask,
                     CancellationToken.None
                 );
             }

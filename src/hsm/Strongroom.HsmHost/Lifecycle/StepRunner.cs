@@ -25,7 +25,6 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
     /// <summary>Whether the HSM is stopping, so that no more steps can run.</summary>
     public bool AreOver => _areOver;
 
-    /// <summary>Runs a step.</summary>
     /// <exception cref="NotNowException">The step was refused, or the HSM has failed.</exception>
     /// <exception cref="IdentityException">The step was refused.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel)
@@ -84,7 +83,6 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
         }
     }
 
-    /// <summary>Makes the HSM fail because of an error.</summary>
     public void Fail(Exception e)
     {
         if (_areOver)

@@ -23,10 +23,10 @@ internal sealed class UnsealingSteps(
 {
     private const string NotSealed = "this HSM is not sealed";
     private static readonly TimeSpan AskAgainEvery = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan SharesLast = TimeSpan.FromHours(1);
+    private static readonly TimeSpan SharesExpireAfter = TimeSpan.FromHours(1);
 
     private readonly FailedUnseals _failedUnseals = new(state);
-    private GivenShares? _given; // Only steps use it.
+    private GivenShares? _shares; // Only steps use it.
 
     /// <summary>Whether the HSM is sealed although it got its key in a planned restart.</summary>
     public bool HasRefusedHandedKey
@@ -35,7 +35,6 @@ internal sealed class UnsealingSteps(
         private set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Unseals the HSM with its passphrase.</summary>
     /// <returns>False if the passphrase is wrong. This answer is delayed longer after each wrong passphrase.</returns>
     public Task<bool> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         steps.RunAsync(
@@ -77,20 +76,20 @@ internal sealed class UnsealingSteps(
                     throw new NotNowException(running.Root is null ? $"this HSM has no shares: {running.WaitsFor.Text}" : NotSealed);
                 }
 
-                var given = _given ?? new GivenShares(set);
-                var holder = given.Add(text.Span).Name;
-                if (_given is null)
+                var shares = _shares ?? new GivenShares(set);
+                var holder = shares.Add(text.Span).Name;
+                if (_shares is null)
                 {
-                    _given = given;
-                    _ = ExpireAsync(given);
+                    _shares = shares;
+                    _ = ExpireAsync(shares);
                 }
 
-                Log.ShareGiven(logger, holder, given.Count, set.Threshold);
-                var reply = new GiveShareReply(holder, (ulong)given.Count, (ulong)set.Threshold);
+                Log.ShareGiven(logger, holder, shares.Count, set.Threshold);
+                var reply = new GiveShareReply(holder, (ulong)shares.Count, (ulong)set.Threshold);
                 running.WaitsFor = SealedCause();
-                if (given.AreEnough)
+                if (shares.AreEnough)
                 {
-                    await OpenWithSharesAsync(given, set, cancel);
+                    await OpenWithSharesAsync(shares, set, cancel);
                 }
 
                 return reply;
@@ -130,8 +129,8 @@ internal sealed class UnsealingSteps(
 
     public void ForgetShares()
     {
-        _given?.Dispose();
-        _given = null;
+        _shares?.Dispose();
+        _shares = null;
     }
 
     // Waits outside a step, so that a device that hangs delays neither the recovery shares nor a stop.
@@ -168,12 +167,15 @@ internal sealed class UnsealingSteps(
         {
             // Every fault of an external key can be repaired while the HSM waits. The child process never repeats a refused PIN.
             trust.Trouble = refused.Message;
-            _ = refused is not TpmException { IsTemporary: false } ? AskAgainLaterAsync(cancel) : null;
+            if (refused is ExternalKeyException or TpmException { IsTemporary: true })
+            {
+                _ = AskAgainLaterAsync(cancel);
+            }
         }
 
-        if ((earlierTrouble is null || root is not null) && TpmLeftovers.RemoveUnused(state.Path) is { } left)
+        if ((earlierTrouble is null || root is not null) && TpmLeftovers.RemoveUnused(state.Path) is { } leftovers)
         {
-            Log.Banner(logger, left);
+            Log.Banner(logger, leftovers);
         }
 
         if (root is not null)
@@ -197,10 +199,10 @@ internal sealed class UnsealingSteps(
 
     private Task ExpireAsync(GivenShares given) =>
         steps.RunLaterAsync(
-            SharesLast,
+            SharesExpireAfter,
             () =>
             {
-                if (ReferenceEquals(_given, given))
+                if (ReferenceEquals(_shares, given))
                 {
                     ForgetShares();
                     running.WaitsFor = SealedCause();
@@ -297,12 +299,12 @@ internal sealed class UnsealingSteps(
     // Programs up to release 0.10.0 distinguish a sealed HSM from a starting one by the words "recovery shares".
     private WaitCause SealedCause()
     {
-        if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _given is null))
+        if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _shares is null))
         {
             return new(SealedReason.Passphrase, "waits for its passphrase");
         }
 
-        var shares = _given is null ? set.Summary : $"{set.Summary}; given so far by {string.Join(", ", _given.Holders)}";
+        var shares = _shares is null ? set.Summary : $"{set.Summary}; given so far by {string.Join(", ", _shares.Holders)}";
         if (!trust.Current.Kind.HasRecoveryShares())
         {
             return new(SealedReason.Shares, StepRunner.Shorten($"waits for shares of {shares}"));

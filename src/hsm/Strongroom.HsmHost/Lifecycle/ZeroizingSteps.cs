@@ -70,9 +70,9 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         Log.Zeroized(logger, reason);
 
         // The next start completes the slower parts, and reports any failure. Only the files justify a long wait with keys in memory.
-        var all = Task.WhenAll(destruction, Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, $"{state.Hsm.Hsm} zeroized {reason}")));
+        var destroyedAndLogged = Task.WhenAll(destruction, Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, $"{state.Hsm.Hsm} zeroized {reason}")));
         await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, clock));
-        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, clock));
+        await Task.WhenAny(destroyedAndLogged, Task.Delay(ZeroizeWithin, clock));
         _zeroized.TrySetResult();
         return destruction.IsCompletedSuccessfully && await destruction is null;
     }

@@ -25,43 +25,41 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
             envelopes[member.Hsm] = KeyEnvelope.Seal(member.WrappingKey.Span, Purpose(epoch), key);
         }
 
-        var sent = new EpochKey(epoch, state.Hsm.Hsm, endsTickets, envelopes);
-        return sent with { Signature = identity.AuditSigner.Sign(sent.Statement(Cluster)) };
+        var epochKey = new EpochKey(epoch, state.Hsm.Hsm, endsTickets, envelopes);
+        return epochKey with { Signature = identity.AuditSigner.Sign(epochKey.Statement(Cluster)) };
     }
 
     /// <summary>Takes over the key of an epoch that this HSM does not have yet.</summary>
-    /// <param name="sent">The encrypted key from the store.</param>
+    /// <param name="epochKey">The encrypted key from the store.</param>
     /// <param name="members">The members that this HSM trusts. They are indexed by member id.</param>
     /// <exception cref="StoreDamagedException">The key was not signed by one of these members.</exception>
-    public void Take(EpochKey sent, IReadOnlyDictionary<string, Member> members)
+    public void Take(EpochKey epochKey, IReadOnlyDictionary<string, Member> members)
     {
-        if (cluster.Keys.Has(sent.Epoch))
+        if (cluster.Keys.Has(epochKey.Epoch))
         {
             return;
         }
 
-        if (
-            !members.TryGetValue(sent.DrawnBy, out var drawer)
-            || !HardwareProof.IsSignedBy(drawer.IdentityKey.Span, sent.Statement(Cluster), sent.Signature.Span)
-        )
+        var signer = members.GetValueOrDefault(epochKey.DrawnBy);
+        if (signer is null || !HardwareProof.IsSignedBy(signer.IdentityKey.Span, epochKey.Statement(Cluster), epochKey.Signature.Span))
         {
             throw new StoreDamagedException(
-                $"the key of epoch {sent.Epoch}",
-                $"it says that {sent.DrawnBy} generated it, but this HSM does not know that member, or its signature is missing. If all HSMs that this one knew were replaced while it was down, remove it and add a new one"
+                $"the key of epoch {epochKey.Epoch}",
+                $"it says that {epochKey.DrawnBy} generated it, but this HSM does not know that member, or its signature is missing. If all HSMs that this one knew were replaced while it was down, remove it and add a new one"
             );
         }
 
-        if (!sent.Envelopes.ContainsKey(state.Hsm.Hsm))
+        if (!epochKey.Envelopes.ContainsKey(state.Hsm.Hsm))
         {
             throw new StoreException($"{state.Hsm.Hsm} was taken out of {Cluster} and gets no keys any more: delete it");
         }
 
-        using var key = TryOpen(sent)
+        using var key = TryOpen(epochKey)
             ?? throw new StoreDamagedException(
-                $"the key of epoch {sent.Epoch}",
+                $"the key of epoch {epochKey.Epoch}",
                 "this HSM's envelope does not open. If its directory is a copy from before a change of its root of trust, put back a newer copy, replace the HSM, or restore a backup"
             );
-        cluster.AddEpoch(sent.Epoch, key.Span);
+        cluster.AddEpoch(epochKey.Epoch, key.Span);
     }
 
     /// <summary>Takes over the keys of epochs that began while this HSM was down or cut off. Call this before the store is scanned.</summary>
@@ -69,21 +67,21 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
     {
         // The record with the key of an epoch is encrypted under the key of the previous epoch, so several rounds may be needed. The record of
         // the member that signed it may already be encrypted under the newest key. So the keys are only tried first, and verified at the end.
-        using var tried = EpochKeyItem.Read(cluster.CopyKeys(), cluster.Cluster, EpochKeyItem.Name);
+        using var tentativeKeys = EpochKeyItem.Read(cluster.CopyKeys(), cluster.Cluster, EpochKeyItem.Name);
         StoredMembership stored;
-        int before;
+        int knownEpochs;
         do
         {
-            before = tried.Count;
-            stored = await StoredMembership.ReadAsync(store, tried, cancel);
+            knownEpochs = tentativeKeys.Count;
+            stored = await StoredMembership.ReadAsync(store, tentativeKeys, cancel);
             foreach (var epoch in stored.Epochs)
             {
-                if (!tried.Has(epoch.Epoch) && TryOpen(epoch) is { } key)
+                if (!tentativeKeys.Has(epoch.Epoch) && TryOpen(epoch) is { } key)
                 {
-                    tried.Add(epoch.Epoch, key);
+                    tentativeKeys.Add(epoch.Epoch, key);
                 }
             }
-        } while (tried.Count > before);
+        } while (tentativeKeys.Count > knownEpochs);
 
         var trusted = new KnownMembers(state, root).Signers(Cluster, identity.PublicKey, stored.Members);
         foreach (var epoch in stored.Epochs)
@@ -92,8 +90,8 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         }
     }
 
-    private SecretBuffer? TryOpen(EpochKey sent) =>
-        sent.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope) ? MemberKey.TryOpenEnvelope(state, root, Purpose(sent.Epoch), envelope.Span) : null;
+    private SecretBuffer? TryOpen(EpochKey epochKey) =>
+        epochKey.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope) ? MemberKey.TryOpenEnvelope(state, root, Purpose(epochKey.Epoch), envelope.Span) : null;
 
     private string Purpose(ulong epoch) => $"epoch {epoch} of {Cluster}";
 }

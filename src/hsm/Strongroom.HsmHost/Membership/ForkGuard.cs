@@ -11,29 +11,29 @@ internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exce
     /// Whether a head can stop a cluster that has reached this epoch. Each acceptance and each removal begins an epoch, so a history that was given up
     /// stops only its own HSMs.
     /// </summary>
-    public static bool Counts(WitnessedHead seen, ulong epoch) => seen.Head.Position.Epoch >= epoch;
+    public static bool Counts(WitnessedHead witnessed, ulong epoch) => witnessed.Head.Position.Epoch >= epoch;
 
     /// <summary>The caller must have read the store after the head arrived, because lagging is not a fork.</summary>
-    public void Check(WitnessedHead seen)
+    public void Check(WitnessedHead witnessed)
     {
-        if (!Counts(seen, module.Position.Epoch) || !module.Lacks(seen))
+        if (!Counts(witnessed, module.Position.Epoch) || !module.Lacks(witnessed))
         {
             return;
         }
 
-        var relation = seen.IsOfBackup ? "is from" : "uses";
+        var relation = witnessed.IsOfBackup ? "is from" : "uses";
         Stop(
-            seen,
-            $"The cluster's store is forked: {seen.Witness} {relation} another copy of it, with a commit at {seen.Head.Position} that this one lacks. Run: strongroom status"
+            witnessed,
+            $"The cluster's store is forked: {witnessed.Witness} {relation} another copy of it, with a commit at {witnessed.Head.Position} that this one lacks. Run: strongroom status"
         );
     }
 
-    public void Stop(WitnessedHead seen, string cause)
+    public void Stop(WitnessedHead witnessed, string cause)
     {
         try
         {
             var files = new ForkFiles(state.Path);
-            files.NoteMissing([.. files.Missing, seen]);
+            files.NoteMissing([.. files.Missing, witnessed]);
         }
         finally
         {

@@ -11,25 +11,21 @@ internal static class HardwareProof
 {
     /// <summary>Checks the two certificates of another HSM, and returns the key that they certify.</summary>
     /// <param name="hsm">The id that the other HSM claims to have. Both certificates must contain it. Null: it does not claim any.</param>
-    /// <param name="owner">The other HSM's certificate from the owner's root, in PEM.</param>
-    /// <param name="manufacturer">The other HSM's certificate from the manufacturer's root, in PEM.</param>
-    /// <param name="ownerRoot">The owner's root in PEM.</param>
-    /// <param name="manufacturerRoot">The manufacturer's root in PEM.</param>
-    /// <param name="now">The current time, to check whether the certificates are valid.</param>
+    /// <param name="certificates">The other HSM's certificates, in PEM.</param>
+    /// <param name="roots">The two roots of the ceremony, in PEM.</param>
     /// <returns>The SubjectPublicKeyInfo of the key.</returns>
     /// <exception cref="IdentityException">The certificates do not prove this. The message says why.</exception>
     public static byte[] Check(
         HardwareIdentity own,
         string? hsm,
-        string owner,
-        string manufacturer,
-        string ownerRoot,
-        string manufacturerRoot,
+        (string Owner, string Manufacturer) certificates,
+        (string Owner, string Manufacturer) roots,
         DateTimeOffset now
     )
     {
-        var key = Check(own.OwnerCertificate, hsm, owner, ownerRoot, "owner's", now);
-        return Check(own.ManufacturerCertificate, hsm, manufacturer, manufacturerRoot, "manufacturer's", now).AsSpan().SequenceEqual(key)
+        var key = Check(own.OwnerCertificate, hsm, certificates.Owner, roots.Owner, "owner's", now);
+        var manufacturersKey = Check(own.ManufacturerCertificate, hsm, certificates.Manufacturer, roots.Manufacturer, "manufacturer's", now);
+        return manufacturersKey.AsSpan().SequenceEqual(key)
             ? key
             : throw new IdentityException("the other HSM's two hardware certificates are for different keys");
     }
@@ -45,7 +41,7 @@ internal static class HardwareProof
         using var present = Pem.OneCertificate(presentPem, $"this HSM's certificate by the {whose} root");
         using var renewed = Pem.OneCertificate(renewedPem, $"the new certificate by the {whose} root");
         RequireOwnRoot(present, root, whose);
-        if (!Holds(renewed, root, now) || !renewed.SubjectName.RawData.AsSpan().SequenceEqual(present.SubjectName.RawData))
+        if (!IsValidUnder(renewed, root, now) || !renewed.SubjectName.RawData.AsSpan().SequenceEqual(present.SubjectName.RawData))
         {
             throw new IdentityException($"the new certificate is not valid under the {whose} root, or has another name than the present one");
         }
@@ -77,7 +73,7 @@ internal static class HardwareProof
             throw new IdentityException($"the certificate of {expired.Subject} has expired. `strongroom certificate list` shows how to renew it");
         }
 
-        if (!Holds(other, root, now))
+        if (!IsValidUnder(other, root, now))
         {
             throw new IdentityException(
                 $"the other HSM was not certified by the {whose} root of this cluster's ceremony ({root.Subject}); certify it under the same identity CAs"
@@ -92,14 +88,14 @@ internal static class HardwareProof
 
     private static void RequireOwnRoot(X509Certificate2 own, X509Certificate2 root, string whose)
     {
-        if (!Holds(own, root, now: null))
+        if (!IsValidUnder(own, root, now: null))
         {
             throw new IdentityException($"the {whose} root that was shown is not the one that certified this HSM; give the identity CAs of its ceremony");
         }
     }
 
     // Without a time, the dates of the certificates are not checked.
-    private static bool Holds(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset? now)
+    private static bool IsValidUnder(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset? now)
     {
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;

@@ -30,13 +30,9 @@ internal sealed class HeadComparison : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _comparing;
 
-    /// <param name="hsm">The id of this HSM.</param>
-    /// <param name="module">The module, which uses the cluster's store.</param>
     /// <param name="lost">The identity keys of the HSMs that a recovery has given up.</param>
     /// <param name="announce">Tells the clients of a recovery. It runs before each comparison.</param>
     /// <param name="isShared">Whether HSMs of other machines can use the store.</param>
-    /// <param name="clock">The clock for the pauses.</param>
-    /// <param name="logger">The log for comparisons that failed.</param>
     public HeadComparison(
         string hsm,
         HardwareIdentity identity,
@@ -58,7 +54,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         _guard = guard;
         _lost = lost;
         var began = clock.GetTimestamp();
-        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + Periods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
+        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + CountPeriods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 
         async Task AnnounceAndCompareAsync()
         {
@@ -67,16 +63,16 @@ internal sealed class HeadComparison : IAsyncDisposable
         }
 
         // The first period ends at once if there is something to announce.
-        ulong Periods() => isShared ? (ulong)((clock.GetElapsedTime(began) + (lost.Count > 0 ? Period - Interval : default)) / Period) : 0;
+        ulong CountPeriods() => isShared ? (ulong)((clock.GetElapsedTime(began) + (lost.Count > 0 ? Period - Interval : default)) / Period) : 0;
     }
 
     /// <summary>Answers the question of another HSM.</summary>
     /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
-        var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, hsm =>
-            KeyOf(hsm) ?? (_lost.TryGetValue(hsm, out var key) ? key : default(ReadOnlyMemory<byte>?))
-        );
+        ReadOnlyMemory<byte>? FindLostKey(string hsm) => _lost.TryGetValue(hsm, out var key) ? key : default(ReadOnlyMemory<byte>?);
+
+        var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, hsm => FindMemberKey(hsm) ?? FindLostKey(hsm));
 
         // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
         if (await _module.FindStoreTroubleAsync(cancel) is not null)
@@ -84,11 +80,11 @@ internal sealed class HeadComparison : IAsyncDisposable
             throw new IdentityException("the store can't be read now");
         }
 
-        var seen = new WitnessedHead(asked.From, asked.Head);
-        var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, _module.NewestId, _module.Lacks(seen)).Write(_identity);
-        if (KeyOf(asked.From) is not null)
+        var witnessed = new WitnessedHead(asked.From, asked.Head);
+        var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, _module.NewestId, _module.Lacks(witnessed)).Write(_identity);
+        if (FindMemberKey(asked.From) is not null)
         {
-            _guard.Check(seen);
+            _guard.Check(witnessed);
         }
 
         return answer;
@@ -103,14 +99,14 @@ internal sealed class HeadComparison : IAsyncDisposable
     /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
     /// <param name="written">Returns how often this HSM has written.</param>
     /// <param name="compare">Asks the other HSMs.</param>
-    /// <param name="clock">The clock for the pauses.</param>
     internal static async Task FollowAsync(Func<ulong> written, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
     {
-        for (var told = written(); ; )
+        var comparedAt = written();
+        while (true)
         {
             await Task.Delay(Interval, clock, stopping);
-            var now = written();
-            if (now == told)
+            var writes = written();
+            if (writes == comparedAt)
             {
                 continue;
             }
@@ -118,7 +114,7 @@ internal sealed class HeadComparison : IAsyncDisposable
             try
             {
                 await compare();
-                told = now;
+                comparedAt = writes;
             }
 #pragma warning disable CA1031 // Every exception must be caught here. Nothing awaits this loop before the HSM stops, and without it nobody would detect a fork.
             catch (Exception failed) when (!stopping.IsCancellationRequested)
@@ -144,17 +140,16 @@ internal sealed class HeadComparison : IAsyncDisposable
     // Returns whether the other HSM answered.
     private async Task<bool> CompareAsync(Member peer)
     {
-        if (
-            _module.Membership.Certificate is not { } certificate
-            || await new HeadQuestion(_hsm, _identity, _cluster).AskAsync(peer, certificate, _module.NewestId, _stopping.Token) is not { } answer
-        )
+        var certificate = _module.Membership.Certificate;
+        var question = new HeadQuestion(_hsm, _identity, _cluster);
+        if (certificate is null || await question.AskAsync(peer, certificate, _module.NewestId, _stopping.Token) is not { } answer)
         {
             return false;
         }
 
         // This HSM may just be behind, so it must read the store before it decides.
         var isRead = await _module.FindStoreTroubleAsync(_stopping.Token) is null;
-        if (isRead && KeyOf(peer.Hsm) is not null)
+        if (isRead && FindMemberKey(peer.Hsm) is not null)
         {
             _guard.Check(new(peer.Hsm, answer.Head));
         }
@@ -162,6 +157,6 @@ internal sealed class HeadComparison : IAsyncDisposable
         return isRead;
     }
 
-    private ReadOnlyMemory<byte>? KeyOf(string hsm) =>
+    private ReadOnlyMemory<byte>? FindMemberKey(string hsm) =>
         _module.Membership.Members.Where(member => member.Hsm == hsm).Select(member => (ReadOnlyMemory<byte>?)member.IdentityKey).FirstOrDefault();
 }

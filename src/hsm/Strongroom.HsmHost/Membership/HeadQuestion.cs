@@ -7,7 +7,6 @@ namespace Strongroom.HsmHost.Membership;
 /// <summary>Asks another HSM of the cluster for the newest head of the store that it has seen.</summary>
 internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, ClusterIdentity cluster)
 {
-    /// <summary>Asks the other HSM once.</summary>
     /// <param name="certificate">The cluster's certificate, by which this HSM recognises the other one.</param>
     /// <param name="head">The newest head that this HSM has seen. The other HSM stops if its store lacks it.</param>
     /// <returns>The answer. Null if the HSM does not answer, or if another program answers at its address.</returns>

@@ -1,5 +1,6 @@
 using System.Formats.Cbor;
 using Strongroom.Hsm.Membership;
+using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Membership;
 
@@ -19,50 +20,45 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     /// <summary>Stores the ids and identity keys of the members.</summary>
     public void Keep(IReadOnlyCollection<Member> members)
     {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(1 + (2 * members.Count));
-        writer.WriteInt32(Format);
-        foreach (var member in members)
+        var encoded = RecordCbor.Write(1 + (2 * members.Count), Format, writer =>
         {
-            writer.WriteTextString(member.Hsm);
-            writer.WriteByteString(member.IdentityKey.Span);
-        }
-
-        writer.WriteEndArray();
-        var encoded = writer.Encode();
-        if (!IsKept(encoded))
+            foreach (var member in members)
+            {
+                writer.WriteTextString(member.Hsm);
+                writer.WriteByteString(member.IdentityKey.Span);
+            }
+        });
+        if (!IsStored(encoded))
         {
             state.WriteSealed(root, Item, encoded);
         }
     }
 
     /// <summary>Returns the members in the store that this HSM can trust.</summary>
-    /// <param name="cluster">The cluster's id.</param>
-    /// <param name="own">The identity key of this HSM.</param>
+    /// <param name="ownKey">The identity key of this HSM.</param>
     /// <param name="stored">The members that the store contains.</param>
-    public IReadOnlyDictionary<string, Member> Trusted(string cluster, byte[] own, IReadOnlyCollection<Member> stored) =>
-        Signers(cluster, own, stored).Where(signer => stored.Contains(signer.Value)).ToDictionary();
+    public IReadOnlyDictionary<string, Member> Trusted(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored) =>
+        Signers(cluster, ownKey, stored).Where(signer => stored.Contains(signer.Value)).ToDictionary();
 
     /// <summary>
     /// Returns the HSMs whose signatures this HSM trusts, by id. These are the trusted members, and the known members that have left since.
     /// For those that have left, only the id and the identity key are known.
     /// </summary>
-    public IReadOnlyDictionary<string, Member> Signers(string cluster, byte[] own, IReadOnlyCollection<Member> stored)
+    public IReadOnlyDictionary<string, Member> Signers(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored)
     {
-        var known = Read(Item);
-        known[state.Hsm.Hsm] = own;
-        var trusted = known.ToDictionary(
-            one => one.Key,
-            one =>
-                stored.FirstOrDefault(member => member.Hsm == one.Key && member.IdentityKey.Span.SequenceEqual(one.Value))
-                ?? new Member(one.Key, one.Value, default, "", 0, "", default)
-        );
+        var keyByHsm = Read(Item);
+        keyByHsm[state.Hsm.Hsm] = ownKey;
+        var trusted = keyByHsm.ToDictionary(entry => entry.Key, entry => StoredOrFormer(entry.Key, entry.Value));
         while (stored.FirstOrDefault(member => !trusted.ContainsKey(member.Hsm) && IsEndorsed(member)) is { } next)
         {
             trusted.Add(next.Hsm, next);
         }
 
         return trusted;
+
+        Member StoredOrFormer(string hsm, byte[] identityKey) =>
+            stored.FirstOrDefault(member => member.Hsm == hsm && member.IdentityKey.Span.SequenceEqual(identityKey))
+            ?? new Member(hsm, identityKey, default, "", 0, "", default);
 
         bool IsEndorsed(Member member) =>
             trusted.TryGetValue(member.AdmittedBy, out var sponsor)
@@ -74,8 +70,8 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     {
         if (state.Has(Item))
         {
-            using var known = state.ReadSealed(root, Item);
-            state.WriteSealed(root, LostItem, known.Span);
+            using var encoded = state.ReadSealed(root, Item);
+            state.WriteSealed(root, LostItem, encoded.Span);
         }
     }
 
@@ -83,17 +79,12 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     public IReadOnlyDictionary<string, byte[]> ReadLost() => Read(LostItem);
 
     // The file is written only if it has changed, so that an HSM can start while its disk is full.
-    private bool IsKept(ReadOnlySpan<byte> encoded)
+    private bool IsStored(ReadOnlySpan<byte> encoded)
     {
         try
         {
-            if (!state.Has(Item))
-            {
-                return false;
-            }
-
-            using var kept = state.ReadSealed(root, Item);
-            return kept.Span.SequenceEqual(encoded);
+            using var stored = state.Has(Item) ? state.ReadSealed(root, Item) : null;
+            return stored is not null && stored.Span.SequenceEqual(encoded);
         }
         catch (StateException)
         {
@@ -103,10 +94,10 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
 
     private Dictionary<string, byte[]> Read(string name)
     {
-        var known = new Dictionary<string, byte[]>(StringComparer.Ordinal);
+        var keyByHsm = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         if (!state.Has(name))
         {
-            return known;
+            return keyByHsm;
         }
 
         using var item = state.ReadSealed(root, name);
@@ -121,10 +112,10 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
 
             for (var i = 0; i < count; i++)
             {
-                known[reader.ReadTextString()] = reader.ReadByteString();
+                keyByHsm[reader.ReadTextString()] = reader.ReadByteString();
             }
 
-            return known;
+            return keyByHsm;
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException)
         {

@@ -17,16 +17,16 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
         }
 
         // An HSM on a busy machine may not answer in time, so ask again before refusing.
-        if (await AnswersAsync(staying.Value, cancel) || await AnswersAsync(staying.Value, cancel))
+        if (await AnyAnswersAsync(staying.Value, cancel) || await AnyAnswersAsync(staying.Value, cancel))
         {
             return Outcome.Ok;
         }
 
-        var stays = await module.Membership.StayAsync(cancel);
-        return stays.IsOk ? Refusals.NoHsmAnswers : stays;
+        var stayed = await module.Membership.StayAsync(cancel);
+        return stayed.IsOk ? Refusals.NoHsmAnswers : stayed;
     }
 
-    private async Task<bool> AnswersAsync(IReadOnlyList<Member> staying, CancellationToken cancel)
+    private async Task<bool> AnyAnswersAsync(IReadOnlyList<Member> staying, CancellationToken cancel)
     {
         if (module.Membership.Certificate is not { Certificate.Length: > 0 } certificate)
         {

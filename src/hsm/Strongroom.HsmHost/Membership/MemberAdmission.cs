@@ -1,6 +1,6 @@
-using System.Formats.Cbor;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Requests;
+using Strongroom.Store;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Membership;
@@ -29,7 +29,6 @@ internal sealed record MemberAdmission(
     /// <summary>Returns the purpose for which the envelope is encrypted.</summary>
     public static string Purpose(string cluster, string hsm) => $"keys of {cluster} for {hsm}";
 
-    /// <summary>Writes and signs an admission.</summary>
     public static byte[] Write(
         HardwareIdentity identity,
         ClusterIdentity cluster,
@@ -39,38 +38,29 @@ internal sealed record MemberAdmission(
     )
     {
         using var keys = cluster.CopyKeys();
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteTextString(cluster.Cluster.Value);
-        writer.WriteTextString(member.Hsm);
-        writer.WriteByteString(KeyEnvelope.Seal(member.WrappingKey.Span, Purpose(cluster.Cluster.Value, member.Hsm), keys.Span));
-        writer.WriteUInt64(head.Position.Epoch);
-        writer.WriteUInt64(head.Position.Sequence);
-        Span<byte> hash = stackalloc byte[HeadHash.Length];
-        head.Hash.Write(hash);
-        writer.WriteByteString(hash);
-        writer.WriteTextString(identity.OwnerCertificate);
-        writer.WriteTextString(identity.ManufacturerCertificate);
-        writer.WriteTextString(roots.Owner);
-        writer.WriteTextString(roots.Manufacturer);
-        writer.WriteEndArray();
-        return SignedStatement.Write(identity, "admission", writer.Encode());
+        var content = RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteTextString(cluster.Cluster.Value);
+            writer.WriteTextString(member.Hsm);
+            writer.WriteByteString(KeyEnvelope.Seal(member.WrappingKey.Span, Purpose(cluster.Cluster.Value, member.Hsm), keys.Span));
+            writer.WriteUInt64(head.Position.Epoch);
+            writer.WriteUInt64(head.Position.Sequence);
+            Span<byte> hash = stackalloc byte[HeadHash.Length];
+            head.Hash.Write(hash);
+            writer.WriteByteString(hash);
+            writer.WriteTextString(identity.OwnerCertificate);
+            writer.WriteTextString(identity.ManufacturerCertificate);
+            writer.WriteTextString(roots.Owner);
+            writer.WriteTextString(roots.Manufacturer);
+        });
+        return SignedStatement.Write(identity, "admission", content);
     }
 
     /// <summary>Reads an admission, and checks that it comes from an HSM of the same hardware ceremony.</summary>
     /// <exception cref="IdentityException">It does not. The message says why.</exception>
-    public static MemberAdmission Read(ReadOnlyMemory<byte> bytes, HardwareIdentity own, DateTimeOffset now)
-    {
-        var (content, signature) = SignedStatement.Read(bytes);
-        try
+    public static MemberAdmission Read(ReadOnlyMemory<byte> bytes, HardwareIdentity own, DateTimeOffset now) =>
+        SignedStatement.Read(bytes, "admission", Fields, Format, (reader, content, signature) =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
-            {
-                throw new IdentityException("the admission has the format of another version");
-            }
-
             var admission = new MemberAdmission(
                 reader.ReadTextString(),
                 reader.ReadTextString(),
@@ -82,23 +72,11 @@ internal sealed record MemberAdmission(
                 reader.ReadTextString(),
                 reader.ReadTextString()
             );
-            var member = HardwareProof.Check(
-                own,
-                hsm: null,
-                admission.OwnerCertificate,
-                admission.ManufacturerCertificate,
-                admission.OwnerRoot,
-                admission.ManufacturerRoot,
-                now
-            );
-            SignedStatement.Require(member, "admission", content, signature);
+            var certificates = (admission.OwnerCertificate, admission.ManufacturerCertificate);
+            var memberKey = HardwareProof.Check(own, hsm: null, certificates, (admission.OwnerRoot, admission.ManufacturerRoot), now);
+            SignedStatement.Require(memberKey, "admission", content, signature);
             return admission;
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
-        {
-            throw new IdentityException($"the admission can't be read: {broken.Message}");
-        }
-    }
+        });
 
     private static HeadHash ReadHash(byte[] bytes) =>
         bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new IdentityException("the admission's head has the wrong length");

@@ -1,5 +1,5 @@
-using System.Formats.Cbor;
 using Strongroom.Hsm.Membership;
+using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Membership;
 
@@ -23,32 +23,27 @@ internal sealed record MemberApplication(
     private const int Format = 1;
     private const int Fields = 10;
 
-    /// <summary>Writes and signs the application of this HSM.</summary>
-    public static byte[] Write(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster, string zone)
+    public static byte[] Write(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster)
     {
         using var wrapping = MemberKey.Open(state, root);
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteTextString(cluster);
-        writer.WriteTextString(state.Hsm.Hsm);
-        writer.WriteByteString(wrapping.ReadPoint());
-        writer.WriteTextString(state.Hsm.Address);
-        writer.WriteInt32(state.Hsm.DataEndPoint.Port);
-        writer.WriteTextString(zone);
-        writer.WriteTextString(identity.OwnerCertificate);
-        writer.WriteTextString(identity.ManufacturerCertificate);
-        writer.WriteInt32(Member.NewestForm);
-        writer.WriteEndArray();
-        return SignedStatement.Write(identity, "application", writer.Encode());
+        var content = RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteTextString(cluster);
+            writer.WriteTextString(state.Hsm.Hsm);
+            writer.WriteByteString(wrapping.ReadPoint());
+            writer.WriteTextString(state.Hsm.Address);
+            writer.WriteInt32(state.Hsm.DataEndPoint.Port);
+            writer.WriteTextString(state.Hsm.Zone);
+            writer.WriteTextString(identity.OwnerCertificate);
+            writer.WriteTextString(identity.ManufacturerCertificate);
+            writer.WriteInt32(Member.NewestForm);
+        });
+        return SignedStatement.Write(identity, "application", content);
     }
 
     /// <summary>Reads an application, and checks which HSM made it.</summary>
-    /// <param name="bytes">The result of <see cref="Write"/>.</param>
     /// <param name="issued">The hardware certificates in PEM, if they were issued later. Null: use those in the application.</param>
-    /// <param name="own">The identity of the HSM that reads the application.</param>
     /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
-    /// <param name="now">The current time, to check whether the certificates are valid.</param>
     /// <returns>The application, and the public key of the applying HSM's identity.</returns>
     /// <exception cref="IdentityException">The application proves nothing. The message says why.</exception>
     public static (MemberApplication Application, byte[] IdentityKey) Read(
@@ -57,17 +52,8 @@ internal sealed record MemberApplication(
         HardwareIdentity own,
         (string Owner, string Manufacturer) roots,
         DateTimeOffset now
-    )
-    {
-        var (content, signature) = SignedStatement.Read(bytes);
-        try
+    ) => SignedStatement.Read(bytes, "application", Fields, Format, (reader, content, signature) =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
-            {
-                throw new IdentityException("the application has the format of another version");
-            }
-
             var application = new MemberApplication(
                 reader.ReadTextString(),
                 reader.ReadTextString(),
@@ -79,8 +65,8 @@ internal sealed record MemberApplication(
                 reader.ReadTextString(),
                 reader.ReadInt32()
             );
-            var (owner, manufacturer) = issued ?? (application.OwnerCertificate, application.ManufacturerCertificate);
-            var key = HardwareProof.Check(own, application.Hsm, owner, manufacturer, roots.Owner, roots.Manufacturer, now);
+            var certificates = issued ?? (application.OwnerCertificate, application.ManufacturerCertificate);
+            var key = HardwareProof.Check(own, application.Hsm, certificates, roots, now);
             SignedStatement.Require(key, "application", content, signature);
             if (!EvpKey.TryOpenEcPublic(EcCurve.P384, application.WrappingKey, out var wrapping))
             {
@@ -88,14 +74,8 @@ internal sealed record MemberApplication(
             }
             wrapping.Dispose();
             return (application, key);
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
-        {
-            throw new IdentityException($"the application can't be read: {broken.Message}");
-        }
-    }
+        });
 
-    /// <summary>Returns the member record for the applying HSM.</summary>
     public Member ToMember(byte[] identityKey, string admittedBy, DateTimeOffset now) =>
         new(Hsm, identityKey, WrappingKey, Address, Port, Zone, now) { AdmittedBy = admittedBy, RecordForm = RecordForm };
 }

@@ -15,16 +15,14 @@ internal static class MemberKey
     {
         if (!state.Has(Item))
         {
-            using var drawn = Generate();
-            state.WriteSealed(root, Item, drawn.Span);
+            using var newKey = Generate();
+            state.WriteSealed(root, Item, newKey.Span);
         }
 
         return Read(state, root, Item);
     }
 
-    public static bool Exists(StateDirectory state) => state.Has(Item);
-
-    public static bool WasReplaced(StateDirectory state) => Former(state).Any();
+    public static bool WasReplaced(StateDirectory state) => FormerItems(state).Any();
 
     /// <summary>Generates a new key pair. The present one is kept, because an older store that admins accept can still name it.</summary>
     /// <param name="write">Writes an item. All items must take effect together.</param>
@@ -32,15 +30,15 @@ internal static class MemberKey
     {
         using var key = Open(state, root);
         using var present = key.ToPkcs8();
-        using var drawn = Generate();
-        write(FormerItem(Former(state).Count() + 1), present.Span);
-        write(Item, drawn.Span);
+        using var newKey = Generate();
+        write(FormerItem(FormerItems(state).Count() + 1), present.Span);
+        write(Item, newKey.Span);
     }
 
     /// <summary>Opens an envelope for the present key pair or a former one. Returns null if it is for none of them.</summary>
     public static SecretBuffer? TryOpenEnvelope(StateDirectory state, RootKey root, string purpose, ReadOnlySpan<byte> envelope)
     {
-        foreach (var item in Former(state).Prepend(Item))
+        foreach (var item in FormerItems(state).Prepend(Item))
         {
             using var key = Read(state, root, item);
             if (KeyEnvelope.TryOpen(key, purpose, envelope) is { } content)
@@ -54,7 +52,7 @@ internal static class MemberKey
 
     private static string FormerItem(int number) => $"wrapping-key-{number}.sealed";
 
-    private static IEnumerable<string> Former(StateDirectory state) => Enumerable.Range(1, int.MaxValue).Select(FormerItem).TakeWhile(state.Has);
+    private static IEnumerable<string> FormerItems(StateDirectory state) => Enumerable.Range(1, int.MaxValue).Select(FormerItem).TakeWhile(state.Has);
 
     private static SecretBuffer Generate()
     {

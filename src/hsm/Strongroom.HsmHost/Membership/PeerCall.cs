@@ -25,10 +25,10 @@ internal static class PeerCall
     {
         try
         {
-            using var known = Pem.OneCertificate(certificate.Certificate, "the cluster's certificate");
-            using var own = cluster.TlsCertificate();
-            var ownChain = SslStreamCertificateContext.Create(own, cluster.Intermediates(), offline: true);
-            var client = new PeerClient(cluster.Cluster.Value, known.PublicKey.ExportSubjectPublicKeyInfo(), ownChain);
+            using var clusterCertificate = Pem.OneCertificate(certificate.Certificate, "the cluster's certificate");
+            using var ownCertificate = cluster.TlsCertificate();
+            var ownChain = SslStreamCertificateContext.Create(ownCertificate, cluster.Intermediates(), offline: true);
+            var client = new PeerClient(cluster.Cluster.Value, clusterCertificate.PublicKey.ExportSubjectPublicKeyInfo(), ownChain);
             return await client.AskAsync<TRequest, TReply>(new DnsEndPoint(peer.Address, peer.Port), request, cancel);
         }
         catch (Exception e) when (e is IdentityException or CryptographicException or CryptoException)

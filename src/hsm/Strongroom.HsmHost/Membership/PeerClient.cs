@@ -15,8 +15,8 @@ namespace Strongroom.HsmHost.Membership;
 /// </summary>
 /// <param name="cluster">The cluster's id. HSMs of other clusters are refused.</param>
 /// <param name="clusterKey">The SubjectPublicKeyInfo of the cluster's TLS key.</param>
-/// <param name="own">The certificate to present if the other HSM asks for one.</param>
-internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCertificateContext? own)
+/// <param name="ownCertificate">The certificate to present if the other HSM asks for one.</param>
+internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCertificateContext? ownCertificate)
 {
     private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
@@ -30,22 +30,14 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
         {
             await using var stream = await ConnectAsync(hsm, cancel);
             var calls = new Calls(stream, cancel);
-            if (!await AttachAsync(calls))
-            {
-                return null;
-            }
-
-            return await calls.SendAsync<TRequest, TReply>(request, AnswerWithin);
+            return await AttachAsync(calls) ? await calls.SendAsync<TRequest, TReply>(request, AnswerWithin) : null;
         }
-        catch (Exception e) when (IsFailureOfPeer(e))
+        catch (Exception e) when (e is SocketException or IOException or AuthenticationException or WireFormatException or OperationCanceledException)
         {
             cancel.ThrowIfCancellationRequested();
             return null;
         }
     }
-
-    private static bool IsFailureOfPeer(Exception e) =>
-        e is SocketException or IOException or AuthenticationException or WireFormatException or OperationCanceledException;
 
     private async Task<SslStream> ConnectAsync(DnsEndPoint hsm, CancellationToken cancel)
     {
@@ -61,7 +53,7 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
             TargetHost = cluster,
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
-            ClientCertificateContext = own,
+            ClientCertificateContext = ownCertificate,
             RemoteCertificateValidationCallback = (_, certificate, _, _) => HasClusterKey(certificate),
 
             // Without this policy, .NET would download certificates from URLs in the server's certificate.
@@ -99,14 +91,7 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
 
     private static byte[] SignChallenge(byte[] seed, HelloReply hello)
     {
-        byte[] message =
-        [
-            .. "strongroom attach v1\0"u8,
-            .. hello.Challenge.Span,
-            .. Encoding.UTF8.GetBytes(hello.Cluster),
-            0,
-            .. Encoding.UTF8.GetBytes(hello.Hsm),
-        ];
+        byte[] message = [.. "strongroom attach v1\0"u8, .. hello.Challenge.Span, .. Encoding.UTF8.GetBytes($"{hello.Cluster}\0{hello.Hsm}")];
         var signature = new byte[Ed25519.SignatureSize];
         Ed25519.Sign(seed, message, signature);
         return signature;
@@ -119,7 +104,7 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
         private readonly FrameReader _reader = new();
 
         // Each request repeats the position in the cluster's history from the previous reply.
-        private ReplyHead _last;
+        private ReplyHead _lastReply;
 
         /// <returns>Null if the HSM refuses the request.</returns>
         public async Task<TReply?> SendAsync<TRequest, TReply>(TRequest request, TimeSpan within)
@@ -128,18 +113,13 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(within);
-            var id = _last.Id + 1;
+            var id = _lastReply.Id + 1;
             var output = new FrameBuffer();
-            _writer.Request<TRequest, TReply>(output, id, _last.Epoch, _last.Sequence, request);
+            _writer.Request<TRequest, TReply>(output, id, _lastReply.Epoch, _lastReply.Sequence, request);
             await stream.WriteAsync(output.Written, deadline.Token);
 
-            _last = _reader.Reply(await ReadFrameAsync(deadline.Token));
-            if (_last.Id != id || _last.Rv != 0)
-            {
-                return null;
-            }
-
-            return _reader.Fields<TReply>();
+            _lastReply = _reader.Reply(await ReadFrameAsync(deadline.Token));
+            return _lastReply.Id == id && _lastReply.Rv == 0 ? _reader.Fields<TReply>() : null;
         }
 
         private async Task<byte[]> ReadFrameAsync(CancellationToken deadline)

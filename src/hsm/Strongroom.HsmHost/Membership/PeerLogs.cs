@@ -9,30 +9,27 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
     private static readonly TimeSpan AskAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromSeconds(10);
 
-    private volatile Answer? _last;
+    private volatile Answer? _lastAnswer;
 
     // 1 while the others are asked.
     private int _isAsking;
 
     private sealed record Answer(bool HasSpace, long At);
 
-    public static PeerLogs Of(string hsm, Module module, ClusterIdentity cluster, TimeProvider clock) =>
-        new(
-            () =>
-                module
-                    .Membership.Members.Where(member => member.Hsm != hsm)
-                    .Select(async peer =>
-                        module.Membership.Certificate is { } certificate
-                        && await PeerCall.AskAsync<GetHealthRequest, GetHealthReply>(cluster, peer, certificate, new(), CancellationToken.None)
-                            is { AuditFull: false, AuditFailing: false }
-                    ),
-            clock
-        );
+    public static PeerLogs Of(string hsm, Module module, ClusterIdentity cluster, TimeProvider clock)
+    {
+        return new(() => module.Membership.Members.Where(member => member.Hsm != hsm).Select(HasSpaceAsync), clock);
+
+        async Task<bool> HasSpaceAsync(Hsm.Membership.Member peer) =>
+            module.Membership.Certificate is { } certificate
+            && await PeerCall.AskAsync<GetHealthRequest, GetHealthReply>(cluster, peer, certificate, new(), CancellationToken.None)
+                is { AuditFull: false, AuditFailing: false };
+    }
 
     /// <summary>Never blocks. Without a recent answer it returns true, so that the client repeats its request until the answer has arrived.</summary>
     public bool MayHaveSpace()
     {
-        var last = _last;
+        var last = _lastAnswer;
         var age = last is null ? TimeSpan.MaxValue : clock.GetElapsedTime(last.At);
         if (age >= AskAfter && Interlocked.Exchange(ref _isAsking, 1) == 0)
         {
@@ -58,7 +55,7 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
         }
         finally
         {
-            _last = new(hasSpace, clock.GetTimestamp());
+            _lastAnswer = new(hasSpace, clock.GetTimestamp());
             Volatile.Write(ref _isAsking, 0);
         }
     }

@@ -9,13 +9,13 @@ internal sealed class PeerProviders(ClusterIdentity cluster, Module module)
     /// <summary>Returns why the setting must stay off, or null. The module checks this HSM and the cluster's mode itself.</summary>
     public async Task<Cause?> RefuseAsync(CancellationToken cancel)
     {
-        var own = module.Cluster.GetInfo();
-        if (own.Mode != ClusterMode.Fips || module.Cluster.RequiresFipsProvider || module.Membership.Certificate is not { } certificate)
+        var ownInfo = module.Cluster.GetInfo();
+        if (ownInfo.Mode != ClusterMode.Fips || module.Cluster.RequiresFipsProvider || module.Membership.Certificate is not { } certificate)
         {
             return null;
         }
 
-        foreach (var peer in module.Membership.Members.Where(member => member.Hsm != own.Hsm))
+        foreach (var peer in module.Membership.Members.Where(member => member.Hsm != ownInfo.Hsm))
         {
             var info = await PeerCall.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(cluster, peer, certificate, new(), cancel);
             if (info is not { } answer || answer.Hsm != peer.Hsm)

@@ -2,6 +2,7 @@ using System.Formats.Cbor;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
+using Strongroom.Store.Heads;
 using Module = Strongroom.Hsm.Module;
 
 namespace Strongroom.HsmHost.Membership;
@@ -30,7 +31,8 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     {
         var version = module.SharedRecords.Read().Version;
         var epoch = module.Position.Epoch;
-        if (version == 0 || module.Membership.WrittenForm < Form || (Verify(module.SharedRecords.Find(Record), above: 0) is { } known && known == (hsm, epoch)))
+        var canWrite = version != 0 && module.Membership.WrittenForm >= Form;
+        if (!canWrite || Verify(module.SharedRecords.Find(Record), above: 0) == (hsm, epoch))
         {
             return;
         }
@@ -59,28 +61,32 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     {
         var end = StartOfSealed(ticket.Span);
         var notice = end > 0 ? ticket[2..end] : default;
+        if (Verify(notice, above: module.Position.Epoch) is not (string survivor, ulong epoch))
+        {
+            return;
+        }
 
         // This HSM may just be behind, so it reads the store before it decides.
-        if (
-            Verify(notice, above: module.Position.Epoch) is (string survivor, ulong epoch)
-            && await module.FindStoreTroubleAsync(cancel) is null
-            && module.Newest.Position.Epoch < epoch
-        )
+        if (await module.FindStoreTroubleAsync(cancel) is not null || module.Newest.Position.Epoch >= epoch)
         {
-            try
-            {
-                anchor.Remember(new(epoch, 0), default);
-            }
-            finally
-            {
-                guard.Stop(
-                    new(survivor, new(new(epoch, 0), default)),
-                    $"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"
-                );
-            }
+            return;
+        }
+
+        var recovered = new HeadPosition(epoch, 0);
+        try
+        {
+            anchor.Remember(recovered, default);
+        }
+        finally
+        {
+            guard.Stop(
+                new(survivor, new(recovered, default)),
+                $"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"
+            );
         }
     }
 
+    // Skips the mark, the length and the notice, if the ticket begins with them.
     private static int StartOfSealed(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
 
     // Only a present member counts. Otherwise a client, or a machine that was removed, could stop the cluster.
@@ -96,10 +102,10 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
             var (content, signature) = SignedStatement.Read(notice);
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             reader.ReadStartArray();
-            var named = reader.ReadTextString();
+            var namedCluster = reader.ReadTextString();
             var hsm = reader.ReadTextString();
             var epoch = reader.ReadUInt64();
-            if (named != cluster || epoch <= above || module.Membership.Members.FirstOrDefault(member => member.Hsm == hsm) is not { } signer)
+            if (namedCluster != cluster || epoch <= above || module.Membership.Members.FirstOrDefault(member => member.Hsm == hsm) is not { } signer)
             {
                 return null;
             }

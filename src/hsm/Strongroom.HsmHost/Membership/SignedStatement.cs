@@ -35,6 +35,25 @@ internal static class SignedStatement
         }
     }
 
+    /// <summary>Reads a statement whose content is an array that begins with its format.</summary>
+    /// <param name="readAndVerify">Gets the reader after the format, the content and the signature. It must call <see cref="Require"/>.</param>
+    /// <exception cref="IdentityException">The statement has another format, or is damaged.</exception>
+    public static T Read<T>(ReadOnlyMemory<byte> bytes, string kind, int fields, int format, Func<CborReader, byte[], byte[], T> readAndVerify)
+    {
+        var (content, signature) = Read(bytes);
+        try
+        {
+            var reader = new CborReader(content, CborConformanceMode.Canonical);
+            return reader.ReadStartArray() == fields && reader.ReadInt32() == format
+                ? readAndVerify(reader, content, signature)
+                : throw new IdentityException($"the {kind} has the format of another version");
+        }
+        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
+        {
+            throw new IdentityException($"the {kind} can't be read: {broken.Message}");
+        }
+    }
+
     /// <exception cref="IdentityException">The signature was not made with this key.</exception>
     public static void Require(ReadOnlySpan<byte> identityKey, string kind, byte[] content, byte[] signature)
     {

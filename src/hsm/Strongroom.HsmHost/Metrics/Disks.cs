@@ -9,13 +9,13 @@ namespace Strongroom.HsmHost.Metrics;
 /// <param name="disks">The name of each disk in the metrics, and a directory on it.</param>
 internal sealed class Disks(TimeProvider clock, params (string Name, string Path)[] disks)
 {
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private Task<string[]> _asked = Task.FromResult<string[]>([]); // Guarded by _lock, like the next two fields.
-    private string[] _known = [];
-    private long? _when;
+    private Task<string[]> _checking = Task.FromResult<string[]>([]); // Guarded by _lock, like the next two fields.
+    private string[] _lastResult = [];
+    private long? _checkedAt;
 
     /// <summary>The name and the directory of each disk.</summary>
     public IReadOnlyList<(string Name, string Path)> All => disks;
@@ -23,26 +23,28 @@ internal sealed class Disks(TimeProvider clock, params (string Name, string Path
     /// <summary>Returns the names of the disks that are full.</summary>
     public IReadOnlyList<string> Full()
     {
-        Task<string[]> asked;
+        Task<string[]> checking;
         lock (_lock)
         {
-            if (_asked.IsCompletedSuccessfully && (_when is not { } when || clock.GetElapsedTime(when) > Fresh))
+            var isFresh = _checkedAt is { } at && clock.GetElapsedTime(at) <= FreshFor;
+            if (_checking.IsCompletedSuccessfully && !isFresh)
             {
-                _when = clock.GetTimestamp();
-                _asked = Task.Run(Ask);
+                _checkedAt = clock.GetTimestamp();
+                _checking = Task.Run(FindFull);
             }
 
-            asked = _asked;
+            checking = _checking;
         }
 
-        var isThere = asked.Wait(MaxWait);
+        var isInTime = checking.Wait(MaxWait);
         lock (_lock)
         {
-            return isThere ? _known = asked.Result : _known;
+            _lastResult = isInTime ? checking.Result : _lastResult;
+            return _lastResult;
         }
     }
 
-    private string[] Ask() => [.. disks.Where(disk => IsFull(disk.Path)).Select(disk => disk.Name)];
+    private string[] FindFull() => [.. disks.Where(disk => IsFull(disk.Path)).Select(disk => disk.Name)];
 
     private static bool IsFull(string path)
     {

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Metrics;
@@ -14,36 +13,25 @@ internal static class HostReadings
     {
         foreach (var first in certificates.GroupBy(expiry => expiry.Name).Select(expiries => expiries.MinBy(expiry => expiry.NotAfter)!))
         {
-            yield return new Counter(
-                $"strongroom_certificate_expiry_timestamp_seconds{{certificate=\"{first.Name}\"}}",
-                (ulong)Math.Max(0, first.NotAfter.ToUnixTimeSeconds()),
-                IsGauge: true
-            );
-            yield return new Counter(
-                $"strongroom_certificate_expiry_warning_seconds{{certificate=\"{first.Name}\"}}",
-                (ulong)TimeSpan.FromDays(first.Warning(now)).TotalSeconds,
-                IsGauge: true
-            );
+            var label = $"{{certificate=\"{first.Name}\"}}";
+            var notAfter = (ulong)Math.Max(0, first.NotAfter.ToUnixTimeSeconds());
+            var warning = (ulong)TimeSpan.FromDays(first.Warning(now)).TotalSeconds;
+            yield return new($"strongroom_certificate_expiry_timestamp_seconds{label}", notAfter, IsGauge: true);
+            yield return new($"strongroom_certificate_expiry_warning_seconds{label}", warning, IsGauge: true);
         }
     }
 
     /// <summary>Returns the free space of the disks. A disk that can't be read has no line.</summary>
-    public static IEnumerable<Counter> Room(Disks disks)
-    {
-        foreach (var (name, path) in disks.All)
-        {
-            if (Free(path) is { } free)
-            {
-                yield return new Counter(string.Create(CultureInfo.InvariantCulture, $"strongroom_disk_free_bytes{{disk=\"{name}\"}}"), free, IsGauge: true);
-            }
-        }
-    }
+    public static IEnumerable<Counter> Room(Disks disks) =>
+        from disk in disks.All
+        let free = FindFreeBytes(disk.Path)
+        where free is not null
+        select new Counter($"strongroom_disk_free_bytes{{disk=\"{disk.Name}\"}}", free.Value, IsGauge: true);
 
-    /// <summary>Returns whether each disk is full.</summary>
     public static IEnumerable<Counter> Fullness(Disks disks, IReadOnlyList<string> full) =>
         disks.All.Select(disk => new Counter($"strongroom_disk_full{{disk=\"{disk.Name}\"}}", full.Contains(disk.Name) ? 1UL : 0UL, IsGauge: true));
 
-    private static ulong? Free(string path)
+    private static ulong? FindFreeBytes(string path)
     {
         try
         {

@@ -9,17 +9,30 @@ namespace Strongroom.HsmHost.Metrics;
 /// <summary>Collects the metrics of an HSM, for /metrics and for <c>strongroom status</c>.</summary>
 internal sealed class MetricsCollector(StateDirectory directory, ListenerCounters listener, Disks disks, TimeProvider clock)
 {
-    /// <summary>Returns the text of /metrics.</summary>
     /// <param name="cluster">The cluster. Null if there is none yet.</param>
     /// <param name="identity">The identity of the HSM. Null while the HSM is sealed.</param>
     /// <param name="receivers">The receivers of the audit log. Null without a cluster.</param>
     public async Task<string> TextAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
     {
         // Read the store first, so that the metrics after it include its newest record.
-        Counter[] store = cluster is null
-            ? []
-            : [new("strongroom_store_away", await cluster.Module.FindStoreTroubleAsync(cancel) is null ? 0UL : 1UL, IsGauge: true)];
-        return Text(state, cluster, identity, receivers, store);
+        var isStoreAway = cluster is not null && await cluster.Module.FindStoreTroubleAsync(cancel) is not null;
+        var labels = $"cluster=\"{cluster?.Identity.Cluster.Value}\",hsm=\"{directory.Hsm.Hsm}\",zone=\"{directory.Hsm.Zone}\",version=\"{Product.Version}\"";
+        Counter[] all =
+        [
+            new($"strongroom_info{{{labels}}}", 1, IsGauge: true),
+            IsUp(state),
+            new("strongroom_sealed", state == HsmState.Sealed ? 1UL : 0UL, IsGauge: true),
+            new("strongroom_failed", state == HsmState.Failed ? 1UL : 0UL, IsGauge: true),
+            .. Gauge("strongroom_store_away", cluster is null ? null : Convert.ToUInt64(isStoreAway)),
+            LastBackup(),
+            .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
+            .. HostReadings.Room(disks),
+            .. HostReadings.Fullness(disks, disks.Full()),
+            .. cluster?.Module.ReadMetrics() ?? [],
+            .. receivers?.Read() ?? [],
+            .. listener.Read(),
+        ];
+        return MetricsText.Render(all, cluster?.Module.ReadLatencies() ?? [], MetricsHelp.Of);
     }
 
     /// <summary>Returns the metrics that DescribeHsm and <c>strongroom status --json</c> show.</summary>
@@ -51,36 +64,12 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
         ];
 
         // The operations come last, because only they can be too many for the reply.
-        return all.OrderBy(one => one.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)).Take(256);
+        return all.OrderBy(counter => counter.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)).Take(256);
     }
 
-    private static Counter[] Gauge(string name, ulong? value) => value is { } known ? [new(name, known, IsGauge: true)] : [];
+    private static Counter[] Gauge(string name, ulong? value) => value is { } number ? [new(name, number, IsGauge: true)] : [];
 
     private static Counter[] Flag(string name, bool isSet) => isSet ? Gauge(name, 1) : [];
-
-    private string Text(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, Counter[] store) =>
-        MetricsText.Render(
-            [
-                new(
-                    $"strongroom_info{{cluster=\"{cluster?.Identity.Cluster.Value}\",hsm=\"{directory.Hsm.Hsm}\",zone=\"{directory.Hsm.Zone}\",version=\"{Product.Version}\"}}",
-                    1,
-                    IsGauge: true
-                ),
-                IsUp(state),
-                new("strongroom_sealed", state == HsmState.Sealed ? 1UL : 0UL, IsGauge: true),
-                new("strongroom_failed", state == HsmState.Failed ? 1UL : 0UL, IsGauge: true),
-                .. store,
-                LastBackup(),
-                .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
-                .. HostReadings.Room(disks),
-                .. HostReadings.Fullness(disks, disks.Full()),
-                .. cluster?.Module.ReadMetrics() ?? [],
-                .. receivers?.Read() ?? [],
-                .. listener.Read(),
-            ],
-            cluster?.Module.ReadLatencies() ?? [],
-            MetricsHelp.Of
-        );
 
     private Counter LastBackup() =>
         new("strongroom_last_backup_timestamp_seconds", (ulong)ClusterBackups.LastMade(directory).ToUnixTimeSeconds(), IsGauge: true);

@@ -24,7 +24,6 @@ internal sealed class MetricsListener : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _serving;
 
-    /// <summary>Starts to serve.</summary>
     /// <param name="open">Limits the connections. A connection is idle until its request has arrived.</param>
     /// <param name="read">Returns the text, see <see cref="Strongroom.Metrics.MetricsText"/>.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
@@ -57,15 +56,16 @@ internal sealed class MetricsListener : IAsyncDisposable
     private static async Task<string> ReadRequestLineAsync(Stream stream, CancellationToken cancel)
     {
         var request = new byte[MaxRequestLength];
-        for (var length = 0; length < request.Length; )
+        var length = 0;
+        while (length < request.Length)
         {
-            var more = await stream.ReadAsync(request.AsMemory(length), cancel);
-            if (more == 0)
+            var received = await stream.ReadAsync(request.AsMemory(length), cancel);
+            if (received == 0)
             {
                 break;
             }
 
-            length += more;
+            length += received;
             if (request.AsSpan().IndexOf("\n\r\n"u8) >= 0 || request.AsSpan().IndexOf("\n\n"u8) >= 0)
             {
                 return Encoding.Latin1.GetString(request, 0, request.AsSpan().IndexOfAny("\r\n"u8));

@@ -9,39 +9,35 @@ internal static class AuditReading
     public static async ValueTask<Outcome<ListAuditReply>> ListAsync(Exchange exchange, ListAuditRequest request, CancellationToken cancel)
     {
         var listed = await exchange.Module.Audit.ListAsync(exchange.Caller, (uint)Math.Min(request.After, uint.MaxValue), cancel);
-        return listed.IsOk
-            ? new ListAuditReply(
-                listed.Value.Newest.Cluster,
-                listed.Value.Newest.Hsm,
-                listed.Value.Newest.ToJson(),
-                listed.Value.Certificates,
-                [.. listed.Value.Segments.Select(Describe)],
-                listed.Value.More
-            )
-            : listed.Cause;
+        return listed.Map(log => new ListAuditReply(
+            log.Newest.Cluster,
+            log.Newest.Hsm,
+            log.Newest.ToJson(),
+            log.Certificates,
+            [.. log.Segments.Select(Describe)],
+            log.More
+        ));
     }
 
-    public static ValueTask<Outcome<ReadAuditReply>> ReadAsync(Exchange exchange, ReadAuditRequest request, CancellationToken cancel)
+    public static Outcome<ReadAuditReply> Read(Exchange exchange, ReadAuditRequest request)
     {
         var read = request is { Segment: <= uint.MaxValue, Offset: <= long.MaxValue }
             ? exchange.Module.Audit.Read(exchange.Caller, (uint)request.Segment, request.Compressed, (long)request.Offset)
             : Refusals.AuditSegmentGone;
-        return ValueTask.FromResult(read.IsOk ? new ReadAuditReply(read.Value.Data, read.Value.IsFinished) : (Outcome<ReadAuditReply>)read.Cause);
+        return read.Map(part => new ReadAuditReply(part.Data, part.IsFinished));
     }
 
-    public static ValueTask<Outcome<ListFormerHsmsReply>> ListFormerAsync(Exchange exchange, ListFormerHsmsRequest request, CancellationToken cancel)
+    public static Outcome<ListFormerHsmsReply> ListFormer(Exchange exchange, ListFormerHsmsRequest request)
     {
         const int PageSize = 256;
         var former = exchange.Module.Audit.ListFormerHsms(exchange.Caller);
         if (!former.IsOk)
         {
-            return ValueTask.FromResult<Outcome<ListFormerHsmsReply>>(former.Cause);
+            return former.Cause;
         }
 
-        var page = former.Value.Where(one => string.CompareOrdinal(one.Hsm, request.After) > 0).Take(PageSize);
-        return ValueTask.FromResult<Outcome<ListFormerHsmsReply>>(
-            new ListFormerHsmsReply([.. page.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))])
-        );
+        var page = former.Value.Where(hsm => string.CompareOrdinal(hsm.Hsm, request.After) > 0).Take(PageSize);
+        return new ListFormerHsmsReply([.. page.Select(hsm => new WireFormerHsm(hsm.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(hsm.Left))))]);
     }
 
     private static WireAuditSegment Describe(AuditSegment segment) =>

@@ -7,7 +7,7 @@ internal static class Certificates
 {
     private const int MaxCauseLength = 250;
 
-    public static ValueTask<Outcome<AttestKeyReply>> AttestAsync(Exchange exchange, AttestKeyRequest request, CancellationToken cancel)
+    public static Outcome<AttestKeyReply> Attest(Exchange exchange, AttestKeyRequest request)
     {
         var vouching = exchange.Peer.Hsm.Vouching;
         var statement = exchange.Module.Keys.WriteStatement(
@@ -17,17 +17,13 @@ internal static class Certificates
             (request.Nonce ?? default).Span,
             Product.Version
         );
-        return ValueTask.FromResult(
-            statement.IsOk
-                ? new AttestKeyReply(
-                    statement.Value,
-                    vouching.SignAsHsm(statement.Value),
-                    vouching.HsmCertificates,
-                    vouching.SignAsCluster(statement.Value),
-                    vouching.ClusterCertificate
-                )
-                : (Outcome<AttestKeyReply>)statement.Cause
-        );
+        return statement.Map(bytes => new AttestKeyReply(
+            bytes,
+            vouching.SignAsHsm(bytes),
+            vouching.HsmCertificates,
+            vouching.SignAsCluster(bytes),
+            vouching.ClusterCertificate
+        ));
     }
 
     public static Outcome<GetClusterTrustReply> GetTrust(Exchange exchange, GetClusterTrustRequest request)
@@ -43,27 +39,21 @@ internal static class Certificates
     public static async ValueTask<Outcome<RequestNextKeyReply>> RequestNextKeyAsync(Exchange exchange, RequestNextKeyRequest request, CancellationToken cancel)
     {
         var reply = default(RequestNextKeyReply);
-        var done = await exchange.Module.Cluster.RequestNextKeyAsync(exchange.Caller, async mandate =>
+        var outcome = await exchange.Module.Cluster.RequestNextKeyAsync(exchange.Caller, async mandate =>
         {
-            var drawn = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel);
-            reply = drawn.IsOk ? new RequestNextKeyReply(drawn.Value.Request, drawn.Value.KeySha256) : default;
-            return drawn.WithoutValue();
+            var nextKey = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel);
+            reply = nextKey.IsOk ? new RequestNextKeyReply(nextKey.Value.Request, nextKey.Value.KeySha256) : default;
+            return nextKey.WithoutValue();
         });
-        return done.IsOk ? reply : done.Cause;
+        return outcome.IsOk ? reply : outcome.Cause;
     }
 
-    public static async ValueTask<Outcome<InstallCertificateReply>> InstallAsync(
-        Exchange exchange,
-        InstallCertificateRequest request,
-        CancellationToken cancel
-    ) =>
-        (
-            await exchange.Module.Cluster.RenewCertificateAsync(
-                exchange.Caller,
-                () => CertificateNames.WithHash($"{request.Certificate}\n{request.TrustAnchor}"),
-                mandate => RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
-            )
-        ).With(new InstallCertificateReply());
+    public static ValueTask<Outcome> InstallAsync(Exchange exchange, InstallCertificateRequest request, CancellationToken cancel) =>
+        exchange.Module.Cluster.RenewCertificateAsync(
+            exchange.Caller,
+            () => CertificateNames.WithHash($"{request.Certificate}\n{request.TrustAnchor}"),
+            mandate => RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
+        );
 
     /// <summary>Installs a certificate. The cause of a refusal is not a constant, because a certificate can be wrong in many ways.</summary>
     public static async ValueTask<Outcome> RenewAsync(Vouching vouching, Mandate mandate, string certificate, string trustAnchor, CancellationToken cancel)

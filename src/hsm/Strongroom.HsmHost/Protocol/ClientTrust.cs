@@ -31,21 +31,21 @@ internal sealed class ClientTrust : IDisposable
 
     public bool AsksForCertificate => _module.Mtls.HasAnchors;
 
-    /// <param name="sent">The certificates of the handshake in DER. The client's own is the first.</param>
+    /// <param name="sentCertificates">The certificates of the handshake in DER. The client's own is the first.</param>
     /// <param name="clusterKey">The SubjectPublicKeyInfo of the cluster's certificate.</param>
     /// <exception cref="TlsException">The client is refused.</exception>
-    public ClientIdentity Identify(byte[][] sent, ReadOnlySpan<byte> clusterKey)
+    public ClientIdentity Identify(byte[][] sentCertificates, ReadOnlySpan<byte> clusterKey)
     {
         var client = default(ClientIdentity);
         var faults = new List<(bool IsOfOtherCa, string Text)>();
         var certificates = new X509Certificate2Collection();
         try
         {
-            Array.ForEach(sent, encoded => certificates.Add(X509CertificateLoader.LoadCertificate(encoded)));
-            if (certificates is [var own, ..])
+            Array.ForEach(sentCertificates, encoded => certificates.Add(X509CertificateLoader.LoadCertificate(encoded)));
+            if (certificates is [var leaf, ..])
             {
-                var anchor = _module.Mtls.Anchors.FirstOrDefault(anchor => Holds(own, certificates, anchor, faults));
-                client = new(anchor, IsHsm: anchor is null && clusterKey.SequenceEqual(own.PublicKey.ExportSubjectPublicKeyInfo()));
+                var anchor = _module.Mtls.Anchors.FirstOrDefault(anchor => IsValidUnder(leaf, certificates, anchor, faults));
+                client = new(anchor, IsHsm: anchor is null && clusterKey.SequenceEqual(leaf.PublicKey.ExportSubjectPublicKeyInfo()));
             }
         }
         catch (CryptographicException)
@@ -57,11 +57,13 @@ internal sealed class ClientTrust : IDisposable
             certificates.ToList().ForEach(certificate => certificate.Dispose());
         }
 
-        return client.Anchor is not null || client.IsHsm || !_module.Mtls.IsEnforced
-            ? client
-            : throw new TlsException(
-                faults.OrderBy(fault => fault.IsOfOtherCa).FirstOrDefault().Text ?? "the cluster enforces mTLS, and the client sent no certificate"
-            );
+        if (client.Anchor is not null || client.IsHsm || !_module.Mtls.IsEnforced)
+        {
+            return client;
+        }
+
+        var likeliestFault = faults.OrderBy(fault => fault.IsOfOtherCa).FirstOrDefault().Text;
+        throw new TlsException(likeliestFault ?? "the cluster enforces mTLS, and the client sent no certificate");
     }
 
     /// <summary>
@@ -75,7 +77,7 @@ internal sealed class ClientTrust : IDisposable
             _open.Add(connection);
         }
 
-        Review(connection);
+        EndIfRefused(connection);
     }
 
     public void Remove(DataConnection connection)
@@ -94,7 +96,7 @@ internal sealed class ClientTrust : IDisposable
 
     // Checks the path as in RFC 5280 6.1, for client authentication. The path must contain the first certificate of the trust anchor, which
     // is the issuing CA. If the check fails, the reason is added to the faults.
-    private bool Holds(
+    private bool IsValidUnder(
         X509Certificate2 certificate,
         X509Certificate2Collection intermediates,
         ClientTrustAnchor anchor,
@@ -141,23 +143,23 @@ internal sealed class ClientTrust : IDisposable
                 open = [.. _open];
             }
 
-            Array.ForEach(open, Review);
+            Array.ForEach(open, EndIfRefused);
         });
 
-    private void Review(DataConnection connection)
+    private void EndIfRefused(DataConnection connection)
     {
         var anchor = connection.ClientAnchor;
         if (connection.HasMoved && !_module.Cluster.AllowsLocalSocket)
         {
             connection.End(LocalSockets.Forbidden.Text);
         }
-        else if (anchor is not null ? !_module.Mtls.Anchors.Contains(anchor) : _module.Mtls.IsEnforced && !connection.IsHsm)
+        else if (anchor is not null && !_module.Mtls.Anchors.Contains(anchor))
         {
-            connection.End(
-                anchor is not null
-                    ? "its client's trust anchor was deregistered"
-                    : "the cluster enforces mTLS, and the client presented no certificate under a registered trust anchor"
-            );
+            connection.End("its client's trust anchor was deregistered");
+        }
+        else if (anchor is null && _module.Mtls.IsEnforced && !connection.IsHsm)
+        {
+            connection.End("the cluster enforces mTLS, and the client presented no certificate under a registered trust anchor");
         }
     }
 }

@@ -17,11 +17,8 @@ internal static class ClusterRotation
         return begun.IsOk ? new EndLoginsReply(begun.Value) : begun.Cause;
     }
 
-    public static async ValueTask<Outcome<ScheduleClusterRotationReply>> ScheduleAsync(
-        Exchange exchange,
-        ScheduleClusterRotationRequest request,
-        CancellationToken cancel
-    ) => (await exchange.Module.Rotation.ScheduleAsync(exchange.Caller, request.Days, cancel)).With(new ScheduleClusterRotationReply());
+    public static ValueTask<Outcome> ScheduleAsync(Exchange exchange, ScheduleClusterRotationRequest request, CancellationToken cancel) =>
+        exchange.Module.Rotation.ScheduleAsync(exchange.Caller, request.Days, cancel);
 
     public static Outcome<GetClusterRotationReply> Get(Exchange exchange, GetClusterRotationRequest request)
     {

@@ -40,7 +40,8 @@ internal sealed class ComputePool
         {
             if (!_queues.TryGetValue(name, out var queue))
             {
-                _queues.Add(name, queue = new());
+                queue = new();
+                _queues.Add(name, queue);
                 _turns.Enqueue(name);
             }
 
@@ -77,7 +78,8 @@ internal sealed class ComputePool
     {
         while (true)
         {
-            Take()();
+            var work = Take();
+            work();
         }
     }
 

@@ -25,7 +25,6 @@ internal sealed class DeferredRequests(
     /// <summary>Completes when one of the requests has ended, or at once if there are none.</summary>
     public Task NextEndAsync() => _outstanding.NextGiveAsync();
 
-    /// <summary>Completes when all requests have ended.</summary>
     public Task AllEndedAsync() => _outstanding.AllGivenAsync();
 
     /// <summary>Starts to serve a request.</summary>
@@ -115,7 +114,8 @@ internal sealed class DeferredRequests(
     private async ValueTask<bool> IsFirstAttemptAsync(ServedFunction function, byte[] frame, Exchange exchange)
     {
         exchange.Start(frame);
-        return !function.IsDeferred || function.KeepingOf(exchange) is not { } keeping || await Repeats.BeginAsync(exchange, keeping, stopping);
+        var keeping = function.IsDeferred ? function.KeepingOf(exchange) : null;
+        return keeping is null || await Repeats.BeginAsync(exchange, keeping.Value, stopping);
     }
 
     private async ValueTask CatchUpAndServeAsync(ServedFunction function, byte[] frame, Exchange exchange)
@@ -130,19 +130,19 @@ internal sealed class DeferredRequests(
 
         exchange.Start(frame);
         exchange.HasCaughtUp = true;
-        var seen = new Position(exchange.Head.Epoch, exchange.Head.Sequence);
-        var catchUp = hsm.Module.CatchUpAsync(seen, stopping);
+        var clientPosition = new Position(exchange.Head.Epoch, exchange.Head.Sequence);
+        var catchUp = hsm.Module.CatchUpAsync(clientPosition, stopping);
 
         // An await would leave the thread for key pairs.
         var hasCaughtUp = generatesRsa ? catchUp.AsTask().GetAwaiter().GetResult() : await catchUp;
-        if (!hasCaughtUp && !function.IsFromAnyView && !(function.IsListing && hsm.Module.IsCurrent(seen)))
+        var mayServe = hasCaughtUp || function.IsFromAnyView || (function.IsListing && hsm.Module.IsCurrent(clientPosition));
+        if (!mayServe)
         {
             exchange.Refuse(Redirection.Behind);
+            return;
         }
-        else
-        {
-            await function.ServeAsync(exchange, stopping);
-        }
+
+        await function.ServeAsync(exchange, stopping);
     }
 
     // Runs on a thread of the pool. Returns whether the reply may report events other than uses of keys.

@@ -25,25 +25,21 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <summary>The client and the HSM of this connection.</summary>
     public Peer Peer { get; } = peer;
 
-    /// <summary>The module of the HSM.</summary>
     public Module Module => Peer.Module;
 
     /// <summary>The application's instance. Throws an exception before Attach.</summary>
     public CallingInstance Caller => Peer.Caller ?? throw new WireFormatException($"{Head.Function} before Attach");
 
-    /// <summary>Reads the request.</summary>
     public FrameReader Reader { get; } = new();
 
     /// <summary>A buffer for the module's output, whose length is not known in advance. It is cleared after each request.</summary>
     public FrameBuffer Scratch { get; } = new();
 
-    /// <summary>The head of the request.</summary>
     public RequestHead Head { get; private set; }
 
     /// <summary>The request's id if the client may repeat parts and changes of PINs, which it does from version 3 on. Otherwise 0.</summary>
     public ulong RepeatableId => Peer.Version >= 3 ? Head.Id : 0;
 
-    /// <summary>Receives the reply.</summary>
     public IBufferWriter<byte> Output => output;
 
     /// <summary>The unsent replies in <see cref="Output"/>.</summary>
@@ -66,7 +62,6 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 
     private static FrameWriter Writer => _writerOfThread ??= new();
 
-    /// <summary>Starts with a new request.</summary>
     /// <exception cref="WireFormatException">The frame is not a request.</exception>
     public void Start(ReadOnlyMemory<byte> frame)
     {
@@ -89,15 +84,22 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     public bool LeavesLoop() => MustCatchUp = !HasCaughtUp;
 
     /// <summary>Whether a request must wait for the <see cref="ComputePool"/>, because work with this key is slow.</summary>
-    public bool Computes(ulong key) => (SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null) is not null;
+    public bool Computes(ulong key)
+    {
+        SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null;
+        return SlowKey is not null;
+    }
 
     /// <summary>Whether a request with an asymmetric KMS key must wait for the <see cref="ComputePool"/>.</summary>
-    public bool Computes(string kmsKey) => (SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal)) is not null;
+    public bool Computes(string kmsKey)
+    {
+        SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal);
+        return SlowKey is not null;
+    }
 
     /// <summary>Adds parts of the reply that must be cleared after the reply is written.</summary>
     public void ClearAfterwards(IEnumerable<ReadOnlyMemory<byte>> secrets) => _secrets.AddRange(secrets);
 
-    /// <summary>Writes the reply.</summary>
     public void Answer<TReply>(in Outcome<TReply> outcome)
         where TReply : IWireFields<TReply>
     {
@@ -120,7 +122,6 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
         _secrets.Clear();
     }
 
-    /// <summary>Writes a refusal.</summary>
     public void Refuse(Cause cause) => Refuse(cause, Module.Shown);
 
     /// <summary>Refuses a request that failed because of an unexpected exception.</summary>
@@ -128,15 +129,9 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 
     private void Refuse(Cause cause, Position position)
     {
-        Peer.Counters.CountRefusal();
+        Peer.Hsm.Counters.CountRefusal();
         cause = Peer.Hsm.Redirection.Apply(cause, Head.Function, Peer.Version, Peer.Caller, Head.Id);
-        Writer.Refusal(
-            output,
-            Head.Id,
-            (ulong)cause.Rv,
-            position.Epoch,
-            position.Sequence,
-            (Peer.Caller is { } caller ? Module.Logins.Explain(caller, cause) : cause).ToString()
-        );
+        var explained = Peer.Caller is { } caller ? Module.Logins.Explain(caller, cause) : cause;
+        Writer.Refusal(output, Head.Id, (ulong)cause.Rv, position.Epoch, position.Sequence, explained.ToString());
     }
 }

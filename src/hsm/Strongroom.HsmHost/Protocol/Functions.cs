@@ -36,7 +36,7 @@ internal static class Functions
         Immediate<PrefetchAttributesRequest, PrefetchAttributesReply>(Objects.Prefetch),
         Deferred<SetAttributesRequest, SetAttributesReply>(Objects.SetAttributesAsync),
         Immediate<FindObjectsRequest, FindObjectsReply>(Objects.Find, (exchange, _) => exchange.AwaitsAll()),
-        Deferred<SearchKeysRequest, SearchKeysReply>(KeySearches.SearchAsync),
+        Deferred<SearchKeysRequest, SearchKeysReply>(KeySearches.Search),
         Immediate<GetObjectSizeRequest, GetObjectSizeReply>(Objects.GetSize, (exchange, request) => exchange.Awaits(request.Handle)),
         Deferred<GenerateKeyRequest, GenerateKeyReply>(Keys.GenerateAsync),
         Deferred<GenerateKeyPairRequest, GenerateKeyPairReply>(Keys.GeneratePairAsync, request => IsRsa(request.Mechanism)),
@@ -71,8 +71,8 @@ internal static class Functions
         Deferred<DeleteKeyOwnerRequest, DeleteKeyOwnerReply>(Users.DeleteOwnerAsync),
         Deferred<ChangePasswordRequest, ChangePasswordReply>(Users.ChangePasswordAsync),
         Deferred<ReplacePasswordRequest, ReplacePasswordReply>(Users.ReplacePasswordAsync),
-        Deferred<DescribeUserRequest, DescribeUserReply>(Users.DescribeAsync),
-        Deferred<PrepareAdminRequest, PrepareAdminReply>(Users.PrepareAdminAsync),
+        Deferred<DescribeUserRequest, DescribeUserReply>(Users.Describe),
+        Deferred<PrepareAdminRequest, PrepareAdminReply>(Users.PrepareAdmin),
         Deferred<CreateAdminRequest, CreateAdminReply>(Users.CreateAdminAsync),
         Listing<ListUsersRequest, ListUsersReply>(Users.List),
         Immediate<GetClusterInfoRequest, GetClusterInfoReply>(Users.GetClusterInfo).FromAnyView(),
@@ -85,11 +85,11 @@ internal static class Functions
         Deferred<GetQuoteRequest, GetQuoteReply>(Quotes.GetAsync).FromAnyView(),
         Deferred<GetTpmCertificateRequest, GetTpmCertificateReply>(Quotes.GetCertificateAsync),
         Deferred<OpenTpmChallengeRequest, OpenTpmChallengeReply>(Quotes.OpenChallengeAsync),
-        Deferred<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(Zeroizing.RunAsync),
+        Deferred<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(ZeroizeAsync),
         Immediate<GetStoreMembersRequest, GetStoreMembersReply>(Health.GetStoreMembers).FromAnyView(),
         Immediate<ListHsmsRequest, ListHsmsReply>(Health.ListHsms).FromAnyView(),
-        Deferred<CompareHeadsRequest, CompareHeadsReply>(Heads.CompareAsync).FromAnyView(),
-        Deferred<AttestKeyRequest, AttestKeyReply>(Certificates.AttestAsync),
+        Deferred<CompareHeadsRequest, CompareHeadsReply>(Health.CompareHeadsAsync).FromAnyView(),
+        Deferred<AttestKeyRequest, AttestKeyReply>(Certificates.Attest),
         Immediate<RequestCertificateRequest, RequestCertificateReply>(Certificates.Request),
         Immediate<GetClusterTrustRequest, GetClusterTrustReply>(Certificates.GetTrust),
         Deferred<RequestNextKeyRequest, RequestNextKeyReply>(Certificates.RequestNextKeyAsync),
@@ -107,7 +107,7 @@ internal static class Functions
         Immediate<GenerateQuorumTokenRequest, GenerateQuorumTokenReply>(Approvals.Generate),
         Immediate<GenerateOperationTokenRequest, GenerateOperationTokenReply>(Approvals.GenerateForOperation),
         Immediate<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(Approvals.GenerateForEnrolment),
-        Deferred<ApproveQuorumTokenRequest, ApproveQuorumTokenReply>(Approvals.ApproveAsync),
+        Deferred<ApproveQuorumTokenRequest, ApproveQuorumTokenReply>(Approvals.Approve),
         Deferred<ListRequestsRequest, ListRequestsReply>(PendingRequests.ListAsync),
         Deferred<ApproveRequestRequest, ApproveRequestReply>(PendingRequests.ApproveAsync),
         Deferred<RejectRequestRequest, RejectRequestReply>(PendingRequests.RejectAsync),
@@ -138,16 +138,16 @@ internal static class Functions
         Deferred<FollowKmsRotationRequest, FollowKmsRotationReply>(KmsRotation.FollowAsync),
         Immediate<GetMetadataKeysRequest, GetMetadataKeysReply>(KmsRotation.GetKeys),
         Deferred<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(KmsRotation.ReplaceIdentityAsync),
-        Deferred<MakeKeyTokenRequest, MakeKeyTokenReply>(KeyTokens.MakeAsync, request => IsRsa(request.Spec)),
+        Deferred<MakeKeyTokenRequest, MakeKeyTokenReply>(KeyTokens.Make, request => IsRsa(request.Spec)),
         Immediate<SealDataRequest, SealDataReply>(KeyTokens.Seal),
-        Deferred<SealKeyPairRequest, SealKeyPairReply>(KeyTokens.SealPairAsync, request => IsRsa(request.Spec)),
+        Deferred<SealKeyPairRequest, SealKeyPairReply>(KeyTokens.SealPair, request => IsRsa(request.Spec)),
         Immediate<OpenDataRequest, OpenDataReply>(KeyTokens.Open),
         Immediate<ResealDataRequest, ResealDataReply>(KeyTokens.Reseal),
         Immediate<UseKeyTokenRequest, UseKeyTokenReply>(KeyTokens.Use, (exchange, request) =>
             !request.Algorithm.StartsWith("HMAC", StringComparison.Ordinal) && exchange.Computes(request.Key)
         ),
-        Deferred<BeginKeyImportRequest, BeginKeyImportReply>(KeyTokens.BeginImportAsync, request => IsRsa(request.WrappingSpec)),
-        Deferred<FinishKeyImportRequest, FinishKeyImportReply>(KeyTokens.FinishImportAsync),
+        Deferred<BeginKeyImportRequest, BeginKeyImportReply>(KeyTokens.BeginImport, request => IsRsa(request.WrappingSpec)),
+        Deferred<FinishKeyImportRequest, FinishKeyImportReply>(KeyTokens.FinishImport),
         Immediate<RenewKeyTokensRequest, RenewKeyTokensReply>(KeyTokens.Renew),
         Deferred<ScheduleKeyEndRequest, ScheduleKeyEndReply>(KeyTokens.ScheduleEndAsync),
         Deferred<CancelKeyEndRequest, CancelKeyEndReply>(KeyTokens.CancelEndAsync),
@@ -159,19 +159,18 @@ internal static class Functions
         Deferred<EnrolKeyPartnerRequest, EnrolKeyPartnerReply>(KeyPartners.EnrolAsync),
         Deferred<WithdrawKeyPartnerRequest, WithdrawKeyPartnerReply>(KeyPartners.WithdrawAsync),
         Listing<ListKeyPartnersRequest, ListKeyPartnersReply>(KeyPartners.List),
-        Deferred<SendKeyTokensRequest, SendKeyTokensReply>(KeyPartners.SendAsync),
-        Deferred<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(KeyPartners.ReceiveAsync),
+        Deferred<SendKeyTokensRequest, SendKeyTokensReply>(KeyPartners.Send),
+        Deferred<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(KeyPartners.Receive),
         Deferred<ListAuditRequest, ListAuditReply>(AuditReading.ListAsync),
-        Deferred<ReadAuditRequest, ReadAuditReply>(AuditReading.ReadAsync),
-        Deferred<ListFormerHsmsRequest, ListFormerHsmsReply>(AuditReading.ListFormerAsync),
+        Deferred<ReadAuditRequest, ReadAuditReply>(AuditReading.Read),
+        Deferred<ListFormerHsmsRequest, ListFormerHsmsReply>(AuditReading.ListFormer),
     ];
 
-    private static readonly ServedFunction?[] ByNumber = Index();
+    private static readonly ServedFunction?[] ByNumber = IndexByNumber();
 
-    /// <summary>Returns the function with this number, or null.</summary>
     public static ServedFunction? Find(Function number) => (ulong)number < (ulong)ByNumber.Length ? ByNumber[(int)number] : null;
 
-    private static ServedFunction?[] Index()
+    private static ServedFunction?[] IndexByNumber()
     {
         var table = new ServedFunction?[(int)All.Max(f => f.Function) + 1];
         foreach (var function in All)
@@ -181,6 +180,9 @@ internal static class Functions
 
         return table;
     }
+
+    private static ValueTask<Outcome<ZeroizeAsAdminReply>> ZeroizeAsync(Exchange exchange, ZeroizeAsAdminRequest request, CancellationToken cancel) =>
+        exchange.Module.Zeroization.RunAsync(exchange.Caller, request.Hsm, mandate => exchange.Peer.Hsm.Zeroize(exchange.Caller, mandate, cancel));
 
     private static bool IsRsa(string spec) => spec.StartsWith("RSA_", StringComparison.Ordinal);
 

@@ -21,11 +21,11 @@ internal static class Handshake
         }
 
         var version = 0UL;
-        foreach (var ours in ProtocolLimits.Versions)
+        foreach (var ownVersion in ProtocolLimits.Versions)
         {
-            if (ours > version && request.Versions.Contains(ours))
+            if (ownVersion > version && request.Versions.Contains(ownVersion))
             {
-                version = ours;
+                version = ownVersion;
             }
         }
 
@@ -57,13 +57,8 @@ internal static class Handshake
         }
 
         peer.Challenge = null; // Each challenge can be answered only once, even if the answer is wrong.
-        var attached = exchange.Module.Logins.Attach(
-            instance,
-            challenge,
-            request.Signature.Span,
-            RecoveryNotice.SealedPartOf(request.Ticket ?? default).Span,
-            peer.Host
-        );
+        var ticket = RecoveryNotice.SealedPartOf(request.Ticket ?? default).Span;
+        var attached = exchange.Module.Logins.Attach(instance, challenge, request.Signature.Span, ticket, peer.Host);
         if (!attached.IsOk)
         {
             peer.Ending = attached.Cause.Text;

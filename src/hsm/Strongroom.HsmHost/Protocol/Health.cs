@@ -15,6 +15,7 @@ internal static class Health
         var hsm = exchange.Peer.Hsm;
         var position = exchange.Module.Position;
         var audit = exchange.Module.Audit.Trouble;
+        var certificates = hsm.Vouching.Expiries();
         return new GetHealthReply(
             hsm.Cluster,
             hsm.Hsm,
@@ -25,17 +26,25 @@ internal static class Health
             position.Sequence,
             audit.IsFull,
             audit.IsFailing,
-            [
-                .. hsm
-                    .Vouching.Expiries()
-                    .Select(one => new WireCertificateLife(
-                        one.Expiry.Name,
-                        one.Expiry.Subject,
-                        (ulong)Math.Max(0, one.Expiry.NotAfter.ToUnixTimeSeconds()),
-                        (ulong)one.Warning
-                    )),
-            ]
+            [.. certificates.Select(certificate => ToWire(certificate.Expiry, certificate.Warning))]
         );
+
+        static WireCertificateLife ToWire(CertificateExpiry expiry, int warning) =>
+            new(expiry.Name, expiry.Subject, (ulong)Math.Max(0, expiry.NotAfter.ToUnixTimeSeconds()), (ulong)warning);
+    }
+
+    /// <summary>Lets the HSMs of a cluster compare what they have read from the store.</summary>
+    public static async ValueTask<Outcome<CompareHeadsReply>> CompareHeadsAsync(Exchange exchange, CompareHeadsRequest request, CancellationToken cancel)
+    {
+        _ = exchange.Caller;
+        try
+        {
+            return new CompareHeadsReply(await exchange.Peer.Hsm.Heads.AnswerAsync(request.Head, cancel));
+        }
+        catch (IdentityException e)
+        {
+            return new Cause(Rv.ArgumentsBad, e.Message);
+        }
     }
 
     public static Outcome<ProbeReply> Probe(Exchange exchange, ProbeRequest request)
@@ -82,11 +91,10 @@ internal static class Health
     public static Outcome<GetStoreMembersReply> GetStoreMembers(Exchange exchange, GetStoreMembersRequest request)
     {
         _ = exchange.Caller;
-        return new GetStoreMembersReply([
-            .. exchange
-                .Module.StoreMembers.Take(MaxMembers)
-                .Select(member => new WireStoreMember(member.Name.Length > MaxNameLength ? member.Name[..MaxNameLength] : member.Name, member.Trouble is null)),
-        ]);
+        var members = exchange.Module.StoreMembers.Take(MaxMembers);
+        return new GetStoreMembersReply([.. members.Select(member => new WireStoreMember(Shorten(member.Name), member.Trouble is null))]);
+
+        static string Shorten(string name) => name.Length > MaxNameLength ? name[..MaxNameLength] : name;
     }
 
     /// <summary>Returns whether the store can be read, and other information about the whole cluster.</summary>

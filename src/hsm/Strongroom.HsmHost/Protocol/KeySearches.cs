@@ -9,7 +9,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// </summary>
 internal static class KeySearches
 {
-    public static ValueTask<Outcome<SearchKeysReply>> SearchAsync(Exchange exchange, SearchKeysRequest request, CancellationToken cancel)
+    public static Outcome<SearchKeysReply> Search(Exchange exchange, SearchKeysRequest request)
     {
         // AttributeType and QueryOperator are enums based on ulong, so the numbers can be converted directly.
         var types = MemoryMarshal.Cast<ulong, AttributeType>(request.Types.AsSpan());
@@ -28,14 +28,10 @@ internal static class KeySearches
             request.Count,
             types
         );
-        return ValueTask.FromResult(
-            found.IsOk
-                ? new SearchKeysReply(
-                    (ulong)found.Value.Total,
-                    [.. found.Value.Keys.Select(key => new WireFoundKey(key.Handle.Value, Templates.To(key.Attributes)))],
-                    found.Value.More
-                )
-                : (Outcome<SearchKeysReply>)found.Cause
-        );
+        return found.Map(page => new SearchKeysReply(
+            (ulong)page.Total,
+            [.. page.Keys.Select(key => new WireFoundKey(key.Handle.Value, Templates.To(key.Attributes)))],
+            page.More
+        ));
     }
 }

@@ -10,48 +10,31 @@ internal static class KeyTokens
         "a request to the KMS is named by a UUID, and a KMS key by a UUID or by mrk- and 32 hexadecimal digits"
     );
     private const int KeyEndsInReply = 128;
-    private static readonly Cause BadUse = new(Rv.ArgumentsBad, "there is no such use of a key");
 
     public static Outcome<GetMetadataKeyReply> GetMetadataKey(Exchange exchange, GetMetadataKeyRequest request) =>
         exchange.Module.KeyTokens.GetMetadataKey(exchange.Caller, exchange.Scratch).With(new GetMetadataKeyReply(exchange.Scratch.Written));
 
-    public static ValueTask<Outcome<MakeKeyTokenReply>> MakeAsync(Exchange exchange, MakeKeyTokenRequest request, CancellationToken cancel) =>
-        ValueTask.FromResult(
-            Call(request.Request, request.Key)
-                .Then(call => exchange.Module.KeyTokens.Make(exchange.Caller, call, request.Spec, request.Usage))
-                .Then(made => (Outcome<MakeKeyTokenReply>)new MakeKeyTokenReply(made.Token, made.MaterialId, made.PublicKey))
-        );
-
-    public static Outcome<SealDataReply> Seal(Exchange exchange, SealDataRequest request) =>
+    public static Outcome<MakeKeyTokenReply> Make(Exchange exchange, MakeKeyTokenRequest request) =>
         Call(request.Request, request.Key)
-            .Then(call =>
-                exchange.Module.KeyTokens.Seal(
-                    exchange.Caller,
-                    call,
-                    request.Token,
-                    request.Context,
-                    request.Data,
-                    (int)Math.Min(request.Draw, int.MaxValue),
-                    request.Reveal ? exchange.Scratch : null
-                )
-            )
-            .Then(made => (Outcome<SealDataReply>)new SealDataReply(made, exchange.Scratch.Written));
+            .Then(call => exchange.Module.KeyTokens.Make(exchange.Caller, call, request.Spec, request.Usage))
+            .Map(made => new MakeKeyTokenReply(made.Token, made.MaterialId, made.PublicKey));
 
-    public static ValueTask<Outcome<SealKeyPairReply>> SealPairAsync(Exchange exchange, SealKeyPairRequest request, CancellationToken cancel) =>
-        ValueTask.FromResult(
-            Call(request.Request, request.Key)
-                .Then(call =>
-                    exchange.Module.KeyTokens.SealPair(
-                        exchange.Caller,
-                        call,
-                        request.Token,
-                        request.Context,
-                        request.Spec,
-                        request.Reveal ? exchange.Scratch : null
-                    )
-                )
-                .Then(made => (Outcome<SealKeyPairReply>)new SealKeyPairReply(made.Ciphertext, exchange.Scratch.Written, made.PublicKey))
-        );
+    public static Outcome<SealDataReply> Seal(Exchange exchange, SealDataRequest request)
+    {
+        var randomBytes = (int)Math.Min(request.Draw, int.MaxValue);
+        var plaintext = request.Reveal ? exchange.Scratch : null;
+        return Call(request.Request, request.Key)
+            .Then(call => exchange.Module.KeyTokens.Seal(exchange.Caller, call, request.Token, request.Context, request.Data, randomBytes, plaintext))
+            .Map(ciphertext => new SealDataReply(ciphertext, exchange.Scratch.Written));
+    }
+
+    public static Outcome<SealKeyPairReply> SealPair(Exchange exchange, SealKeyPairRequest request)
+    {
+        var privateKey = request.Reveal ? exchange.Scratch : null;
+        return Call(request.Request, request.Key)
+            .Then(call => exchange.Module.KeyTokens.SealPair(exchange.Caller, call, request.Token, request.Context, request.Spec, privateKey))
+            .Map(pair => new SealKeyPairReply(pair.Ciphertext, exchange.Scratch.Written, pair.PublicKey));
+    }
 
     public static Outcome<OpenDataReply> Open(Exchange exchange, OpenDataRequest request)
     {
@@ -63,23 +46,18 @@ internal static class KeyTokens
             : call.Cause;
     }
 
-    public static Outcome<ResealDataReply> Reseal(Exchange exchange, ResealDataRequest request) =>
-        !KmsKeyId.TryParse(request.ToKey, out var to)
-            ? BadCall
-            : Call(request.Request, request.Key)
-                .Then(call =>
-                    exchange.Module.KeyTokens.Reseal(
-                        exchange.Caller,
-                        call,
-                        request.Token,
-                        request.Context,
-                        request.Ciphertext,
-                        to,
-                        request.ToToken,
-                        request.ToContext
-                    )
-                )
-                .Then(made => (Outcome<ResealDataReply>)new ResealDataReply(made));
+    public static Outcome<ResealDataReply> Reseal(Exchange exchange, ResealDataRequest request)
+    {
+        if (!KmsKeyId.TryParse(request.ToKey, out var toKey))
+        {
+            return BadCall;
+        }
+
+        var tokens = exchange.Module.KeyTokens;
+        return Call(request.Request, request.Key)
+            .Then(call => tokens.Reseal(exchange.Caller, call, request.Token, request.Context, request.Ciphertext, toKey, request.ToToken, request.ToContext))
+            .Map(ciphertext => new ResealDataReply(ciphertext));
+    }
 
     public static Outcome<UseKeyTokenReply> Use(Exchange exchange, UseKeyTokenRequest request)
     {
@@ -89,74 +67,57 @@ internal static class KeyTokens
             return call.Cause;
         }
 
-        if (request.Use is < (ulong)Hsm.Mechanisms.Use.Encrypt or > (ulong)Hsm.Mechanisms.Use.Decapsulate)
+        if (!Operations.TryUse(request.Use, out var use))
         {
-            return BadUse;
+            return Operations.UnknownUse;
         }
 
-        return exchange
-            .Module.KeyTokens.Use(
-                exchange.Caller,
-                call.Value,
-                request.Token,
-                (Hsm.Mechanisms.Use)request.Use,
-                request.Algorithm,
-                request.IsDigest,
-                request.Data,
-                request.Signature,
-                exchange.Scratch
-            )
+        var tokens = exchange.Module.KeyTokens;
+        return tokens
+            .Use(exchange.Caller, call.Value, request.Token, use, request.Algorithm, request.IsDigest, request.Data, request.Signature, exchange.Scratch)
             .With(new UseKeyTokenReply(exchange.Scratch.Written));
     }
 
-    public static ValueTask<Outcome<BeginKeyImportReply>> BeginImportAsync(Exchange exchange, BeginKeyImportRequest request, CancellationToken cancel) =>
-        ValueTask.FromResult(
-            Call(request.Request, request.Key)
-                .Then(call => exchange.Module.KeyTokens.BeginImport(exchange.Caller, call, request.WrappingSpec))
-                .Then(key => (Outcome<BeginKeyImportReply>)new BeginKeyImportReply(key.Token, key.PublicKey, (ulong)key.Until.ToUnixTimeSeconds()))
-        );
+    public static Outcome<BeginKeyImportReply> BeginImport(Exchange exchange, BeginKeyImportRequest request) =>
+        Call(request.Request, request.Key)
+            .Then(call => exchange.Module.KeyTokens.BeginImport(exchange.Caller, call, request.WrappingSpec))
+            .Map(key => new BeginKeyImportReply(key.Token, key.PublicKey, (ulong)key.Until.ToUnixTimeSeconds()));
 
-    public static ValueTask<Outcome<FinishKeyImportReply>> FinishImportAsync(Exchange exchange, FinishKeyImportRequest request, CancellationToken cancel) =>
-        ValueTask.FromResult(
-            Call(request.Request, request.Key)
-                .Then(call =>
-                    exchange.Module.KeyTokens.FinishImport(
-                        exchange.Caller,
-                        call,
-                        request.ImportToken,
-                        request.Algorithm,
-                        request.Wrapped,
-                        request.Spec,
-                        request.Usage,
-                        isForTests: exchange.Peer.Hsm.RootOfTrust() == "file"
-                    )
+    public static Outcome<FinishKeyImportReply> FinishImport(Exchange exchange, FinishKeyImportRequest request) =>
+        Call(request.Request, request.Key)
+            .Then(call =>
+                exchange.Module.KeyTokens.FinishImport(
+                    exchange.Caller,
+                    call,
+                    request.ImportToken,
+                    request.Algorithm,
+                    request.Wrapped,
+                    request.Spec,
+                    request.Usage,
+                    isForTests: exchange.Peer.Hsm.RootOfTrust() == "file"
                 )
-                .Then(made => (Outcome<FinishKeyImportReply>)new FinishKeyImportReply(made.Token, made.MaterialId, made.PublicKey))
-        );
+            )
+            .Map(made => new FinishKeyImportReply(made.Token, made.MaterialId, made.PublicKey));
 
     public static async ValueTask<Outcome<ScheduleKeyEndReply>> ScheduleEndAsync(Exchange exchange, ScheduleKeyEndRequest request, CancellationToken cancel)
     {
         var call = Call(request.Request, request.Key);
-        var ends = call.IsOk
-            ? await exchange.Module.KeyTokens.ScheduleEndAsync(exchange.Caller, call.Value, (int)Math.Min(request.Days, int.MaxValue), cancel)
-            : call.Cause;
-        return ends.IsOk ? new ScheduleKeyEndReply((ulong)ends.Value.ToUnixTimeSeconds()) : ends.Cause;
+        var days = (int)Math.Min(request.Days, int.MaxValue);
+        var ends = call.IsOk ? await exchange.Module.KeyTokens.ScheduleEndAsync(exchange.Caller, call.Value, days, cancel) : call.Cause;
+        return ends.Map(time => new ScheduleKeyEndReply((ulong)time.ToUnixTimeSeconds()));
     }
 
-    public static async ValueTask<Outcome<CancelKeyEndReply>> CancelEndAsync(Exchange exchange, CancelKeyEndRequest request, CancellationToken cancel)
+    public static async ValueTask<Outcome> CancelEndAsync(Exchange exchange, CancelKeyEndRequest request, CancellationToken cancel)
     {
         var call = Call(request.Request, request.Key);
-        return call.IsOk ? (await exchange.Module.KeyTokens.CancelEndAsync(exchange.Caller, call.Value, cancel)).With(new CancelKeyEndReply()) : call.Cause;
+        return call.IsOk ? await exchange.Module.KeyTokens.CancelEndAsync(exchange.Caller, call.Value, cancel) : call.Cause;
     }
 
-    public static async ValueTask<Outcome<SetKeyEndReply>> SetEndAsync(Exchange exchange, SetKeyEndRequest request, CancellationToken cancel)
+    public static async ValueTask<Outcome> SetEndAsync(Exchange exchange, SetKeyEndRequest request, CancellationToken cancel)
     {
         var call = Call(request.Request, request.Key);
-        return call.IsOk
-            ? (
-                await exchange.Module.KeyTokens.SetEndAsync(exchange.Caller, call.Value, (int)Math.Min(request.Days, int.MaxValue), request.Version, cancel)
-            ).With(new SetKeyEndReply())
-            : call.Cause;
+        var days = (int)Math.Min(request.Days, int.MaxValue);
+        return call.IsOk ? await exchange.Module.KeyTokens.SetEndAsync(exchange.Caller, call.Value, days, request.Version, cancel) : call.Cause;
     }
 
     public static Outcome<ListKeyEndsReply> ListEnds(Exchange exchange, ListKeyEndsRequest request)
@@ -178,22 +139,14 @@ internal static class KeyTokens
             tokens.Add((key, token.Token));
         }
 
-        return exchange
-            .Module.KeyTokens.Renew(exchange.Caller, tokens)
-            .Then(renewed =>
-                (Outcome<RenewKeyTokensReply>)
-                    new RenewKeyTokensReply([
-                        .. renewed.Select(token =>
-                            token.IsOk ? new WireRenewedToken(token.Value, "") : new WireRenewedToken(ReadOnlyMemory<byte>.Empty, token.Cause.ToString())
-                        ),
-                    ])
-            );
+        var renewed = exchange.Module.KeyTokens.Renew(exchange.Caller, tokens);
+        return renewed.Map(outcomes => new RenewKeyTokensReply([
+            .. outcomes.Select(token => token.IsOk ? new WireRenewedToken(token.Value, "") : new WireRenewedToken(default, token.Cause.ToString())),
+        ]));
     }
 
     public static async ValueTask<Outcome<KeepTokensFromReply>> KeepFromAsync(Exchange exchange, KeepTokensFromRequest request, CancellationToken cancel) =>
-        (await exchange.Module.KeyTokens.KeepFromAsync(exchange.Caller, request.Epoch, cancel)).Then(epoch =>
-            (Outcome<KeepTokensFromReply>)new KeepTokensFromReply(epoch)
-        );
+        (await exchange.Module.KeyTokens.KeepFromAsync(exchange.Caller, request.Epoch, cancel)).Map(epoch => new KeepTokensFromReply(epoch));
 
     public static Outcome<KmsCall> Call(string request, string key) =>
         Guid.TryParseExact(request, "D", out var id) && KmsKeyId.TryParse(key, out var parsed) ? new KmsCall(id, parsed) : BadCall;

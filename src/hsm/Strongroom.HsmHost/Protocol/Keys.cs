@@ -14,8 +14,8 @@ internal static class Keys
             new CreationNumber(request.Creation),
             Templates.From(request.Mechanism),
             Templates.From(request.Template),
-            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum),
-            cancel
+            cancel,
+            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
         return made.IsOk ? new GenerateKeyReply(made.Value.Value) : made.Cause;
     }
@@ -29,8 +29,8 @@ internal static class Keys
             Templates.From(request.Mechanism),
             Templates.From(request.PublicTemplate),
             Templates.From(request.PrivateTemplate),
-            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum),
-            cancel
+            cancel,
+            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
         return made.IsOk ? new GenerateKeyPairReply(made.Value.Public.Value, made.Value.Private.Value) : made.Cause;
     }
@@ -50,21 +50,18 @@ internal static class Keys
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, exchange.Peer.Closed);
         try
         {
-            var made =
-                request.PublicTemplate.Length == 0
-                    ? await keys.GenerateAsync(exchange.Caller, session, creation, mechanism, template, terms, ended.Token)
-                    : (
-                        await keys.GeneratePairAsync(
-                            exchange.Caller,
-                            session,
-                            creation,
-                            mechanism,
-                            Templates.From(request.PublicTemplate),
-                            template,
-                            terms,
-                            ended.Token
-                        )
-                    ).Then<ObjectHandle>(pair => pair.Private);
+            Outcome<ObjectHandle> made;
+            if (request.PublicTemplate.Length == 0)
+            {
+                made = await keys.GenerateAsync(exchange.Caller, session, creation, mechanism, template, ended.Token, terms);
+            }
+            else
+            {
+                var publicTemplate = Templates.From(request.PublicTemplate);
+                var pair = await keys.GeneratePairAsync(exchange.Caller, session, creation, mechanism, publicTemplate, template, ended.Token, terms);
+                made = pair.Map(handles => handles.Private);
+            }
+
             if (made.IsOk)
             {
                 return new GenerateUniqueKeyReply(made.Value.Value);
@@ -118,8 +115,8 @@ internal static class Keys
             new ObjectHandle(request.UnwrappingKey),
             request.Wrapped,
             Templates.From(request.Template),
-            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum),
-            cancel
+            cancel,
+            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
         return made.IsOk ? new UnwrapKeyReply(made.Value.Value) : made.Cause;
     }

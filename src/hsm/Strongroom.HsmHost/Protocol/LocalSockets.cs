@@ -56,7 +56,7 @@ internal static class LocalSockets
             exchange.Peer.Ending = Forbidden.Text;
         }
 
-        exchange.Peer.Counters.CountMoved();
+        exchange.Peer.Hsm.Counters.CountMoved();
         return new MoveToLocalSocketReply();
     }
 }

@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>C_Login and the related functions.</summary>
 internal static class LoginFunctions
 {
-    private static readonly Cause UnknownUserType = new(Rv.UserTypeInvalid, "there is no such user type");
+    public static readonly Cause UnknownUserType = new(Rv.UserTypeInvalid, "there is no such user type");
 
     public static async ValueTask<Outcome<LoginReply>> LoginAsync(Exchange exchange, LoginRequest request, CancellationToken cancel)
     {
@@ -19,18 +19,12 @@ internal static class LoginFunctions
         return ticket.IsOk ? new LoginReply(exchange.Peer.Hsm.Recovery.AddTo(ticket.Value.Sealed), (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
     }
 
-    public static async ValueTask<Outcome<LoginForUseReply>> ConfirmUseAsync(Exchange exchange, LoginForUseRequest request, CancellationToken cancel) =>
-        (
-            await exchange.Module.Logins.ConfirmUseAsync(
-                exchange.Caller,
-                new SessionId(request.Session),
-                request.Use == 0 ? null : (Hsm.Mechanisms.Use)request.Use,
-                new ObjectHandle(request.Key),
-                request.Pin,
-                exchange.Head.Id,
-                cancel
-            )
-        ).With(new LoginForUseReply());
+    public static ValueTask<Outcome> ConfirmUseAsync(Exchange exchange, LoginForUseRequest request, CancellationToken cancel)
+    {
+        Hsm.Mechanisms.Use? use = request.Use == 0 ? null : (Hsm.Mechanisms.Use)request.Use;
+        var session = new SessionId(request.Session);
+        return exchange.Module.Logins.ConfirmUseAsync(exchange.Caller, session, use, new ObjectHandle(request.Key), request.Pin, exchange.Head.Id, cancel);
+    }
 
     public static Outcome<LogoutReply> Logout(Exchange exchange, LogoutRequest request) =>
         exchange.Module.Logins.Logout(exchange.Caller).With(new LogoutReply());
@@ -43,24 +37,15 @@ internal static class LoginFunctions
             : ticket.Cause;
     }
 
-    public static async ValueTask<Outcome<SetPinReply>> SetPinAsync(Exchange exchange, SetPinRequest request, CancellationToken cancel) =>
-        (
-            await exchange.Module.Logins.SetPinAsync(
-                exchange.Caller,
-                new SessionId(request.Session),
-                request.OldPin,
-                request.NewPin,
-                cancel,
-                exchange.RepeatableId
-            )
-        ).With(new SetPinReply());
+    public static ValueTask<Outcome> SetPinAsync(Exchange exchange, SetPinRequest request, CancellationToken cancel) =>
+        exchange.Module.Logins.SetPinAsync(exchange.Caller, new SessionId(request.Session), request.OldPin, request.NewPin, cancel, exchange.RepeatableId);
 
-    public static async ValueTask<Outcome<InitPinReply>> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel)).With(new InitPinReply());
+    public static ValueTask<Outcome> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
+        exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel);
 
-    public static async ValueTask<Outcome<InitTokenReply>> InitTokenAsync(Exchange exchange, InitTokenRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Development.InitTokenAsync(exchange.Caller, request.Pin, request.Label, cancel)).With(new InitTokenReply());
+    public static ValueTask<Outcome> InitTokenAsync(Exchange exchange, InitTokenRequest request, CancellationToken cancel) =>
+        exchange.Module.Development.InitTokenAsync(exchange.Caller, request.Pin, request.Label, cancel);
 
-    public static async ValueTask<Outcome<ResetClusterReply>> ResetClusterAsync(Exchange exchange, ResetClusterRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Development.ResetAsync(exchange.Caller, request.Pin, cancel)).With(new ResetClusterReply());
+    public static ValueTask<Outcome> ResetClusterAsync(Exchange exchange, ResetClusterRequest request, CancellationToken cancel) =>
+        exchange.Module.Development.ResetAsync(exchange.Caller, request.Pin, cancel);
 }

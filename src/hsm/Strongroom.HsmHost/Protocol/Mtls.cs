@@ -37,14 +37,8 @@ internal static class Mtls
         }
     }
 
-    public static async ValueTask<Outcome<DeregisterTrustAnchorReply>> DeregisterAsync(
-        Exchange exchange,
-        DeregisterTrustAnchorRequest request,
-        CancellationToken cancel
-    ) =>
-        (await exchange.Module.Mtls.DeregisterAnchorAsync(exchange.Caller, (int)Math.Min(request.Reference, int.MaxValue), cancel)).With(
-            new DeregisterTrustAnchorReply()
-        );
+    public static ValueTask<Outcome> DeregisterAsync(Exchange exchange, DeregisterTrustAnchorRequest request, CancellationToken cancel) =>
+        exchange.Module.Mtls.DeregisterAnchorAsync(exchange.Caller, (int)Math.Min(request.Reference, int.MaxValue), cancel);
 
     public static Outcome<ListTrustAnchorsReply> List(Exchange exchange, ListTrustAnchorsRequest request)
     {
@@ -52,18 +46,9 @@ internal static class Mtls
         return new ListTrustAnchorsReply([.. exchange.Module.Mtls.Anchors.Select(anchor => new WireTrustAnchor((ulong)anchor.Reference, anchor.Certificates))]);
     }
 
-    public static Outcome<GetMtlsEnforcementReply> GetEnforcement(Exchange exchange, GetMtlsEnforcementRequest request)
-    {
-        var enforced = exchange.Module.Mtls.GetEnforcement(exchange.Caller);
-        return enforced.IsOk ? new GetMtlsEnforcementReply(enforced.Value) : enforced.Cause;
-    }
+    public static Outcome<GetMtlsEnforcementReply> GetEnforcement(Exchange exchange, GetMtlsEnforcementRequest request) =>
+        exchange.Module.Mtls.GetEnforcement(exchange.Caller).Map(isEnforced => new GetMtlsEnforcementReply(isEnforced));
 
-    public static async ValueTask<Outcome<SetMtlsEnforcementReply>> SetEnforcementAsync(
-        Exchange exchange,
-        SetMtlsEnforcementRequest request,
-        CancellationToken cancel
-    ) =>
-        (await exchange.Module.Mtls.SetEnforcementAsync(exchange.Caller, request.Enforced, exchange.Peer.ClientAnchor, cancel)).With(
-            new SetMtlsEnforcementReply()
-        );
+    public static ValueTask<Outcome> SetEnforcementAsync(Exchange exchange, SetMtlsEnforcementRequest request, CancellationToken cancel) =>
+        exchange.Module.Mtls.SetEnforcementAsync(exchange.Caller, request.Enforced, exchange.Peer.ClientAnchor, cancel);
 }

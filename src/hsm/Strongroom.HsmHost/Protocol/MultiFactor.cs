@@ -7,13 +7,11 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions for logins that need a signature in addition to the password.</summary>
 internal static class MultiFactor
 {
-    private static readonly Cause UnknownUserType = new(Rv.UserTypeInvalid, "there is no such user type");
-
     public static Outcome<BeginMfaLoginReply> BeginLogin(Exchange exchange, BeginMfaLoginRequest request)
     {
         if (request.UserType > (ulong)LoginType.User)
         {
-            return UnknownUserType;
+            return LoginFunctions.UnknownUserType;
         }
 
         var challenge = exchange.Module.Logins.BeginMfaLogin(exchange.Caller, (LoginType)request.UserType, request.Name);
@@ -24,18 +22,14 @@ internal static class MultiFactor
     {
         if (request.UserType > (ulong)LoginType.User)
         {
-            return UnknownUserType;
+            return LoginFunctions.UnknownUserType;
         }
 
-        var ticket = await exchange.Module.Logins.LoginWithMfaAsync(
-            exchange.Caller,
-            (LoginType)request.UserType,
-            request.Pin,
-            request.Challenge,
-            request.Signature,
-            cancel
-        );
-        return ticket.IsOk ? new LoginWithMfaReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
+        var type = (LoginType)request.UserType;
+        var ticket = await exchange.Module.Logins.LoginWithMfaAsync(exchange.Caller, type, request.Pin, request.Challenge, request.Signature, cancel);
+        return ticket.IsOk
+            ? new LoginWithMfaReply(exchange.Peer.Hsm.Recovery.AddTo(ticket.Value.Sealed), (ulong)ticket.Value.RenewWithin.TotalSeconds)
+            : ticket.Cause;
     }
 
     public static Outcome<BeginMfaRegistrationReply> BeginRegistration(Exchange exchange, BeginMfaRegistrationRequest request)
@@ -45,20 +39,10 @@ internal static class MultiFactor
     }
 
     // The key is copied, because it is still needed after the request's frame is cleared.
-    public static async ValueTask<Outcome<ChangeMfaReply>> ChangeAsync(Exchange exchange, ChangeMfaRequest request, CancellationToken cancel) =>
-        (
-            await exchange.Module.Users.ChangeMfaAsync(
-                exchange.Caller,
-                request.Name,
-                (Role)Math.Min(request.Role, int.MaxValue),
-                new MfaChange(
-                    request.Key is { } key ? key.ToArray() : (ReadOnlyMemory<byte>?)null,
-                    request.Challenge ?? default,
-                    request.Signature ?? default,
-                    request.ChangeQuorum,
-                    request.Password
-                ),
-                cancel
-            )
-        ).With(new ChangeMfaReply());
+    public static ValueTask<Outcome> ChangeAsync(Exchange exchange, ChangeMfaRequest request, CancellationToken cancel)
+    {
+        var keyCopy = request.Key is { } key ? key.ToArray() : (ReadOnlyMemory<byte>?)null;
+        var change = new MfaChange(keyCopy, request.Challenge ?? default, request.Signature ?? default, request.ChangeQuorum, request.Password);
+        return exchange.Module.Users.ChangeMfaAsync(exchange.Caller, request.Name, (Role)Math.Min(request.Role, int.MaxValue), change, cancel);
+    }
 }

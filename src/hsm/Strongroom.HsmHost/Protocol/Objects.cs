@@ -35,32 +35,31 @@ internal static class Objects
 
     public static async ValueTask<Outcome<CancelCreationReply>> CancelCreationAsync(Exchange exchange, CancelCreationRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Objects.CancelAsync(exchange.Caller, new CreationNumber(request.Creation), cancel);
-        return made.IsOk ? new CancelCreationReply(made.Value == ObjectHandle.None ? null : made.Value.Value) : made.Cause;
+        var cancelled = await exchange.Module.Objects.CancelAsync(exchange.Caller, new CreationNumber(request.Creation), cancel);
+        return cancelled.Map(handle => new CancelCreationReply(handle == ObjectHandle.None ? null : handle.Value));
     }
 
-    public static async ValueTask<Outcome<DestroyObjectReply>> DestroyAsync(Exchange exchange, DestroyObjectRequest request, CancellationToken cancel) =>
-        (
-            await exchange.Module.Objects.DestroyAsync(
-                exchange.Caller,
-                new SessionId(request.Session),
-                new CreationNumber(request.Creation),
-                new ObjectHandle(request.Handle),
-                cancel
-            )
-        ).With(new DestroyObjectReply());
+    public static ValueTask<Outcome> DestroyAsync(Exchange exchange, DestroyObjectRequest request, CancellationToken cancel) =>
+        exchange.Module.Objects.DestroyAsync(
+            exchange.Caller,
+            new SessionId(request.Session),
+            new CreationNumber(request.Creation),
+            new ObjectHandle(request.Handle),
+            cancel
+        );
 
     public static Outcome<GetAttributesReply> GetAttributes(Exchange exchange, GetAttributesRequest request)
     {
         // AttributeType is an enum based on ulong, so the numbers can be converted directly.
         var types = MemoryMarshal.Cast<ulong, AttributeType>(request.Types.AsSpan());
         var read = exchange.Module.Objects.GetAttributes(exchange.Caller, new SessionId(request.Session), new ObjectHandle(request.Handle), types);
-        if (read.IsOk)
+        if (!read.IsOk)
         {
-            exchange.ClearAfterwards(read.Value.Where(r => r.IsSecret).Select(r => r.Value!.Value));
+            return read.Cause;
         }
 
-        return read.IsOk ? new GetAttributesReply(Templates.To(read.Value)) : read.Cause;
+        exchange.ClearAfterwards(read.Value.Where(reading => reading.IsSecret).Select(secret => secret.Value!.Value));
+        return new GetAttributesReply(Templates.To(read.Value));
     }
 
     public static Outcome<PrefetchAttributesReply> Prefetch(Exchange exchange, PrefetchAttributesRequest request)
@@ -75,17 +74,15 @@ internal static class Objects
 
     // Clients with version 1 of the protocol start their request ids from the beginning on each connection, so these ids can't identify a
     // repeated request.
-    public static async ValueTask<Outcome<SetAttributesReply>> SetAttributesAsync(Exchange exchange, SetAttributesRequest request, CancellationToken cancel) =>
-        (
-            await exchange.Module.Objects.SetAttributesAsync(
-                exchange.Caller,
-                new SessionId(request.Session),
-                new ObjectHandle(request.Handle),
-                Templates.From(request.Template),
-                exchange.Peer.Version > 1 ? exchange.Head.Id : 0,
-                cancel
-            )
-        ).With(new SetAttributesReply());
+    public static ValueTask<Outcome> SetAttributesAsync(Exchange exchange, SetAttributesRequest request, CancellationToken cancel) =>
+        exchange.Module.Objects.SetAttributesAsync(
+            exchange.Caller,
+            new SessionId(request.Session),
+            new ObjectHandle(request.Handle),
+            Templates.From(request.Template),
+            cancel,
+            exchange.Peer.Version > 1 ? exchange.Head.Id : 0
+        );
 
     public static Outcome<FindObjectsReply> Find(Exchange exchange, FindObjectsRequest request)
     {

@@ -6,10 +6,9 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions that use keys. They must be fast.</summary>
 internal static class Operations
 {
-    /// <summary>The maximum number of random bytes in one request.</summary>
     public const ulong MaxRandomBytes = ProtocolLimits.Data;
 
-    private static readonly Cause UnknownUse = new(Rv.ArgumentsBad, "there is no such use of a key");
+    public static readonly Cause UnknownUse = new(Rv.ArgumentsBad, "there is no such use of a key");
     private static readonly Cause NoRequestId = new(Rv.ArgumentsBad, "the request's id is not a UUID");
     private static readonly Cause TooMuchRandom = new(Rv.ArgumentsBad, "at most 1048576 random bytes can be generated at once");
 
@@ -20,13 +19,8 @@ internal static class Operations
             return UnknownUse;
         }
 
-        var verdict = exchange.Module.Crypto.Prepare(
-            exchange.Caller,
-            new SessionId(request.Session),
-            use,
-            Templates.From(request.Mechanism),
-            new ObjectHandle(request.Key)
-        );
+        var mechanism = Templates.From(request.Mechanism);
+        var verdict = exchange.Module.Crypto.Prepare(exchange.Caller, new SessionId(request.Session), use, mechanism, new ObjectHandle(request.Key));
         if (!verdict.IsOk)
         {
             return verdict.Cause;
@@ -89,29 +83,22 @@ internal static class Operations
             return UnknownUse;
         }
 
-        var begun = exchange.Module.Crypto.Begin(
-            exchange.Caller,
-            new SessionId(request.Session),
-            use,
-            Templates.From(request.Mechanism),
-            new ObjectHandle(request.Key)
-        );
+        var mechanism = Templates.From(request.Mechanism);
+        var begun = exchange.Module.Crypto.Begin(exchange.Caller, new SessionId(request.Session), use, mechanism, new ObjectHandle(request.Key));
         return begun.IsOk ? new BeginReply(begun.Value.Bytes) : begun.Cause;
     }
 
-    public static Outcome<UpdateReply> Update(Exchange exchange, UpdateRequest request) =>
-        TryUse(request.Use, out var use)
-            ? exchange
-                .Module.Crypto.Update(
-                    exchange.Caller,
-                    new SessionId(request.Session),
-                    use,
-                    request.Data.Span,
-                    new ObjectHandle(request.Key ?? 0),
-                    exchange.Scratch
-                )
-                .With(new UpdateReply(exchange.Scratch.Written))
-            : UnknownUse;
+    public static Outcome<UpdateReply> Update(Exchange exchange, UpdateRequest request)
+    {
+        if (!TryUse(request.Use, out var use))
+        {
+            return UnknownUse;
+        }
+
+        var key = new ObjectHandle(request.Key ?? 0);
+        var done = exchange.Module.Crypto.Update(exchange.Caller, new SessionId(request.Session), use, request.Data.Span, key, exchange.Scratch);
+        return done.With(new UpdateReply(exchange.Scratch.Written));
+    }
 
     public static Outcome<FinishReply> Finish(Exchange exchange, FinishRequest request)
     {
@@ -120,14 +107,9 @@ internal static class Operations
             return UnknownUse;
         }
 
-        var goesOn = exchange.Module.Crypto.FinishPass(
-            exchange.Caller,
-            new SessionId(request.Session),
-            use,
-            request.Signature is { } signature ? signature.Span : default,
-            exchange.Scratch
-        );
-        return goesOn.IsOk ? new FinishReply(exchange.Scratch.Written, goesOn.Value) : goesOn.Cause;
+        var signature = request.Signature.GetValueOrDefault().Span;
+        var continues = exchange.Module.Crypto.FinishPass(exchange.Caller, new SessionId(request.Session), use, signature, exchange.Scratch);
+        return continues.IsOk ? new FinishReply(exchange.Scratch.Written, continues.Value) : continues.Cause;
     }
 
     /// <summary>Returns the key of the operation that the request ends, or 0.</summary>
@@ -149,7 +131,7 @@ internal static class Operations
     public static Outcome<SeedRandomReply> SeedRandom(Exchange exchange, SeedRandomRequest request) =>
         exchange.Module.Crypto.SeedRandom(exchange.Caller, request.Seed.Span).With(new SeedRandomReply());
 
-    private static bool TryUse(ulong number, out Hsm.Mechanisms.Use use)
+    public static bool TryUse(ulong number, out Hsm.Mechanisms.Use use)
     {
         use = (Hsm.Mechanisms.Use)number;
         return number is >= (ulong)Hsm.Mechanisms.Use.Encrypt and <= (ulong)Hsm.Mechanisms.Use.Decapsulate;

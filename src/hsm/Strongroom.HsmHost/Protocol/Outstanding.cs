@@ -13,10 +13,8 @@ internal sealed class Outstanding(ConnectionLimits limits)
     private int _free = limits.RequestsInFlight;
     private TaskCompletionSource? _waiting;
 
-    /// <summary>Returns how many units a frame needs.</summary>
     public int UnitsOf(long frameBytes) => 1 + (int)(frameBytes / limits.BytesPerRequest);
 
-    /// <summary>Takes units if enough are free.</summary>
     public bool TryTake(int units)
     {
         lock (_gate)
@@ -31,7 +29,6 @@ internal sealed class Outstanding(ConnectionLimits limits)
         }
     }
 
-    /// <summary>Returns units.</summary>
     public void Give(int units)
     {
         TaskCompletionSource? waiting;
@@ -50,9 +47,13 @@ internal sealed class Outstanding(ConnectionLimits limits)
     {
         lock (_gate)
         {
-            return _free == limits.RequestsInFlight
-                ? Task.CompletedTask
-                : (_waiting ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            if (_free == limits.RequestsInFlight)
+            {
+                return Task.CompletedTask;
+            }
+
+            _waiting ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _waiting.Task;
         }
     }
 

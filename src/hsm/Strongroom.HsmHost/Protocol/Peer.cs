@@ -2,21 +2,15 @@ using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Sessions;
-using Strongroom.HsmHost.Connections;
 
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The two sides of a connection: this HSM, and the application's instance after it has proved its key.</summary>
 internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
 {
-    /// <summary>The HSM's module.</summary>
     public Module Module => hsm.Module;
 
-    /// <summary>This HSM.</summary>
     public ServingHsm Hsm => hsm;
-
-    /// <summary>The counters of the listener.</summary>
-    public ListenerCounters Counters => hsm.Counters;
 
     /// <summary>The address of the client, for the log.</summary>
     public string Address { get; } = socket.Address.ToString();

@@ -20,12 +20,8 @@ internal static class PendingRequests
         return done.IsOk ? new ApproveRequestReply(ToWire(done.Value)) : done.Cause;
     }
 
-    public static async ValueTask<Outcome<RejectRequestReply>> RejectAsync(Exchange exchange, RejectRequestRequest request, CancellationToken cancel)
-    {
-        return (await exchange.Module.Approvals.RejectAsync(request.Id, request.User, request.Signature, cancel, exchange.Caller.Subject)).With(
-            new RejectRequestReply()
-        );
-    }
+    public static ValueTask<Outcome> RejectAsync(Exchange exchange, RejectRequestRequest request, CancellationToken cancel) =>
+        exchange.Module.Approvals.RejectAsync(request.Id, request.User, request.Signature, cancel, exchange.Caller.Subject);
 
     public static WirePendingRequest ToWire(RequestInfo request) =>
         new(

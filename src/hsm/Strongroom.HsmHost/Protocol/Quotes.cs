@@ -54,10 +54,10 @@ internal static class Quotes
             cancel
         );
 
-    private static async ValueTask<Outcome<T>> UseTpmAsAdminAsync<T>(Exchange exchange, Func<TpmSlot, Outcome<T>> task, CancellationToken cancel) =>
-        exchange.Module.Cluster.MayCheckTpm(exchange.Caller) is { IsOk: false } refusal ? refusal.Cause : await UseTpmAsync(exchange.Peer.Hsm, task, cancel);
+    private static async ValueTask<Outcome<T>> UseTpmAsAdminAsync<T>(Exchange exchange, Func<TpmSlot, Outcome<T>> use, CancellationToken cancel) =>
+        exchange.Module.Cluster.MayCheckTpm(exchange.Caller) is { IsOk: false } refusal ? refusal.Cause : await UseTpmAsync(exchange.Peer.Hsm, use, cancel);
 
-    private static async ValueTask<Outcome<T>> UseTpmAsync<T>(ServingHsm hsm, Func<TpmSlot, Outcome<T>> task, CancellationToken cancel)
+    private static async ValueTask<Outcome<T>> UseTpmAsync<T>(ServingHsm hsm, Func<TpmSlot, Outcome<T>> use, CancellationToken cancel)
     {
         if (hsm.Tpm() is not { } slot)
         {
@@ -69,18 +69,15 @@ internal static class Quotes
             return new Cause(Rv.FunctionRejected, "the TPM is busy with other quotes; try again");
         }
 
+        using var releasedOnExit = new Files.EnteredSemaphore(QuoteLock);
         try
         {
-            return await Task.Run(() => task(slot), CancellationToken.None);
+            return await Task.Run(() => use(slot), CancellationToken.None);
         }
         catch (TpmException)
         {
             // The cause names devices and users of the machine, and the caller may not be logged in.
             return new Cause(Rv.FunctionRejected, "the HSM's TPM does not answer, or was cleared; run strongroom doctor on its machine");
-        }
-        finally
-        {
-            QuoteLock.Release();
         }
     }
 }

@@ -53,9 +53,10 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
         }
 
         // The client's other calls still work here, so it must not lose its session keys or operations by leaving.
-        if (OwnLimits.Contains(cause) && function is not (Function.Update or Function.Finish) && caller is { HasStateToLose: false })
+        var continuesOperation = function is Function.Update or Function.Finish;
+        if (OwnLimits.Contains(cause) && !continuesOperation && caller is { HasStateToLose: false })
         {
-            return Count(caller, request) <= MaxRedirections ? cause with { Rv = Behind.Rv } : cause;
+            return CountRedirection(caller, request) <= MaxRedirections ? cause with { Rv = Behind.Rv } : cause;
         }
 
         return cause;
@@ -68,7 +69,7 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
         return answer.Rv == Behind.Rv ? answer : null;
     }
 
-    private int Count(CallingInstance caller, ulong request)
+    private int CountRedirection(CallingInstance caller, ulong request)
     {
         if (_redirections.Count >= MaxCountedRequests)
         {

@@ -28,11 +28,11 @@ internal static partial class Repeats
         Rule<BeginRequest>((_, request) => new Keeping(ReplyKind.Change, request.Session)),
         Rule<CancelRequest>((_, request) => new Keeping(ReplyKind.Change, request.Session)),
         Rule<WrapKeyRequest>((_, request) => new Keeping(ReplyKind.Output, request.Session)),
-        Rule<UpdateRequest>((exchange, request) => OfPart(exchange, request.Session)),
-        Rule<FinishRequest>((exchange, request) => OfPart(exchange, request.Session)),
-        Rule<PerformRequest>((exchange, request) => OfUse(exchange, request.Session, request.Key)),
-        Rule<PerformForRequest>((exchange, request) => OfUse(exchange, request.Session, request.Key)),
-        Rule<DeriveSecretRequest>((exchange, request) => OfUse(exchange, request.Session, request.BaseKey)),
+        Rule<UpdateRequest>((exchange, request) => KeepingOfPart(exchange, request.Session)),
+        Rule<FinishRequest>((exchange, request) => KeepingOfPart(exchange, request.Session)),
+        Rule<PerformRequest>((exchange, request) => KeepingOfUse(exchange, request.Session, request.Key)),
+        Rule<PerformForRequest>((exchange, request) => KeepingOfUse(exchange, request.Session, request.Key)),
+        Rule<DeriveSecretRequest>((exchange, request) => KeepingOfUse(exchange, request.Session, request.BaseKey)),
     ];
 
     /// <summary>Whether clients fetch a lost reply with GetLostReply, because another HSM would not recognise the request.</summary>
@@ -44,9 +44,9 @@ internal static partial class Repeats
 
     private static Func<Exchange, TRequest, Keeping?> Rule<TRequest>(Func<Exchange, TRequest, Keeping?> rule) => rule;
 
-    private static Keeping? OfPart(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
+    private static Keeping? KeepingOfPart(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
 
     // Other uses in one part change nothing. Keeping their replies would cost a copy, and leave plaintext in memory.
-    private static Keeping? OfUse(Exchange exchange, ulong session, ulong key) =>
+    private static Keeping? KeepingOfUse(Exchange exchange, ulong session, ulong key) =>
         exchange.Module.Crypto.NeedsConsent(exchange.Caller, new ObjectHandle(key)) ? new Keeping(ReplyKind.Output, session) : null;
 }

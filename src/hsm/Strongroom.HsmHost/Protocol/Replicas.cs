@@ -17,7 +17,7 @@ internal static class Replicas
 
     public static async ValueTask<Outcome<ReceiveReplicaReply>> ReceiveAsync(Exchange exchange, ReceiveReplicaRequest request, CancellationToken cancel)
     {
-        var taken = await exchange.Module.Replicas.ReceiveAsync(exchange.Caller, new Replica(request.Path, request.Content), cancel);
-        return taken.IsOk ? new ReceiveReplicaReply(taken.Value.Value) : taken.Cause;
+        var received = await exchange.Module.Replicas.ReceiveAsync(exchange.Caller, new Replica(request.Path, request.Content), cancel);
+        return received.IsOk ? new ReceiveReplicaReply(received.Value.Value) : received.Cause;
     }
 }

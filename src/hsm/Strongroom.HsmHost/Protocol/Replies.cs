@@ -15,12 +15,11 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     private readonly SemaphoreSlim _lock = new(1, 1);
 
     // The number of requests outside the loop that are waiting to write.
-    private int _waiting;
+    private int _waitingWriters;
 
     /// <summary>The output. Only the current writer can use it.</summary>
     public CleanBuffer Output { get; } = new();
 
-    /// <summary>Whether there are unsent replies.</summary>
     public bool AreWritten => Output.Length > 0;
 
     /// <summary>
@@ -29,10 +28,8 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     /// </summary>
     public bool AreMany => Output.Length > limits.BatchOf(connection);
 
-    /// <summary>Waits until this caller can write.</summary>
     public Task TakeLockAsync(CancellationToken cancel) => _lock.WaitAsync(cancel);
 
-    /// <summary>Lets the next caller write.</summary>
     public void ReleaseLock() => _lock.Release();
 
     /// <summary>Sends the written replies. Only the current writer can call this.</summary>
@@ -55,11 +52,11 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
         {
             // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
             await SettleAuditAsync(tellsOfEvents ? peer.Caller : null);
-            Interlocked.Increment(ref _waiting);
+            Interlocked.Increment(ref _waitingWriters);
             await _lock.WaitAsync(CancellationToken.None);
             try
             {
-                var isLast = Interlocked.Decrement(ref _waiting) == 0;
+                var isLast = Interlocked.Decrement(ref _waitingWriters) == 0;
                 Output.Write(reply.Written.Span);
                 if (isLast || AreMany)
                 {

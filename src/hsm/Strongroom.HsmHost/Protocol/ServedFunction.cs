@@ -6,7 +6,6 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>A function of the protocol. It reads the fields of a request, calls the handler, and writes the reply.</summary>
 internal abstract class ServedFunction
 {
-    /// <summary>The number of the function.</summary>
     public abstract Function Function { get; }
 
     /// <summary>
@@ -47,15 +46,8 @@ internal abstract class ServedFunction
     }
 
     /// <summary>Creates a function that runs on the reading loop and answers at once.</summary>
-    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler)
-        where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler);
-
-    /// <summary>
-    /// Creates a function that answers at once, unless <paramref name="awaits"/> finds that the HSM must read the store first or that the
-    /// work is slow.
-    /// </summary>
-    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool> awaits)
+    /// <param name="awaits">Returns true if the HSM must read the store first, or if the work is slow.</param>
+    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, awaits);
 
@@ -83,6 +75,18 @@ internal abstract class ServedFunction
     )
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler, generatesRsa);
+
+    /// <summary>The same, for a handler that takes long but never waits.</summary>
+    public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, bool>? generatesRsa = null)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> =>
+        new DeferredFunction<TRequest, TReply>((exchange, request, _) => ValueTask.FromResult(handler(exchange, request)), generatesRsa);
+
+    /// <summary>The same, for a reply without fields.</summary>
+    public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome>> handler)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply> =>
+        new DeferredFunction<TRequest, TReply>(async (exchange, request, cancel) => (await handler(exchange, request, cancel)).With(default(TReply)), null);
 
     // Handlers log after their work, so none may begin without space for its events.
     private EventRoom? ReserveRoom(Exchange exchange, int textBytes = 0) =>

@@ -14,7 +14,6 @@ namespace Strongroom.HsmHost.Protocol;
 /// <param name="Vouching">Signs attestations and manages the certificates of the HSM and its cluster.</param>
 /// <param name="Heads">Compares with other HSMs what they have read from the store.</param>
 /// <param name="Recovery">Adds the notice of a recovery to tickets, and checks the notices that clients bring.</param>
-/// <param name="Disks">The disks to which the HSM writes.</param>
 /// <param name="Uptime">Returns how long the HSM has been running.</param>
 /// <param name="Fail">Stops the HSM permanently. The argument is the reason.</param>
 /// <param name="Zeroize">Zeroizes the HSM for a permitted admin, unless it is the last HSM with the cluster's keys.</param>
@@ -42,13 +41,11 @@ internal sealed record ServingHsm(
     /// <summary>Returns the HSM's entries in its TPM. Returns null if its present root of trust has no TPM.</summary>
     public Func<TpmSlot?> Tpm { get; init; } = () => null;
 
-    /// <summary>The limits on connections.</summary>
     public ConnectionLimits Limits { get; } = new();
 
     public required Redirection Redirection { get; init; }
 
     public required PeerProviders PeerProviders { get; init; }
 
-    /// <summary>The memory quota for long frames.</summary>
     public FrameMemoryQuota FrameMemoryQuota => field ??= new FrameMemoryQuota(Limits);
 }

@@ -44,9 +44,6 @@ internal static class SessionFunctions
     public static Outcome<CloseAllSessionsReply> CloseAll(Exchange exchange, CloseAllSessionsRequest request) =>
         exchange.Module.Sessions.CloseAll(exchange.Caller).With(new CloseAllSessionsReply());
 
-    public static Outcome<GetSessionInfoReply> GetInfo(Exchange exchange, GetSessionInfoRequest request)
-    {
-        var state = exchange.Module.Sessions.GetState(exchange.Caller, new SessionId(request.Session));
-        return state.IsOk ? new GetSessionInfoReply((ulong)state.Value) : state.Cause;
-    }
+    public static Outcome<GetSessionInfoReply> GetInfo(Exchange exchange, GetSessionInfoRequest request) =>
+        exchange.Module.Sessions.GetState(exchange.Caller, new SessionId(request.Session)).Map(state => new GetSessionInfoReply((ulong)state));
 }

@@ -3,16 +3,11 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions for the cluster's settings, which an admin can change.</summary>
 internal static class Settings
 {
-    public static Outcome<GetSettingsReply> Get(Exchange exchange, GetSettingsRequest request)
-    {
-        var read = exchange.Module.Cluster.GetSettings(exchange.Caller);
-        return read.IsOk ? new GetSettingsReply(read.Value.Pkcs1Decryption) : read.Cause;
-    }
+    public static Outcome<GetSettingsReply> Get(Exchange exchange, GetSettingsRequest request) =>
+        exchange.Module.Cluster.GetSettings(exchange.Caller).Map(read => new GetSettingsReply(read.Pkcs1Decryption));
 
-    public static async ValueTask<Outcome<SetSettingsReply>> SetAsync(Exchange exchange, SetSettingsRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Cluster.ChangeSettingsAsync(exchange.Caller, [("pkcs1-decryption", request.Pkcs1Decryption ? "on" : "off")], cancel)).With(
-            new SetSettingsReply()
-        );
+    public static ValueTask<Outcome> SetAsync(Exchange exchange, SetSettingsRequest request, CancellationToken cancel) =>
+        exchange.Module.Cluster.ChangeSettingsAsync(exchange.Caller, [("pkcs1-decryption", request.Pkcs1Decryption ? "on" : "off")], cancel);
 
     public static Outcome<ListSettingsReply> List(Exchange exchange, ListSettingsRequest request)
     {
@@ -20,7 +15,7 @@ internal static class Settings
         return settings.IsOk ? new ListSettingsReply([.. settings.Value.Select(setting => new WireSetting(setting.Name, setting.Value))]) : settings.Cause;
     }
 
-    public static async ValueTask<Outcome<ChangeSettingsReply>> ChangeAsync(Exchange exchange, ChangeSettingsRequest request, CancellationToken cancel)
+    public static async ValueTask<Outcome> ChangeAsync(Exchange exchange, ChangeSettingsRequest request, CancellationToken cancel)
     {
         // This comes first, so that it uses up no approval. Only an admin can make this HSM call the others.
         var needsProviders = request.Settings.Contains(new("require-fips-provider", "on")) && exchange.Module.Cluster.MayChangeSettings(exchange.Caller).IsOk;
@@ -29,8 +24,7 @@ internal static class Settings
             return obstacle;
         }
 
-        return (
-            await exchange.Module.Cluster.ChangeSettingsAsync(exchange.Caller, [.. request.Settings.Select(setting => (setting.Name, setting.Value))], cancel)
-        ).With(new ChangeSettingsReply());
+        var settings = request.Settings.Select(setting => (setting.Name, setting.Value));
+        return await exchange.Module.Cluster.ChangeSettingsAsync(exchange.Caller, [.. settings], cancel);
     }
 }

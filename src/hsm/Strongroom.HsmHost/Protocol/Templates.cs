@@ -12,25 +12,26 @@ internal static class Templates
         var raw = template.Length == 0 ? [] : new RawAttribute[template.Length];
         for (var i = 0; i < raw.Length; i++)
         {
-            raw[i] = new RawAttribute((AttributeType)template[i].Type, template[i].Value ?? default, template[i].Nested is { } nested ? From(nested) : null);
+            var nested = template[i].Nested is { } inner ? From(inner) : null;
+            raw[i] = new RawAttribute((AttributeType)template[i].Type, template[i].Value ?? default, nested);
         }
 
         return raw;
     }
 
     public static WireAttribute[] To(RawAttribute[] template) =>
-        Array.ConvertAll(template, a => new WireAttribute(
-            (ulong)a.Type,
-            a.Nested is null ? a.Value : (ReadOnlyMemory<byte>?)null,
-            a.Nested is { } nested ? To(nested) : null
+        Array.ConvertAll(template, attribute => new WireAttribute(
+            (ulong)attribute.Type,
+            attribute.Nested is null ? attribute.Value : (ReadOnlyMemory<byte>?)null,
+            attribute.Nested is { } nested ? To(nested) : null
         ));
 
     public static WireAttributeResult[] To(AttributeReading[] readings) =>
-        Array.ConvertAll(readings, r => new WireAttributeResult(
-            (ulong)r.Type,
-            (ulong)r.Rv,
-            r.Nested is null ? r.Value : null,
-            r.Nested is { } nested ? To(nested) : null
+        Array.ConvertAll(readings, reading => new WireAttributeResult(
+            (ulong)reading.Type,
+            (ulong)reading.Rv,
+            reading.Nested is null ? reading.Value : null,
+            reading.Nested is { } nested ? To(nested) : null
         ));
 
     public static MechanismCall From(in WireMechanism mechanism) =>

@@ -30,7 +30,6 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     /// Prepares a root of trust for a root key: it gives the TPM or external key a secret, and checks that it gets it back. Nothing uses the result until
     /// <see cref="Install"/> is called. Afterwards, call <see cref="TpmLeftovers.RemoveUnused"/>, whether it was installed or not.
     /// </summary>
-    /// <param name="hsm">The HSM's id.</param>
     /// <param name="passphrase">The new passphrase in UTF-8. Empty if the type has none.</param>
     /// <param name="head">The store's newest head, which the TPM's counter protects from now on.</param>
     /// <param name="cancel">Cancels the call before anything is written.</param>
@@ -50,25 +49,26 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         }
 
         var parameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
-        using var known = await StretchAsync(parameters, passphrase, cancel);
+        using var passphraseKey = await StretchAsync(parameters, passphrase, cancel);
         using var secret = choice is { Device: null, External: null } ? null : SecretBuffer.Random(Aead.KeySize);
-        using var wrapping = Wrapping(secret, known, hsm);
+        using var wrapping = CreateWrappingKey(secret, passphraseKey, hsm);
         var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
         try
         {
             var (tpm, count) = choice.Device is null ? default : TpmSlot.Create(directory, choice.Device, choice.Pcrs, secret!, root);
             var external = choice.External is { } key ? new ExternalKeyProgram(choice.Kind, key, directory, hsm).Wrap(secret!) : null;
             var sealedKey = wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes);
-            var file = new RootFile(external is null ? 1 : 2, choice.Kind.Name(), shares, tpm, parameters, sealedKey, []) { External = external };
+            var format = external is null ? 1 : 2;
+            var file = new RootFile(format, choice.Kind.Name(), shares, tpm, parameters, sealedKey, []) { External = external };
             var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
             prepared.CounterOf(root)?.Write(count, head);
             if (external is not null)
             {
-                prepared.OpenUnattended()?.Dispose();
+                prepared.OpenUnattended()?.Dispose(); // Throws if the external key does not return the secret.
             }
             else if (tpm is not null)
             {
-                using var opened = prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
+                using var opened = prepared.Open(passphraseKey) ?? throw new TpmException("the TPM returned another secret than it was given");
             }
 
             return prepared;
@@ -113,7 +113,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         using var secret = new ExternalKeyProgram(Kind, key, directory, hsm).Unwrap(wrapped, use);
         var root = Envelope()!.TryOpen(secret.Span, hsm)
             ?? throw new ExternalKeyException($"the key {key.ShortName} does not open {RootFile.Item}: the file was changed");
-        return Verified(root, checksCounter: false);
+        return VerifyOrDispose(root, checksCounter: false);
     }
 
     public override RootKey? OpenUnattended()
@@ -135,18 +135,19 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     public override async Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var known = await StretchAsync(file.Passphrase, passphrase, cancel);
-        return known is null ? null : Open(known);
+        using var passphraseKey = await StretchAsync(file.Passphrase, passphrase, cancel);
+        return passphraseKey is null ? null : Open(passphraseKey);
     }
 
     public override async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var known = await StretchAsync(file.Passphrase, passphrase, cancel);
-        using var root = known is null ? null : Open(known, checksCounter: false);
+        using var passphraseKey = await StretchAsync(file.Passphrase, passphrase, cancel);
+        using var root = passphraseKey is null ? null : Open(passphraseKey, checksCounter: false);
         return root is not null;
     }
 
-    public override RootKey? OpenWithShares(ReadOnlySpan<byte> combined) => file.Shares?.TryOpen(combined, hsm) is { } root ? Verified(root, false) : null;
+    public override RootKey? OpenWithShares(ReadOnlySpan<byte> combined) =>
+        file.Shares?.TryOpen(combined, hsm) is { } root ? VerifyOrDispose(root, false) : null;
 
     // A backup must open on another machine, so it never depends on the TPM.
     public override (string Name, byte[] Data) Opener() =>
@@ -159,26 +160,26 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     // The passphrase is mixed in here and is not the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not
     // reveal the key.
-    private static RootKey? Wrapping(SecretBuffer? secret, SecretBuffer? known, string hsm)
+    private static RootKey? CreateWrappingKey(SecretBuffer? secret, SecretBuffer? passphraseKey, string hsm)
     {
-        if (secret is not null && known is not null)
+        if (secret is not null && passphraseKey is not null)
         {
-            return new RootKey(Hkdf.DeriveKey(secret.Span, known.Span, "tpm2+passphrase"u8, Aead.KeySize), hsm);
+            return new RootKey(Hkdf.DeriveKey(secret.Span, passphraseKey.Span, "tpm2+passphrase"u8, Aead.KeySize), hsm);
         }
 
-        return (secret ?? known) is { } only ? new RootKey(SecretBuffer.CopyOf(only.Span), hsm) : null;
+        return (secret ?? passphraseKey) is { } onlyPart ? new RootKey(SecretBuffer.CopyOf(onlyPart.Span), hsm) : null;
     }
 
     private ExternalEnvelope? Envelope() => file.External is { } slot ? new(1, slot.Wrapped, file.SealedKey!) : null;
 
-    private RootKey? Open(SecretBuffer? known, bool checksCounter = true)
+    private RootKey? Open(SecretBuffer? passphraseKey, bool checksCounter = true)
     {
         using var secret = file.Tpm?.Unseal();
-        using var wrapping = Wrapping(secret, known, hsm)!;
-        return wrapping.TryOpen(PassphraseRootOfTrust.Item, file.SealedKey) is { } key ? Verified(new RootKey(key, hsm), checksCounter) : null;
+        using var wrapping = CreateWrappingKey(secret, passphraseKey, hsm)!;
+        return wrapping.TryOpen(PassphraseRootOfTrust.Item, file.SealedKey) is { } key ? VerifyOrDispose(new RootKey(key, hsm), checksCounter) : null;
     }
 
-    private RootKey Verified(RootKey root, bool checksCounter)
+    private RootKey VerifyOrDispose(RootKey root, bool checksCounter)
     {
         try
         {

@@ -19,7 +19,8 @@ internal sealed class FailedUnseals(StateDirectory state)
             return false;
         }
 
-        _count = 1 + Math.Max(_count, int.TryParse(state.ReadText(Item), CultureInfo.InvariantCulture, out var stored) ? stored : 0);
+        var stored = int.TryParse(state.ReadText(Item), CultureInfo.InvariantCulture, out var number) ? number : 0;
+        _count = 1 + Math.Max(_count, stored);
         if (_count < limit)
         {
             state.WriteText(Item, _count.ToString(CultureInfo.InvariantCulture));

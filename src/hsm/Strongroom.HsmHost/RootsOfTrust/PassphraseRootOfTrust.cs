@@ -21,11 +21,11 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     /// <summary>Checks a new passphrase, and returns new parameters for it.</summary>
     /// <exception cref="StateException">The passphrase is too short.</exception>
     public static PasswordParameters NewParameters(ReadOnlyMemory<byte> passphrase) =>
-        passphrase.Length < MinPassphraseLength
-            ? throw new StateException(
+        passphrase.Length >= MinPassphraseLength
+            ? PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: SelfTests.FipsProvider)
+            : throw new StateException(
                 $"the passphrase has {passphrase.Length} bytes; at least {MinPassphraseLength} are needed, because a thief of the directory can guess without limit"
-            )
-            : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: SelfTests.FipsProvider);
+            );
 
     public async Task StoreAsync(RootKey root, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
@@ -36,7 +36,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
 
     public override RootKey? OpenUnattended()
     {
-        _ = Load();
+        _ = Load(); // Reports a missing or damaged file before anybody types a passphrase.
         return null;
     }
 
@@ -57,30 +57,22 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
         return wrapping.TryOpen(Item, content.AsSpan(PasswordParameters.Size)) is { } key ? new RootKey(key, hsm) : null;
     }
 
-    private static byte[] ReadFile(string path)
+    private byte[] Load()
     {
         try
         {
-            return File.ReadAllBytes(path);
+            var content = File.ReadAllBytes(_path);
+            if (content.Length <= PasswordParameters.Size)
+            {
+                throw new StateException($"{_path} is cut short: {content.Length} bytes");
+            }
+
+            _ = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size)); // Throws if they were changed.
+            return content;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StateException($"{path}: {e.Message}", e);
-        }
-    }
-
-    private byte[] Load()
-    {
-        var content = ReadFile(_path);
-        if (content.Length <= PasswordParameters.Size)
-        {
-            throw new StateException($"{_path} is cut short: {content.Length} bytes");
-        }
-
-        try
-        {
-            _ = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size));
-            return content;
+            throw new StateException($"{_path}: {e.Message}", e);
         }
         catch (CryptoException changed)
         {

@@ -48,7 +48,7 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
                 _ => "shares",
             };
             throw new StateException(
-                $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
+                $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom shares create`, and add --share-set FOLDER"
             );
         }
 
@@ -57,14 +57,13 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
             throw new StateException($"one share of {set.Summary} would unseal the HSM. Create a set with a threshold of at least 2, or choose passphrase");
         }
 
-        return kind.HasTpm()
-            ? new(
-                kind,
-                set,
-                device ?? existing?.Tpm?.Device ?? TpmConnection.DefaultDevice,
-                TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs)
-            )
-            : new(kind, set, null, []) { External = key };
+        if (!kind.HasTpm())
+        {
+            return new(kind, set, null, []) { External = key };
+        }
+
+        device ??= existing?.Tpm?.Device ?? TpmConnection.DefaultDevice;
+        return new(kind, set, device, TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs));
     }
 
     /// <summary>
@@ -77,26 +76,27 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         Set is not null && (Set.Statement != present?.Shares?.Set.Statement || (Kind == RootOfTrustKind.Shares && !arePresentSharesGiven));
 
     /// <summary>Describes the choice for people and the audit log.</summary>
-    public override string ToString() =>
-        Kind.Name() + (Device is null ? "" : $", PCRs {(Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs))}") + (Set is null ? "" : $", {Set.Summary}");
+    public override string ToString()
+    {
+        var pcrs = Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs);
+        return Kind.Name() + (Device is null ? "" : $", PCRs {pcrs}") + (Set is null ? "" : $", {Set.Summary}");
+    }
 
     private static ExternalKey? ChooseKey(RootOfTrustKind kind, string? name, string? variablesFile, ExternalKey? existing)
     {
         if (!kind.HasExternalKey())
         {
-            return (name ?? variablesFile) is null
+            return name is null && variablesFile is null
                 ? null
                 : throw new StateException(
                     $"the root of trust {kind.Name()} uses no external key. Leave out --external-key and --external-key-env, or choose {RootOfTrustKinds.NamesOf(RootOfTrustKinds.HasExternalKey)}"
                 );
         }
 
-        var key = new ExternalKey(
-            name
-                ?? existing?.Name
-                ?? throw new StateException($"the root of trust {kind.Name()} needs a key. Add --external-key, as docs/operate/external-keys.md describes"),
-            variablesFile ?? existing?.VariablesFile
-        );
+        var chosenName = name
+            ?? existing?.Name
+            ?? throw new StateException($"the root of trust {kind.Name()} needs a key. Add --external-key, as docs/operate/external-keys.md describes");
+        var key = new ExternalKey(chosenName, variablesFile ?? existing?.VariablesFile);
         return key.Check() is { } fault ? throw new StateException(fault) : key;
     }
 }

@@ -33,13 +33,13 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
 
     private bool IsComplete =>
         RootOfTrustKinds.Find(RootOfTrust) is { } kind and not RootOfTrustKind.File
-        && kind.HasShares() == Shares is not null
-        && kind.HasTpm() == Tpm is not null
-        && kind.HasPassphrase() == Passphrase is not null
-        && kind.HasExternalKey() == External is not null
+        && kind.HasShares() == (Shares is not null)
+        && kind.HasTpm() == (Tpm is not null)
+        && kind.HasPassphrase() == (Passphrase is not null)
+        && kind.HasExternalKey() == (External is not null)
         && kind.HasExternalKey() == (Format == 2)
         && External?.Key.Check() is null
-        && (kind != RootOfTrustKind.Shares) == SealedKey is not null
+        && (kind == RootOfTrustKind.Shares) == (SealedKey is null)
         && Shares?.Set.Check() is null
         && Tpm?.IsValid != false;
 
@@ -56,7 +56,11 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
             }
 
             var file = new FileInfo(path).Length > MaxFileLength ? null : SavedJson.Read(path, RootJson.Default.RootFile);
-            _ = file?.Passphrase is { } parameters ? PasswordParameters.Parse(parameters) : default;
+            if (file?.Passphrase is { } parameters)
+            {
+                _ = PasswordParameters.Parse(parameters); // Throws if they were changed.
+            }
+
             return file switch
             {
                 { Format: not (1 or 2) } => throw new StateException(
@@ -72,13 +76,12 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
         }
     }
 
-    /// <summary>Returns this file with its tag.</summary>
     public RootFile SignedBy(RootKey root) => this with { Tag = root.Seal(Statement(), []) };
 
     public bool IsSignedBy(RootKey root)
     {
-        using var nothing = root.TryOpen(Statement(), Tag);
-        return nothing is not null;
+        using var emptyPlaintext = root.TryOpen(Statement(), Tag);
+        return emptyPlaintext is not null;
     }
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, RootJson.Default.RootFile);

@@ -30,8 +30,8 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
         var sealedItem = new byte[HeaderSize + plaintext.Length + Aead.TagSize];
         sealedItem[0] = FormatVersion;
         RandomSource.Fill(sealedItem.AsSpan(1, SaltSize + Aead.NonceSize));
-        using var itemKey = KeyOf(item, sealedItem.AsSpan(1, SaltSize));
-        Aead.Seal(itemKey.Span, sealedItem.AsSpan(1 + SaltSize, Aead.NonceSize), Associated(item), plaintext, sealedItem.AsSpan(HeaderSize));
+        using var itemKey = DeriveItemKey(item, sealedItem.AsSpan(1, SaltSize));
+        Aead.Seal(itemKey.Span, sealedItem.AsSpan(1 + SaltSize, Aead.NonceSize), AssociatedData(item), plaintext, sealedItem.AsSpan(HeaderSize));
         return sealedItem;
     }
 
@@ -48,22 +48,19 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
             return null;
         }
 
-        using var itemKey = KeyOf(item, sealedItem.Slice(1, SaltSize));
+        using var itemKey = DeriveItemKey(item, sealedItem.Slice(1, SaltSize));
         using var plaintext = SecretBuffer.Allocate(sealedItem.Length - HeaderSize - Aead.TagSize);
-        if (Aead.TryOpen(itemKey.Span, sealedItem.Slice(1 + SaltSize, Aead.NonceSize), Associated(item), sealedItem[HeaderSize..], plaintext.Span))
-        {
-            return plaintext.Move();
-        }
-
-        return null;
+        var nonce = sealedItem.Slice(1 + SaltSize, Aead.NonceSize);
+        var isAuthentic = Aead.TryOpen(itemKey.Span, nonce, AssociatedData(item), sealedItem[HeaderSize..], plaintext.Span);
+        return isAuthentic ? plaintext.Move() : null;
     }
 
     /// <summary>Derives a key for a file that has its own encryption, such as the anchor. The caller must dispose it.</summary>
-    public SecretBuffer Derive(string purpose) => KeyOf(purpose, default);
+    public SecretBuffer Derive(string purpose) => DeriveItemKey(purpose, default);
 
     public void Dispose() => key.Dispose();
 
-    private SecretBuffer KeyOf(string item, ReadOnlySpan<byte> salt) => Hkdf.DeriveKey(key.Span, salt, Associated(item), Aead.KeySize);
+    private SecretBuffer DeriveItemKey(string item, ReadOnlySpan<byte> salt) => Hkdf.DeriveKey(key.Span, salt, AssociatedData(item), Aead.KeySize);
 
-    private byte[] Associated(string item) => Encoding.UTF8.GetBytes($"strongroom state v1\0{hsm}\0{item}");
+    private byte[] AssociatedData(string item) => Encoding.UTF8.GetBytes($"strongroom state v1\0{hsm}\0{item}");
 }

@@ -16,7 +16,7 @@ namespace Strongroom.HsmHost.RootsOfTrust;
 internal sealed class RootKeyChange(StateDirectory state, RootKey root)
 {
     private const string MarkItem = "root-change";
-    private const string Draft = ".next";
+    private const string DraftSuffix = ".next";
 
     /// <summary>Gives the root key the value of <paramref name="next"/>. If this fails and <see cref="StateDirectory.IsBetweenKeys"/>, the HSM must stop.</summary>
     /// <param name="anchor">Null if the HSM has no cluster.</param>
@@ -37,7 +37,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
                 else
                 {
                     using var anchorKey = next.Derive(AnchoredStore.AnchorItem);
-                    anchor.ReplaceKey(anchorKey, state.File(AnchoredStore.AnchorItem + Draft), Commit);
+                    anchor.ReplaceKey(anchorKey, state.File(AnchoredStore.AnchorItem + DraftSuffix), Commit);
                 }
 
                 root.Take(next);
@@ -71,7 +71,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
 
     /// <summary>Removes the files of a change that was interrupted before step 2. Call it only after the root key has opened the HSM.</summary>
     public void DiscardDrafts() =>
-        Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. Items("*.sealed" + Draft + "*"), AnchoredStore.AnchorItem + Draft]);
+        Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. FindItems("*.sealed" + DraftSuffix + "*"), AnchoredStore.AnchorItem + DraftSuffix]);
 
     private void WriteDrafts(RootKey next, bool replacesMemberKey)
     {
@@ -79,7 +79,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
         state.WriteSealed(next, MarkItem, []);
 
         // The new root of trust has its own counter. Items that the root key does not open are damaged, or belong to the previous root of trust.
-        foreach (var item in Items("*.sealed").Where(item => !item.StartsWith(RollbackCounter.Prefix, StringComparison.Ordinal)))
+        foreach (var item in FindItems("*.sealed").Where(item => !item.StartsWith(RollbackCounter.Prefix, StringComparison.Ordinal)))
         {
             using var content = state.TryReadSealed(root, item);
             if (content is not null)
@@ -93,19 +93,19 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
             MemberKey.Replace(state, root, Write);
         }
 
-        void Write(string item, ReadOnlySpan<byte> content) => StateFile.Write(state.File(item + Draft), next.Seal(item, content));
+        void Write(string item, ReadOnlySpan<byte> content) => StateFile.Write(state.File(item + DraftSuffix), next.Seal(item, content));
     }
 
     private void UseDrafts()
     {
-        foreach (var draft in Items("*.sealed" + Draft).Concat(Items(AnchoredStore.AnchorItem + Draft)))
+        foreach (var draft in FindItems("*.sealed" + DraftSuffix).Concat(FindItems(AnchoredStore.AnchorItem + DraftSuffix)))
         {
-            var item = draft[..^Draft.Length];
+            var item = draft[..^DraftSuffix.Length];
             state.Used.Change([item], () => DurableFile.Rename(state.File(draft), state.File(item)));
         }
 
         Zeroization.Shred(state.Path, MarkItem);
     }
 
-    private string[] Items(string pattern) => [.. Directory.GetFiles(state.Path, pattern).Select(path => Path.GetFileName(path))];
+    private string[] FindItems(string pattern) => [.. Directory.GetFiles(state.Path, pattern).Select(path => Path.GetFileName(path))];
 }

@@ -25,7 +25,7 @@ internal abstract class RootOfTrust
     public virtual RootFile? Described => null;
 
     /// <summary>
-    /// Adds this root of trust to the text of the audit event Start, where <c>strongroom evidence</c> reads it. The version is shortened if
+    /// Adds this root of trust to the text of the audit event Start, where <c>strongroom evidence create</c> reads it. The version is shortened if
     /// the event has no room for both.
     /// </summary>
     public string AddTo(string version)
@@ -36,7 +36,6 @@ internal abstract class RootOfTrust
 
     /// <summary>Returns the root of trust of a state directory.</summary>
     /// <param name="configured">The type in hsm.json. It applies only if there is no root.json.</param>
-    /// <param name="hsm">The HSM's id.</param>
     /// <exception cref="StateException">root.json is missing or damaged.</exception>
     public static RootOfTrust Of(RootOfTrustKind configured, string directory, string hsm) =>
         (RootFile.Find(directory), configured) switch
@@ -48,7 +47,6 @@ internal abstract class RootOfTrust
         };
 
     /// <summary>Generates the root key of a new HSM, and stores it under a root of trust.</summary>
-    /// <param name="hsm">The HSM's id.</param>
     /// <param name="passphrase">The passphrase in UTF-8. Empty if the type has none.</param>
     /// <param name="cancel">Cancels the call before anything is written.</param>
     public static async Task<RootKey> CreateAsync(RootChoice choice, string directory, string hsm, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)

@@ -19,7 +19,6 @@ internal static class Zeroization
     // A TPM that hangs must not prevent the destruction of the files.
     private static readonly TimeSpan TpmGoesFirstFor = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Whether a zeroization has begun.</summary>
     public static bool HasBegun(string directory) => File.Exists(Path.Combine(directory, MarkItem));
 
     /// <summary>Returns the message with which a zeroized HSM refuses to run.</summary>
@@ -46,26 +45,26 @@ internal static class Zeroization
     public static string? DestroyRootKey(string directory)
     {
         var slot = FindTpmSlot(directory);
-        var removal = Task.Run(() => (Own: slot?.TryRemove(), Left: TpmLeftovers.RemoveAll(directory)));
-        if (slot is not null && (!removal.Wait(TpmGoesFirstFor) || removal.Result.Own is not null))
+        var removal = Task.Run(() => (SlotTrouble: slot?.TryRemove(), LeftoverTrouble: TpmLeftovers.RemoveAll(directory)));
+        if (slot is not null && (!removal.Wait(TpmGoesFirstFor) || removal.Result.SlotTrouble is not null))
         {
             TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot, RootJson.Default.TpmSlot));
         }
 
         Shred(directory, [.. RootOfTrust.Items.SelectMany(item => new[] { item, item + ".new" })]);
-        if (slot is not null && removal.Result.Own is null)
+        if (slot is not null && removal.Result.SlotTrouble is null)
         {
             File.Delete(Path.Combine(directory, LeftInTpmItem));
         }
 
-        return removal.Result.Own ?? removal.Result.Left;
+        return removal.Result.SlotTrouble ?? removal.Result.LeftoverTrouble;
     }
 
     /// <summary>Overwrites and deletes the files that exist.</summary>
     public static void Shred(string directory, params string[] items)
     {
-        var present = items.Select(item => Path.Combine(directory, item)).Where(File.Exists).ToArray();
-        foreach (var path in present)
+        var existing = items.Select(item => Path.Combine(directory, item)).Where(File.Exists).ToArray();
+        foreach (var path in existing)
         {
             try
             {
@@ -80,7 +79,7 @@ internal static class Zeroization
             File.Delete(path);
         }
 
-        if (present.Length > 0)
+        if (existing.Length > 0)
         {
             DiskSync.Directory(directory);
         }
@@ -97,8 +96,8 @@ internal static class Zeroization
     {
         try
         {
-            var left = Path.Combine(directory, LeftInTpmItem);
-            return RootFile.Find(directory)?.Tpm ?? (File.Exists(left) ? SavedJson.Read(left, RootJson.Default.TpmSlot) : null);
+            var leftInTpm = Path.Combine(directory, LeftInTpmItem);
+            return RootFile.Find(directory)?.Tpm ?? (File.Exists(leftInTpm) ? SavedJson.Read(leftInTpm, RootJson.Default.TpmSlot) : null);
         }
         catch (Exception damaged) when (damaged is StateException or IOException or JsonException)
         {

@@ -38,7 +38,6 @@ internal sealed record AuditSettings
     [JsonPropertyName("keepDays")]
     public int? KeepDays { get; set; }
 
-    /// <summary>The receivers to which events are forwarded.</summary>
     [JsonPropertyName("forward")]
     public IReadOnlyList<ForwardSettings> Forward { get; set; } = [];
 
@@ -52,11 +51,10 @@ internal sealed record AuditSettings
             _ when !Enum.IsDefined(Mode) || (WhenFull is { } full && !Enum.IsDefined(full)) =>
                 "audit.mode must be kernel or durable; audit.whenFull must be refuse, continue or removeOldest",
             { Forward: null or { Count: > MaxReceivers } } => $"audit.forward can have at most {MaxReceivers} receivers",
-            _ when Forward.DistinctBy(f => f?.Name).Count() < Forward.Count => "audit.forward: two receivers have the same name",
+            _ when Forward.DistinctBy(receiver => receiver?.Name).Count() < Forward.Count => "audit.forward: two receivers have the same name",
             _ => Forward.Select(f => f is null ? "audit.forward: a receiver is missing" : f.Check()).FirstOrDefault(cause => cause is not null),
         };
 
-    /// <summary>Returns these settings in the format for the log's writer.</summary>
     /// <param name="forwarded">Returns the number of the last event that a receiver has.</param>
     public AuditOptions ToOptions(
         string directory,

@@ -24,11 +24,9 @@ internal sealed partial record HsmFile(
 {
     private const int MaxFileLength = 65536;
 
-    /// <summary>The settings of the audit log.</summary>
     [JsonPropertyName("audit")]
     public AuditSettings Audit { get; set; } = new();
 
-    /// <summary>The availability zone of the HSM.</summary>
     [JsonPropertyName("zone")]
     public string Zone { get; set; } = "a";
 
@@ -42,15 +40,12 @@ internal sealed partial record HsmFile(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FipsSettings? Fips { get; set; }
 
-    /// <summary>The address to which applications connect.</summary>
     [JsonIgnore]
     public IPEndPoint DataEndPoint => new(IPAddress.Parse(Address), 2223);
 
-    /// <summary>The address from which Prometheus reads metrics.</summary>
     [JsonIgnore]
     public IPEndPoint MetricsEndPoint => new(IPAddress.Parse(Address), 9223);
 
-    /// <summary>Reads and checks the file.</summary>
     /// <exception cref="StateException">The file is missing, or does not have the format that <see cref="Write"/> creates.</exception>
     public static HsmFile Read(string path)
     {
@@ -69,6 +64,8 @@ internal sealed partial record HsmFile(
             throw new StateException($"{path}: {e.Message}", e);
         }
     }
+
+    public static HsmFile ReadFrom(string directory) => Read(Path.Combine(directory, StateDirectory.HsmFileName));
 
     /// <summary>Returns why these settings are not valid, or null if they are.</summary>
     public string? Check() =>

@@ -23,10 +23,8 @@ internal sealed partial class StateDirectory : IDisposable
 
     public UsedFiles Used { get; }
 
-    /// <summary>The path of the directory.</summary>
     public string Path { get; }
 
-    /// <summary>The settings of the HSM.</summary>
     public HsmFile Hsm { get; private set; }
 
     /// <summary>Held while an item is encrypted, decrypted or removed, and during a whole <see cref="RootKeyChange"/>.</summary>
@@ -35,16 +33,13 @@ internal sealed partial class StateDirectory : IDisposable
     /// <summary>Whether the disk may have another root key than this process. Only steps change it, under <see cref="Sealing"/>.</summary>
     public bool IsBetweenKeys { get; set; }
 
-    /// <summary>The path of the HSM's control socket.</summary>
     public string ControlSocket => File(ControlSocketName);
 
-    /// <summary>The name of the control socket in every state directory.</summary>
     public const string ControlSocketName = "control.sock";
 
     /// <summary>The file with the HSM's settings. It is written when the HSM is created.</summary>
     public const string HsmFileName = "hsm.json";
 
-    /// <summary>Creates the directory of a new HSM.</summary>
     /// <exception cref="StateException">The directory already contains an HSM, or can't be written.</exception>
     public static StateDirectory Create(string path, HsmFile hsm)
     {
@@ -78,7 +73,7 @@ internal sealed partial class StateDirectory : IDisposable
     /// <exception cref="StateException">The directory does not contain an HSM, or another process is using it.</exception>
     public static StateDirectory Open(string path)
     {
-        var hsm = HsmFile.Read(System.IO.Path.Combine(path, HsmFileName));
+        var hsm = HsmFile.ReadFrom(path);
         return new StateDirectory(path, hsm with { Store = FindStore(path, hsm.Store) }, Lock(path));
     }
 
@@ -86,8 +81,8 @@ internal sealed partial class StateDirectory : IDisposable
     /// <exception cref="IdentityException">They are not valid.</exception>
     public void ReadInheritedSettings()
     {
-        var now = ReadSettingsAgain();
-        Hsm = Hsm with { Audit = now.Audit, ZeroizeAfterFailedUnseals = now.ZeroizeAfterFailedUnseals };
+        var onDisk = ReadSettingsAgain();
+        Hsm = Hsm with { Audit = onDisk.Audit, ZeroizeAfterFailedUnseals = onDisk.ZeroizeAfterFailedUnseals };
     }
 
     /// <summary>Returns hsm.json as the next start would read it.</summary>
@@ -104,13 +99,10 @@ internal sealed partial class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>Returns the path of an item.</summary>
     public string File(string item) => System.IO.Path.Combine(Path, item);
 
-    /// <summary>Whether the item exists.</summary>
     public bool Has(string item) => System.IO.File.Exists(File(item));
 
-    /// <summary>Encrypts and writes a secret item.</summary>
     public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext)
     {
         lock (Sealing)
@@ -124,7 +116,6 @@ internal sealed partial class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>Reads and decrypts a secret item.</summary>
     /// <exception cref="StateException">The item is missing, was changed, or was encrypted by another HSM.</exception>
     public SecretBuffer ReadSealed(RootKey root, string item)
     {
@@ -145,7 +136,6 @@ internal sealed partial class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>Writes a public item.</summary>
     public void WriteText(string item, string text) => Write(item, Encoding.UTF8.GetBytes(text));
 
     /// <summary>Reads a public item. Returns the empty string if it does not exist.</summary>
@@ -192,7 +182,9 @@ internal sealed partial class StateDirectory : IDisposable
     {
         if (store.StartsWith("etcd://", StringComparison.Ordinal))
         {
-            return FindCertificates(System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", "..")), store);
+            // The certificates for an etcd that belongs to the deployment are also in DIR/clusters.
+            var deployment = System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", ".."));
+            return CertificateOfCluster().Replace(store, file => MoveInto(deployment, file));
         }
 
         var name = System.IO.Path.GetFileName(store);
@@ -206,14 +198,12 @@ internal sealed partial class StateDirectory : IDisposable
         return Directory.Exists(beside) ? System.IO.Path.Combine(beside, name) : store;
     }
 
-    // The certificates for an etcd that belongs to the deployment are also in DIR/clusters.
-    private static string FindCertificates(string deployment, string store) =>
-        CertificateOfCluster()
-            .Replace(store, file =>
-                Directory.Exists(deployment + Uri.UnescapeDataString(file.Groups["folder"].Value))
-                    ? deployment.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal) + file.Groups["folder"].Value
-                    : file.Value
-            );
+    private static string MoveInto(string deployment, Match file)
+    {
+        var folder = file.Groups["folder"].Value;
+        var escaped = deployment.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);
+        return Directory.Exists(deployment + Uri.UnescapeDataString(folder)) ? escaped + folder : file.Value;
+    }
 
     [GeneratedRegex("(?<==)[^&]*(?<folder>/clusters/[^/&]+/etcd)(?=/[^/&]+(&|$))", RegexOptions.CultureInvariant)]
     private static partial Regex CertificateOfCluster();

@@ -5,14 +5,8 @@ namespace Strongroom.HsmHost.State;
 /// <summary>
 /// The state directory is not as this HSM left it: an item is missing, can't be opened, or can't be written. The message names the file.
 /// </summary>
-public sealed class StateException : Exception
+public sealed class StateException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    public StateException(string message)
-        : base(message) { }
-
-    public StateException(string message, Exception innerException)
-        : base(message, innerException) { }
-
     /// <summary>
     /// Whether a write failed because the disk is full or the quota is used up. Then the request is refused, and the HSM continues.
     /// </summary>

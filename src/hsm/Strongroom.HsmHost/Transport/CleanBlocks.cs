@@ -22,7 +22,7 @@ internal static class CleanBlocks
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, 1 << MaxBits);
         var bits = Math.Max(MinBits, BitOperations.Log2((uint)size - 1) + 1);
-        var free = FreeOf(bits);
+        var free = FreeBlocksOf(bits);
         lock (free)
         {
             if (free.TryPop(out var block))
@@ -37,7 +37,7 @@ internal static class CleanBlocks
     /// <summary>The caller has cleared what it wrote.</summary>
     public static void Give(byte[] block)
     {
-        var free = FreeOf(BitOperations.Log2((uint)block.Length));
+        var free = FreeBlocksOf(BitOperations.Log2((uint)block.Length));
         lock (free)
         {
             if (free.Count * block.Length < KeptBytes / CoreGroups)
@@ -47,5 +47,5 @@ internal static class CleanBlocks
         }
     }
 
-    private static Stack<byte[]> FreeOf(int bits) => Free[(Thread.GetCurrentProcessorId() % CoreGroups * Sizes) + bits - MinBits];
+    private static Stack<byte[]> FreeBlocksOf(int bits) => Free[(Thread.GetCurrentProcessorId() % CoreGroups * Sizes) + bits - MinBits];
 }

@@ -156,7 +156,13 @@ internal sealed class ClientSocket : IDisposable
     }
 
     /// <summary>Updates <see cref="Closed"/> while nothing is read.</summary>
-    public void LookForClose() => _ = _wait.HasHungUp() ? _closed.CancelAsync() : null;
+    public void LookForClose()
+    {
+        if (_wait.HasHungUp())
+        {
+            _ = _closed.CancelAsync();
+        }
+    }
 
     /// <summary>Replies can still be written.</summary>
     public void EndInput() => _wait.EndInput();

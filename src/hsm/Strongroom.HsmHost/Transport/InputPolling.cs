@@ -9,8 +9,8 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
     private const int MaxMisses = 10;
     private const int RestFactor = 100;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMicroseconds(40);
-    private static readonly TimeSpan LostCore = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PollFor = TimeSpan.FromMicroseconds(40);
+    private static readonly TimeSpan CoreLostAfter = TimeSpan.FromMilliseconds(1);
 
     private int _misses;
     private int _waitsToSkip;
@@ -36,9 +36,9 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
         {
             isFound = hasInput(socket);
             now = time.GetTimestamp();
-        } while (!isFound && time.GetElapsedTime(began, now) < Limit);
+        } while (!isFound && time.GetElapsedTime(began, now) < PollFor);
 
-        if (time.GetElapsedTime(began, now) >= LostCore)
+        if (time.GetElapsedTime(began, now) >= CoreLostAfter)
         {
             _restsUntil = now + ((now - began) * RestFactor);
         }

@@ -62,7 +62,7 @@ internal sealed unsafe partial class LocalSocket : IDisposable
     {
         fixed (byte* start = room)
         {
-            return Result(recv(Descriptor, start, (nuint)room.Length, 0));
+            return ToByteCount(recv(Descriptor, start, (nuint)room.Length, 0));
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed unsafe partial class LocalSocket : IDisposable
     {
         fixed (byte* start = data[sent..])
         {
-            sent += Result(send(Descriptor, start, (nuint)(data.Length - sent), NoSignal)) ?? 0;
+            sent += ToByteCount(send(Descriptor, start, (nuint)(data.Length - sent), NoSignal)) ?? 0;
             return sent == data.Length;
         }
     }
@@ -82,7 +82,7 @@ internal sealed unsafe partial class LocalSocket : IDisposable
 
     public void Dispose() => Socket.Dispose();
 
-    private static int? Result(nint result)
+    private static int? ToByteCount(nint result)
     {
         if (result >= 0)
         {

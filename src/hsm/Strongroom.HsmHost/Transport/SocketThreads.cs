@@ -14,16 +14,16 @@ internal static class SocketThreads
     private static readonly ConcurrentDictionary<long, SocketWait> Sockets = new();
     private static long _lastId;
     private static int _threads;
-    private static int _free;
+    private static int _freeThreads;
 
     [ThreadStatic]
-    private static SocketWait? _served;
+    private static SocketWait? _servedSocket;
 
     /// <summary>Whether the calling thread may stay with this socket. One thread must remain for all others.</summary>
-    public static bool MayStayWith(SocketWait socket) => _served == socket && Volatile.Read(ref _free) > 0;
+    public static bool MayStayWith(SocketWait socket) => _servedSocket == socket && Volatile.Read(ref _freeThreads) > 0;
 
     /// <summary>Whether each busy connection has a core for itself, and one for its client. The number of cores respects the quota of a container.</summary>
-    public static bool HasSpareCore => 2 * (Volatile.Read(ref _threads) - Volatile.Read(ref _free)) <= Environment.ProcessorCount;
+    public static bool HasSpareCore => 2 * (Volatile.Read(ref _threads) - Volatile.Read(ref _freeThreads)) <= Environment.ProcessorCount;
 
     public static long Add(SocketWait socket)
     {
@@ -63,16 +63,16 @@ internal static class SocketThreads
     {
         while (true)
         {
-            Interlocked.Increment(ref _free);
+            Interlocked.Increment(ref _freeThreads);
             var (id, events) = Idle.Wait();
-            if (Interlocked.Decrement(ref _free) == 0)
+            if (Interlocked.Decrement(ref _freeThreads) == 0)
             {
                 StartThread();
             }
 
-            _served = Sockets.GetValueOrDefault(id);
-            _served?.Continue(events);
-            _served = null;
+            _servedSocket = Sockets.GetValueOrDefault(id);
+            _servedSocket?.Continue(events);
+            _servedSocket = null;
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class SocketWait : IDisposable
     private TaskCompletionSource? _input;
     private TaskCompletionSource? _room;
     private int _socket;
-    private bool _isKnown;
+    private bool _isInEpoll;
     private volatile bool _isInputEnded;
 
     public SocketWait(int socket)
@@ -31,7 +31,7 @@ internal sealed class SocketWait : IDisposable
     /// <param name="mayPoll">Whether the client has only one caller. Several callers need the core themselves.</param>
     public Task InputAsync(bool mayPoll)
     {
-        if (SocketThreads.MayStayWith(this) && AwaitsInput(mayPoll))
+        if (SocketThreads.MayStayWith(this) && InputArrivesSoon(mayPoll))
         {
             return Task.CompletedTask;
         }
@@ -56,7 +56,7 @@ internal sealed class SocketWait : IDisposable
         lock (_gate)
         {
             _socket = socket;
-            _isKnown = false;
+            _isInEpoll = false;
         }
     }
 
@@ -105,13 +105,14 @@ internal sealed class SocketWait : IDisposable
         }
     }
 
-    private bool AwaitsInput(bool mayPoll) =>
+    private bool InputArrivesSoon(bool mayPoll) =>
         (mayPoll && SocketThreads.HasSpareCore && _polling.FindsInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
 
     private Task Arm(TaskCompletionSource waiting)
     {
-        SocketThreads.Arm(_socket, _id, (_input is null ? 0 : Epoll.Readable) | (_room is null ? 0 : Epoll.Writable), _isKnown);
-        _isKnown = true;
+        var events = (_input is null ? 0 : Epoll.Readable) | (_room is null ? 0 : Epoll.Writable);
+        SocketThreads.Arm(_socket, _id, events, _isInEpoll);
+        _isInEpoll = true;
         return waiting.Task;
     }
 }

@@ -20,16 +20,14 @@ public sealed class AuthorityFollower(Layout layout)
             stop
         );
 
-    private async Task FollowAsync(CancellationToken cancel)
+    internal async Task FollowAsync(CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        foreach (var cluster in deployment.Clusters.Where(new ClientFolder(layout).IsOf))
+        var folder = new ClientFolder(layout);
+        foreach (var cluster in deployment.Clusters.Where(folder.IsOf))
         {
-            if (
-                deployment
-                    .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-                    .Any(hsm => new ClientFolder(layout).Lacks(new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile))
-            )
+            var hsms = deployment.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster);
+            if (hsms.Any(hsm => folder.Lacks(new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile)))
             {
                 await ClientFiles.FollowAuthorityAsync(layout, cluster, cancel);
             }

@@ -23,7 +23,7 @@ public static class ClientFiles
         using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
         var folder = new ClientFolder(layout);
         folder.CopyAuthority(clusters.TrustAnchorFile(cluster));
-        var hsms = clusters.Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port)).ToArray();
+        var hsms = AddressesOf(clusters.Hsms(cluster));
         new ClientConfiguration(
             [new ClientConfiguration.Cluster(cluster.Cluster, label, folder.Authority, ClusterTrust.KeySha256(certificate), hsms)],
             new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info")
@@ -48,11 +48,7 @@ public static class ClientFiles
     {
         if (new ClientFolder(layout).IsOf(cluster))
         {
-            ClientConfiguration.SetHsms(
-                layout,
-                cluster.Cluster,
-                [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port))]
-            );
+            ClientConfiguration.SetHsms(layout, cluster.Cluster, AddressesOf(new ClusterControl(layout).Hsms(cluster)));
         }
     }
 
@@ -78,4 +74,7 @@ public static class ClientFiles
             ApplicationEnvironment.Write(layout);
         }
     }
+
+    private static ClientConfiguration.Hsm[] AddressesOf(HsmRecord[] hsms) =>
+        [.. hsms.Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port))];
 }

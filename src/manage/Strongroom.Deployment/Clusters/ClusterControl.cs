@@ -31,14 +31,11 @@ public sealed class ClusterControl(Layout layout)
         {
             [var only] => only,
             [] when id is null => throw new RefusalException($"There is no cluster in {layout.Root}.", Problem.NoCluster),
-            [] => throw new RefusalException(
-                $"There is no cluster {id} in {layout.Root}; it has: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}."
-            ),
-            _ => throw new RefusalException(
-                $"There are several clusters in {layout.Root}: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}.",
-                Problem.SeveralClusters
-            ),
+            [] => throw new RefusalException($"There is no cluster {id} in {layout.Root}; it has: {ListIds()}."),
+            _ => throw new RefusalException($"There are several clusters in {layout.Root}: {ListIds()}.", Problem.SeveralClusters),
         };
+
+        string ListIds() => string.Join(", ", clusters.Select(cluster => cluster.Cluster));
     }
 
     public HsmRecord[] Hsms(DeployedCluster cluster) => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
@@ -142,9 +139,9 @@ public sealed class ClusterControl(Layout layout)
     {
         var states = new List<HsmState>();
         var hsms = new List<HsmDescription>();
-        foreach (var (hsm, asked) in Ask(Hsms(cluster), cancel))
+        foreach (var (hsm, query) in BeginStateQueries(Hsms(cluster), cancel))
         {
-            var (state, cause) = await asked;
+            var (state, cause) = await query;
             states.Add(state);
             hsms.Add(new HsmDescription(hsm.Hsm, ApiState(state), cause, hsm.Address, hsm.Zone));
         }
@@ -179,15 +176,15 @@ public sealed class ClusterControl(Layout layout)
         ClusterControl[] rounds = Liveness is null ? [this] : [new(layout), this];
         foreach (var round in hsms.Length > 1 ? rounds : [])
         {
-            var asked = round.Ask(hsms, cancel).ToDictionary(one => one.Asked, one => one.Hsm);
+            var hsmByQuery = round.BeginStateQueries(hsms, cancel).ToDictionary(query => query.Asked, query => query.Hsm);
 
             // The first HSM is preferred, unless it hangs.
-            await Task.WhenAny(asked.Keys.First(), Task.Delay(FirstHsmWithin, cancel));
-            await foreach (var answer in Task.WhenEach(asked.Keys))
+            await Task.WhenAny(hsmByQuery.Keys.First(), Task.Delay(FirstHsmWithin, cancel));
+            await foreach (var answer in Task.WhenEach(hsmByQuery.Keys))
             {
                 if ((await answer).State is HsmState.Active or HsmState.Initialized)
                 {
-                    return asked[answer];
+                    return hsmByQuery[answer];
                 }
             }
         }
@@ -197,12 +194,8 @@ public sealed class ClusterControl(Layout layout)
             return first;
         }
 
-        if (except is null)
-        {
-            throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
-        }
-
-        throw new RefusalException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
+        var cause = except is null ? $"{cluster.Cluster} has no HSM." : $"{except} is the only HSM of {cluster.Cluster}.";
+        throw new RefusalException(cause, Problem.NoHsm, cluster.Cluster);
     }
 
     /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
@@ -242,18 +235,18 @@ public sealed class ClusterControl(Layout layout)
     {
         var (certificates, endPoints) = await FindAsync(cluster, cancel);
         var folder = new ClusterFolder(layout, cluster.Id);
-        var isKept = folder.HasTrustAnchor; // not if the cluster's initialization was interrupted
-        if (certificates.ClusterCertificate.Length == 0 && isKept)
+        var hasAnchorFile = folder.HasTrustAnchor; // not if the cluster's initialization was interrupted
+        if (certificates.ClusterCertificate.Length == 0 && hasAnchorFile)
         {
             throw new RefusalException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.", Problem.Unavailable);
         }
 
-        if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !isKept))
+        if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !hasAnchorFile))
         {
             throw new RefusalException($"{cluster.Cluster} is not initialised yet: it has no certificate of yours.", Problem.NotInitialized, cluster.Cluster);
         }
 
-        if (certificates.TrustAnchor.Length > 0 && (!isKept || folder.ReadTrustAnchor() != certificates.TrustAnchor))
+        if (certificates.TrustAnchor.Length > 0 && (!hasAnchorFile || folder.ReadTrustAnchor() != certificates.TrustAnchor))
         {
             KeepTrust(cluster, certificates.TrustAnchor);
         }
@@ -270,23 +263,24 @@ public sealed class ClusterControl(Layout layout)
 
     private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var here = Hsms(cluster);
-        IPEndPoint[] own = [.. here.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))];
+        var localHsms = Hsms(cluster);
+        IPEndPoint[] localEndPoints = [.. localHsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))];
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
             // An HSM that hangs must not hold up callers that other machines can serve.
-            var asked = GetCertificatesAsync(cluster, deadline.Token);
-            if (await Task.WhenAny(asked, Task.Delay(OwnHsmWithin, deadline.Token)) != asked && KnownCluster.Find(layout, here) is { } others)
+            var ownAnswer = GetCertificatesAsync(cluster, deadline.Token);
+            var isLate = await Task.WhenAny(ownAnswer, Task.Delay(OwnHsmWithin, deadline.Token)) != ownAnswer;
+            if (isLate && KnownCluster.Find(layout, localHsms) is { } remote)
             {
-                return (others.Certificates, [.. others.EndPoints.Union(own)]);
+                return (remote.Certificates, [.. remote.EndPoints.Union(localEndPoints)]);
             }
 
-            return (await asked, own);
+            return (await ownAnswer, localEndPoints);
         }
-        catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, here) is { } known)
+        catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, localHsms) is { } stored)
         {
-            return (known.Certificates, [.. known.EndPoints]);
+            return (stored.Certificates, [.. stored.EndPoints]);
         }
         finally
         {
@@ -300,7 +294,7 @@ public sealed class ClusterControl(Layout layout)
         Hsms(cluster) is [var first, ..] ? first : throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
 
     // All HSMs are asked at the same time, because each one that hangs takes several seconds.
-    private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] Ask(HsmRecord[] hsms, CancellationToken cancel) =>
+    private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] BeginStateQueries(HsmRecord[] hsms, CancellationToken cancel) =>
         [.. hsms.Select(hsm => (hsm, StateAsync(hsm, cancel)))];
 
     private async Task<(HsmState State, string Cause)> StateAsync(HsmRecord hsm, CancellationToken cancel)

@@ -15,24 +15,23 @@ public sealed class HsmAddresses(Layout layout)
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     /// <summary>Changes the address of an HSM. The HSM uses the new address after its next start.</summary>
-    /// <param name="hsm">An HSM of this machine.</param>
-    /// <param name="address">An address of this machine.</param>
     /// <exception cref="RefusalException">The HSM can't serve at this address.</exception>
     public void Set(HsmRecord hsm, IPAddress address)
     {
         ArgumentNullException.ThrowIfNull(hsm);
         var id = hsm.Id;
+        if (HsmSettings.ReadAddress(layout, id) == address.ToString())
+        {
+            return;
+        }
 
         // If the HSM already serves at this address, it uses the ports itself. So they are not checked then.
-        if (HsmSettings.ReadAddress(layout, id) != address.ToString())
+        if (hsm.Address != address.ToString())
         {
-            if (hsm.Address != address.ToString())
-            {
-                HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(other => other.Address).ToHashSet());
-            }
-
-            HsmSettings.WriteAddress(layout, id, address);
+            HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(other => other.Address).ToHashSet());
         }
+
+        HsmSettings.WriteAddress(layout, id, address);
     }
 
     /// <summary>Records the addresses at which HSMs serve now. Clients of this machine that start after this use the new addresses.</summary>
@@ -77,7 +76,7 @@ public sealed class HsmAddresses(Layout layout)
     private async Task FollowAllAsync(ILogger log, CancellationToken stop)
     {
         var serving = new Dictionary<string, string>();
-        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => HsmSettings.ReadAddress(layout, hsm.Id) is { } set && set != hsm.Address))
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(HasOtherSetting))
         {
             if (await AskAsync(hsm, stop) is { } address)
             {
@@ -89,6 +88,8 @@ public sealed class HsmAddresses(Layout layout)
         {
             log.HsmMoved(hsm, serving[hsm]);
         }
+
+        bool HasOtherSetting(HsmRecord hsm) => HsmSettings.ReadAddress(layout, hsm.Id) is { } address && address != hsm.Address;
     }
 
     /// <summary>The IP address in the end point that an HSM reports. Null if there is none.</summary>

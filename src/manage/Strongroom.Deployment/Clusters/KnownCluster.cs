@@ -8,7 +8,6 @@ namespace Strongroom.Deployment.Clusters;
 /// Facts about a cluster that the HSMs of this machine have stored in files. With them, programs on this machine can find the cluster's HSMs on other machines,
 /// even while all HSMs of this machine are sealed or stopped.
 /// </summary>
-/// <param name="elsewhere">The cluster's HSMs on other machines.</param>
 internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[] elsewhere)
 {
     public GetCertificatesReply Certificates => certificates;
@@ -39,6 +38,6 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
     public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
         here.Select(hsm => Elsewhere(layout.Hsm(hsm.Id), here)).FirstOrDefault(places => places.Length > 0) ?? [];
 
-    private static HsmPlace[] Elsewhere(string state, IReadOnlyCollection<HsmRecord> here) =>
-        [.. HsmPlace.Read(state).Where(place => here.All(hsm => hsm.Hsm != place.Hsm))];
+    private static HsmPlace[] Elsewhere(string stateDirectory, IReadOnlyCollection<HsmRecord> localHsms) =>
+        [.. HsmPlace.Read(stateDirectory).Where(place => localHsms.All(hsm => hsm.Hsm != place.Hsm))];
 }

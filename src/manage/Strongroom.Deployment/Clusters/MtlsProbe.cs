@@ -14,19 +14,15 @@ internal static class MtlsProbe
             await client.ListTrustAnchorsAsync(cancel);
             return null;
         }
+        catch (HsmUnreachableException failed) when (failed.IsCertificateRefused)
+        {
+            return options.ClientCertificate is null
+                ? $"{options.ClusterId} requires a client certificate (mTLS). Backups do not contain one."
+                : $"{options.ClusterId} refuses the client certificate (mTLS). It must be valid, and from one of the cluster's trust anchors.";
+        }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
         {
-            if (failed is not HsmUnreachableException { IsCertificateRefused: true })
-            {
-                return null;
-            }
-
-            if (options.ClientCertificate is null)
-            {
-                return $"{options.ClusterId} requires a client certificate (mTLS). Backups do not contain one.";
-            }
-
-            return $"{options.ClusterId} refuses the client certificate (mTLS). It must be valid, and from one of the cluster's trust anchors.";
+            return null;
         }
     }
 }

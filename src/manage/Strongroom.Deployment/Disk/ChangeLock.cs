@@ -19,11 +19,12 @@ public sealed class ChangeLock : IDisposable
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
-        for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(MaxWait, time);
+        while (true)
         {
-            if (TryTake(layout) is { } heldLock)
+            if (TryOpenExclusively(Path.Combine(layout.Root, "changes.lock")) is { } lockFile)
             {
-                return heldLock;
+                return new ChangeLock(lockFile);
             }
 
             waits?.Invoke();
@@ -34,18 +35,19 @@ public sealed class ChangeLock : IDisposable
                     $"Another command has been changing the HSMs of {layout.Root} for {MaxWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
                 );
             }
+
+            await poll.PauseAsync(cancel);
         }
     }
 
-    /// <summary>Releases the lock.</summary>
     public void Dispose() => _held.Dispose();
 
-    private static ChangeLock? TryTake(Layout layout)
+    /// <summary>Returns null if the file is locked.</summary>
+    internal static FileStream? TryOpenExclusively(string path)
     {
-        var path = Path.Combine(layout.Root, "changes.lock");
         try
         {
-            return new ChangeLock(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException) when (File.Exists(path))
         {

@@ -14,7 +14,6 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     private static readonly ConcurrentDictionary<(string File, string Cluster), SslStreamCertificateContext?> LastCertificates = new();
 
     /// <summary>A cluster. Applications see it as one slot with a token.</summary>
-    /// <param name="ClusterId">The cluster's id, cluster-….</param>
     /// <param name="CaFile">The path of the customer's CA certificate, in PEM.</param>
     /// <param name="ClusterKeySha256">The SHA-256 of the SubjectPublicKeyInfo in the cluster's certificate, in hex.</param>
     public sealed record Cluster(
@@ -40,7 +39,6 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         public string? ClientKeyPath { get; init; }
     }
 
-    /// <summary>The address of an HSM.</summary>
     public sealed record Hsm(string Address, int Port);
 
     /// <summary>The library's log. The level is error, warn, info, debug or trace.</summary>
@@ -57,7 +55,8 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     {
         var cluster = Clusters[0];
         var caInRoot = "/" + Path.GetRelativePath(layout.Root, cluster.CaFile);
-        if (FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString() is { } ca && ca != cluster.CaFile && ca.EndsWith(caInRoot, StringComparison.Ordinal))
+        var ca = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
+        if (ca is not null && ca != cluster.CaFile && ca.EndsWith(caInRoot, StringComparison.Ordinal))
         {
             new FolderMove(layout).FollowInJson(PathIn(layout), ca[..^caInRoot.Length]);
         }
@@ -74,13 +73,13 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             entry.Parent!.AsArray().RemoveAt(replaced.GetElementIndex());
         }
 
-        var present = JsonSerializer.SerializeToNode(this, DeploymentJson.Default.ClientConfiguration)!["clusters"]![0]!;
-        entry["hsms"] = MergeHsms(keepsHostNames ? entry["hsms"] as JsonArray : null, present["hsms"]!.AsArray());
+        var updatedEntry = JsonSerializer.SerializeToNode(this, DeploymentJson.Default.ClientConfiguration)!["clusters"]![0]!;
+        entry["hsms"] = MergeHsms(keepsHostNames ? entry["hsms"] as JsonArray : null, updatedEntry["hsms"]!.AsArray());
         entry["ca_file"] = File.Exists(entry["ca_file"]?.ToString()) ? entry["ca_file"]!.ToString() : cluster.CaFile;
-        string[] updated = ["cluster_key_sha256", "next_cluster_key_sha256", "learned_file", "client_cert_path", "client_key_path"];
-        foreach (var name in updated)
+        string[] mergedMembers = ["cluster_key_sha256", "next_cluster_key_sha256", "learned_file", "client_cert_path", "client_key_path"];
+        foreach (var name in mergedMembers)
         {
-            if (present[name] is { } value)
+            if (updatedEntry[name] is { } value)
             {
                 entry[name] = value.DeepClone();
             }
@@ -90,7 +89,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             }
         }
 
-        ApplicationFile.Write(layout, PathIn(layout), entry.Root.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        WriteDocument(layout, entry.Root);
     }
 
     /// <summary>Returns a cluster's entry in the file. Null if there is none, or if the file is damaged.</summary>
@@ -118,9 +117,9 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     {
         try
         {
-            return LastCertificates[(PathIn(layout), cluster)] = File.Exists(PathIn(layout))
-                ? HsmClientOptions.FromFile(PathIn(layout), cluster).ClientCertificate
-                : null;
+            var certificate = File.Exists(PathIn(layout)) ? HsmClientOptions.FromFile(PathIn(layout), cluster).ClientCertificate : null;
+            LastCertificates[(PathIn(layout), cluster)] = certificate;
+            return certificate;
         }
         catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
         {
@@ -137,16 +136,15 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             return;
         }
 
-        foreach (var known in clusters.OfType<JsonObject>().Where(known => known["cluster_id"]?.GetValue<string>() == cluster))
+        foreach (var entry in EntriesOf(clusters, cluster))
         {
-            known["hsms"] = new JsonArray([.. hsms.Select(hsm => new JsonObject { ["address"] = hsm.Address, ["port"] = hsm.Port })]);
+            entry["hsms"] = new JsonArray([.. hsms.Select(hsm => new JsonObject { ["address"] = hsm.Address, ["port"] = hsm.Port })]);
         }
 
-        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        WriteDocument(layout, document);
     }
 
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
-    /// <param name="cluster">The cluster's id.</param>
     /// <param name="moved">The new addresses by the old ones.</param>
     public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)
     {
@@ -155,22 +153,30 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             return;
         }
 
-        foreach (var hsm in clusters.OfType<JsonObject>().Where(known => known["cluster_id"]?.GetValue<string>() == cluster).SelectMany(HsmsOf))
+        foreach (var hsm in EntriesOf(clusters, cluster).SelectMany(HsmsOf))
         {
-            hsm["address"] = moved.GetValueOrDefault(hsm["address"]!.GetValue<string>()) ?? hsm["address"]!.GetValue<string>();
+            var address = hsm["address"]!.GetValue<string>();
+            hsm["address"] = moved.GetValueOrDefault(address) ?? address;
         }
 
-        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        WriteDocument(layout, document);
 
-        static IEnumerable<JsonObject> HsmsOf(JsonObject known) =>
-            (known["hsms"] as JsonArray ?? []).OfType<JsonObject>().Where(hsm => hsm["address"]?.GetValueKind() == JsonValueKind.String);
+        static IEnumerable<JsonObject> HsmsOf(JsonObject entry) =>
+            (entry["hsms"] as JsonArray ?? []).OfType<JsonObject>().Where(hsm => hsm["address"]?.GetValueKind() == JsonValueKind.String);
     }
+
+    private static IEnumerable<JsonObject> EntriesOf(JsonArray clusters, string cluster) =>
+        clusters.OfType<JsonObject>().Where(entry => entry["cluster_id"]?.GetValue<string>() == cluster);
+
+    private static void WriteDocument(Layout layout, JsonNode document) =>
+        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
 
     // The cluster reports only IP addresses, so every host name is an operator's. A list that has only names gets no addresses.
     private static JsonArray MergeHsms(JsonArray? local, JsonArray reported)
     {
-        JsonNode?[] named = [.. (local ?? []).OfType<JsonObject>().Where(hsm => Uri.CheckHostName(hsm["address"]?.ToString()) == UriHostNameType.Dns)];
-        var all = named.Length > 0 && named.Length == local!.Count ? named : named.Concat(reported);
+        JsonNode?[] hostNames = [.. (local ?? []).OfType<JsonObject>().Where(hsm => Uri.CheckHostName(hsm["address"]?.ToString()) == UriHostNameType.Dns)];
+        var hasOnlyNames = hostNames.Length > 0 && hostNames.Length == local!.Count;
+        var all = hasOnlyNames ? hostNames : hostNames.Concat(reported);
         return new([.. all.Select(hsm => hsm!.DeepClone())]);
     }
 }

@@ -53,30 +53,25 @@ public static class DeploymentFile
         }
     }
 
-    /// <summary>Replaces the record by the result of <paramref name="change"/>.</summary>
     public static DeploymentRecord Change(Layout layout, Func<DeploymentRecord, DeploymentRecord> change)
     {
-        using var held = Lock(layout.DeploymentFile + ".lock");
+        using var heldLock = Lock(layout.DeploymentFile + ".lock");
         var changed = change(Read(layout));
-        PrivateFile.Write(layout.DeploymentFile, JsonSerializer.Serialize(changed, DeploymentJson.Default.DeploymentRecord) + "\n");
+        PrivateFile.WriteJson(layout.DeploymentFile, changed, DeploymentJson.Default.DeploymentRecord);
         return changed;
     }
 
     /// <summary>Changes the entry of a cluster, and adds it if it is new.</summary>
     internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change)
     {
-        return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsMeant);
+        return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsSame);
 
-        bool IsMeant(DeployedCluster known) => known.Cluster == cluster.Cluster;
+        bool IsSame(DeployedCluster listed) => listed.Cluster == cluster.Cluster;
 
         DeployedCluster[] ChangeOrAdd(DeployedCluster[] clusters)
         {
-            if (!clusters.Any(IsMeant))
-            {
-                return [.. clusters, change(cluster)];
-            }
-
-            return [.. clusters.Select(known => IsMeant(known) ? change(known) : known)];
+            var withCluster = clusters.Any(IsSame) ? clusters : [.. clusters, cluster];
+            return [.. withCluster.Select(listed => IsSame(listed) ? change(listed) : listed)];
         }
     }
 

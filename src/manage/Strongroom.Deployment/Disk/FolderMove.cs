@@ -42,23 +42,23 @@ internal sealed partial class FolderMove(Layout layout)
     /// <summary>Changes nothing if DIR has not moved.</summary>
     public void Follow()
     {
-        string[] hsms = Directory.Exists(layout.Hsms) ? Directory.GetDirectories(layout.Hsms) : [];
-        string[] former = [.. hsms.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout)).OfType<string>().Distinct().Except([layout.Root])];
-        if (former is [])
+        string[] hsms = IfPresent.ListFolders(layout.Hsms);
+        string[] formerRoots = [.. hsms.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout)).OfType<string>().Distinct().Except([layout.Root])];
+        if (formerRoots is [])
         {
             return;
         }
 
         using var heldLock = FileLock.Take(Path.Combine(layout.Root, "move.lock"));
-        foreach (var old in former)
+        foreach (var formerRoot in formerRoots)
         {
-            new LentFiles(layout).Move(file => Relocate(file, old));
-            FollowInApplications(old);
+            new LentFiles(layout).Move(file => Relocate(file, formerRoot));
+            FollowInApplications(formerRoot);
 
             // hsm.json and DIR/env come last, because they show where DIR was.
             foreach (var file in Settings.Select(name => Path.Combine(layout.Root, name)).Concat(hsms.Select(hsm => Path.Combine(hsm, "hsm.json"))))
             {
-                FollowInJson(file, old);
+                FollowInJson(file, formerRoot);
             }
         }
 
@@ -66,7 +66,7 @@ internal sealed partial class FolderMove(Layout layout)
     }
 
     /// <summary>Corrects the texts of a JSON file, and keeps its comments. A missing or damaged file stays as it is, and its reader reports it.</summary>
-    public void FollowInJson(string file, string old)
+    public void FollowInJson(string file, string formerRoot)
     {
         if (!File.Exists(file))
         {
@@ -75,17 +75,17 @@ internal sealed partial class FolderMove(Layout layout)
 
         var text = SavedText.ToUtf8(File.ReadAllBytes(file));
         var result = new List<byte>();
-        var copied = 0;
+        var copiedUpTo = 0;
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         try
         {
             while (reader.Read())
             {
-                if (reader.TokenType == JsonTokenType.String && Relocate(reader.GetString()!, old) is { } moved)
+                if (reader.TokenType == JsonTokenType.String && Relocate(reader.GetString()!, formerRoot) is { } moved)
                 {
-                    result.AddRange(text.AsSpan()[copied..((int)reader.TokenStartIndex + 1)]);
+                    result.AddRange(text.AsSpan()[copiedUpTo..((int)reader.TokenStartIndex + 1)]);
                     result.AddRange(JsonEncodedText.Encode(moved, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes);
-                    copied = (int)reader.BytesConsumed - 1;
+                    copiedUpTo = (int)reader.BytesConsumed - 1;
                 }
             }
         }
@@ -94,32 +94,32 @@ internal sealed partial class FolderMove(Layout layout)
             return;
         }
 
-        if (copied > 0)
+        if (copiedUpTo > 0)
         {
-            Replace(file, [.. result, .. text.AsSpan(copied)]);
+            Replace(file, [.. result, .. text.AsSpan(copiedUpTo)]);
         }
     }
 
     // Returns null if the text names nothing in the old DIR.
-    private string? Relocate(string text, string old)
+    private string? Relocate(string text, string formerRoot)
     {
         if (text.StartsWith("etcd://", StringComparison.Ordinal))
         {
             var moved = FileOption()
-                .Replace(text, file => Relocate(Uri.UnescapeDataString(file.Value), old) is { } path ? EtcdAccess.Escape(path) : file.Value);
+                .Replace(text, file => Relocate(Uri.UnescapeDataString(file.Value), formerRoot) is { } path ? EtcdAccess.Escape(path) : file.Value);
             return moved == text ? null : moved;
         }
 
         // If DIR was moved into its former place, a corrected path is inside both.
-        var isCorrected = IsIn(layout.Root, old) && IsIn(text, layout.Root);
-        return IsIn(text, old) && !isCorrected ? layout.Root + text[old.Length..] : null;
+        var isCorrected = IsIn(layout.Root, formerRoot) && IsIn(text, layout.Root);
+        return IsIn(text, formerRoot) && !isCorrected ? layout.Root + text[formerRoot.Length..] : null;
     }
 
-    private void FollowInApplications(string old)
+    private void FollowInApplications(string formerRoot)
     {
-        var before = Applications.SourceLine(new(old));
+        var before = Applications.SourceLine(new(formerRoot));
         var now = Applications.SourceLine(layout);
-        foreach (var file in Directory.Exists(layout.Customer) ? Directory.GetFiles(layout.Customer, "*.env") : [])
+        foreach (var file in IfPresent.ListFiles(layout.Customer, "*.env"))
         {
             var lines = File.ReadAllLines(file);
             if (lines.Contains(before))
@@ -134,8 +134,8 @@ internal sealed partial class FolderMove(Layout layout)
     {
         var store = ClusterStore.ClusterOf(hsm) is null ? "" : ClusterStore.StoreOf(hsm)!;
         var file = EtcdAccess.Parse(store)?.Certificate ?? store;
-        var at = file.LastIndexOf("/clusters/", StringComparison.Ordinal);
-        return at > 0 && File.Exists(layout.Root + file[at..]) ? file[..at] : null;
+        var rootLength = file.LastIndexOf("/clusters/", StringComparison.Ordinal);
+        return rootLength > 0 && File.Exists(layout.Root + file[rootLength..]) ? file[..rootLength] : null;
     }
 
     private static bool IsIn(string path, string folder) => (path + "/").StartsWith(folder + "/", StringComparison.Ordinal);

@@ -39,17 +39,20 @@ public sealed class Journal(Layout layout)
     /// <param name="change">Gets null if there is no entry, and returns null to remove it.</param>
     internal void Change(string command, string cluster, Func<JournalEntry?, JournalEntry?> change)
     {
-        using var alone = FileLock.Take(_file + ".lock");
-        var entries = Read().ToLookup(entry => entry.Command == command && entry.Cluster == cluster);
-        JournalEntry[] changed = [.. entries[false].Append(change(entries[true].FirstOrDefault())).OfType<JournalEntry>()];
-        if (changed is [])
+        using var heldLock = FileLock.Take(_file + ".lock");
+        var all = Read();
+        bool IsMatch(JournalEntry entry) => entry.Command == command && entry.Cluster == cluster;
+        var changedEntry = change(all.FirstOrDefault(IsMatch));
+        var others = all.Where(entry => !IsMatch(entry));
+        JournalEntry[] entries = changedEntry is null ? [.. others] : [.. others, changedEntry];
+        if (entries is [])
         {
             File.Delete(_file);
             DiskSync.DirectoryOf(_file);
         }
         else
         {
-            PrivateFile.Write(_file, JsonSerializer.Serialize(new(JournalRecord.CurrentFormat, changed), JournalJson.Default.JournalRecord) + "\n");
+            PrivateFile.Write(_file, JsonSerializer.Serialize(new(JournalRecord.CurrentFormat, entries), JournalJson.Default.JournalRecord) + "\n");
         }
 
         new EarlierReleases(layout).ForgetProcedures();

@@ -117,8 +117,10 @@ public sealed class Layout
     /// <summary>Whether an HSM has the keys of a cluster. This is also known while the HSM is sealed.</summary>
     public bool HasJoined(HsmId hsm) => File.Exists(Path.Combine(Hsm(hsm), "cluster.sealed"));
 
+    internal string LostAudits => Path.Combine(Root, "audit-of-lost-hsms");
+
     /// <summary>The audit log of an HSM that was removed from its cluster.</summary>
-    public string LostAudit(HsmId hsm) => Path.Combine(Root, "audit-of-lost-hsms", hsm.Value);
+    public string LostAudit(HsmId hsm) => Path.Combine(LostAudits, hsm.Value);
 
     /// <summary>The path of hsm.json, which the HSM reads when it starts.</summary>
     public string HsmSettings(HsmId hsm) => Path.Combine(Hsm(hsm), "hsm.json");

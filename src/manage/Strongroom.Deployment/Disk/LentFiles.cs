@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Disk;
 /// </summary>
 public sealed class LentFiles(Layout layout)
 {
-    private const string OfSource = ".source";
+    private const string SourceEnding = ".source";
     private const int MaxLength = 1 << 20;
 
     internal string Folder { get; } = Path.Combine(layout.Root, "lent");
@@ -31,14 +31,14 @@ public sealed class LentFiles(Layout layout)
 
         using var heldLock = TakeLock();
         var copy = CopyIn(Folder, file);
-        PrivateFile.Write(copy + OfSource, file);
-
-        if (layout.HasServersUser)
+        PrivateFile.Write(copy + SourceEnding, file);
+        if (!layout.HasServersUser)
         {
-            Update(file, copy);
+            return file;
         }
 
-        return layout.HasServersUser ? copy : file;
+        Update(file, copy);
+        return copy;
     }
 
     /// <summary>Call this before the servers' settings can have a path that the owner has not chosen. Only the first call has an effect.</summary>
@@ -55,7 +55,7 @@ public sealed class LentFiles(Layout layout)
         PrivateFiles.CreateDirectory(draft);
         foreach (var file in findTrusted())
         {
-            PrivateFile.Write(CopyIn(draft, file) + OfSource, file);
+            PrivateFile.Write(CopyIn(draft, file) + SourceEnding, file);
         }
 
         Directory.Move(draft, Folder);
@@ -71,9 +71,9 @@ public sealed class LentFiles(Layout layout)
         }
 
         using var heldLock = TakeLock();
-        foreach (var source in Directory.GetFiles(Folder, "*" + OfSource))
+        foreach (var source in Directory.GetFiles(Folder, "*" + SourceEnding))
         {
-            Update(File.ReadAllText(source), source[..^OfSource.Length]);
+            Update(File.ReadAllText(source), source[..^SourceEnding.Length]);
         }
     }
 
@@ -81,11 +81,11 @@ public sealed class LentFiles(Layout layout)
     internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
     {
         using var heldLock = TakeLock();
-        foreach (var source in Directory.GetFiles(Folder, "*" + OfSource).Except(used.Select(file => CopyIn(Folder, file) + OfSource)))
+        foreach (var source in Directory.GetFiles(Folder, "*" + SourceEnding).Except(used.Select(file => CopyIn(Folder, file) + SourceEnding)))
         {
             if (File.GetLastWriteTimeUtc(source) < lentSince)
             {
-                File.Delete(source[..^OfSource.Length]);
+                File.Delete(source[..^SourceEnding.Length]);
                 File.Delete(source);
             }
         }
@@ -94,7 +94,7 @@ public sealed class LentFiles(Layout layout)
     /// <summary>Lends the same files under their new paths. <paramref name="relocate"/> returns null for a file that has not moved.</summary>
     internal void Move(Func<string, string?> relocate)
     {
-        foreach (var file in (Directory.Exists(Folder) ? Directory.GetFiles(Folder, "*" + OfSource) : []).Select(File.ReadAllText).ToArray())
+        foreach (var file in IfPresent.ListFiles(Folder, "*" + SourceEnding).Select(File.ReadAllText).ToArray())
         {
             if (relocate(file) is { } moved)
             {
@@ -109,7 +109,7 @@ public sealed class LentFiles(Layout layout)
     {
         using var heldLock = TakeLock();
         File.Delete(CopyIn(Folder, file));
-        File.Delete(CopyIn(Folder, file) + OfSource);
+        File.Delete(CopyIn(Folder, file) + SourceEnding);
     }
 
     private static void Update(string file, string copy)

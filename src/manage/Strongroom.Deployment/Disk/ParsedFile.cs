@@ -11,24 +11,24 @@ internal sealed class ParsedFile<T>(JsonTypeInfo<T> type)
     // Two writes in quick succession can have the same date. So only content that was read well after a date first appeared is reused.
     private static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(2);
 
-    private volatile Seen? _seen;
+    private volatile Cached? _cached;
 
     /// <inheritdoc cref="SavedJson.Read"/>
     public T? Read(FileInfo file)
     {
         var stamp = (file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode);
-        var seen = _seen is { } last && last.Stamp == stamp ? last : new(stamp, Stopwatch.GetTimestamp(), null);
-        if (seen.Content is { } known)
+        var cached = _cached is { } last && last.Stamp == stamp ? last : new(stamp, Stopwatch.GetTimestamp(), null);
+        if (cached.Content is { } cachedContent)
         {
-            return known;
+            return cachedContent;
         }
 
         // A link's date does not change with its target.
-        var isSettled = Stopwatch.GetElapsedTime(seen.Since) > SettlesWithin && file.LinkTarget is null;
+        var isSettled = Stopwatch.GetElapsedTime(cached.Since) > SettlesWithin && file.LinkTarget is null;
         var content = SavedJson.Read(file.FullName, type);
-        _seen = seen with { Content = isSettled ? content : null };
+        _cached = cached with { Content = isSettled ? content : null };
         return content;
     }
 
-    private sealed record Seen((string, DateTime, long, UnixFileMode) Stamp, long Since, T? Content);
+    private sealed record Cached((string, DateTime, long, UnixFileMode) Stamp, long Since, T? Content);
 }

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Strongroom.Deployment.Disk;
 
@@ -11,6 +13,30 @@ public static class PrivateFile
 
     /// <summary>Replaces <paramref name="path"/> by a file that contains <paramref name="text"/> in UTF-8. The file is durable when this returns.</summary>
     public static void Write(string path, string text, UnixFileMode mode = OwnerOnly) => DurableFile.Replace(path, Encoding.UTF8.GetBytes(text), mode);
+
+    /// <summary>Like <see cref="Write"/>, but leaves a file that already has this text.</summary>
+    internal static void WriteIfChanged(string path, string text)
+    {
+        if (IfPresent.ReadText(path) != text)
+        {
+            Write(path, text);
+        }
+    }
+
+    /// <summary>Like <see cref="Write"/>, for a value in JSON with a final line break.</summary>
+    internal static void WriteJson<T>(string path, T value, JsonTypeInfo<T> type) => Write(path, JsonSerializer.Serialize(value, type) + "\n");
+
+    /// <summary>Opens a file for large content. Unlike <see cref="Write"/>, this is neither atomic nor durable.</summary>
+    internal static FileStream Create(string path, FileMode mode = FileMode.Create)
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = mode,
+            Access = FileAccess.Write,
+            UnixCreateMode = OwnerOnly,
+        };
+        return new FileStream(path, options);
+    }
 
     /// <summary>Overwrites and deletes a file, if it exists. The target of a link stays. SSDs and copy-on-write file systems may keep the old blocks.</summary>
     public static void Shred(string path)

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Deployment.Hsms;
 
-/// <summary>An HSM as <c>cluster describe</c> shows it.</summary>
+/// <summary>An HSM as <c>cluster list</c> shows it.</summary>
 /// <param name="Cause">Why it is not ACTIVE; empty if it is.</param>
 /// <param name="Address">The address at which it serves applications.</param>
 public sealed record HsmDescription(string Hsm, CloudHsmState State, string Cause, string Address, string Zone)

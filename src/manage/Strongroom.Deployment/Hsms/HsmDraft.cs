@@ -13,7 +13,6 @@ internal sealed class HsmDraft
     private readonly HsmId _hsm;
 
     /// <param name="layout">The deployment's paths. The caller must have the deployment's lock.</param>
-    /// <param name="hsm">The HSM's id.</param>
     public HsmDraft(Layout layout, HsmId hsm)
     {
         DeleteLeft(layout);
@@ -52,10 +51,10 @@ internal sealed class HsmDraft
     /// <summary>Deletes what killed commands have left.</summary>
     public static void DeleteLeft(Layout layout)
     {
-        var named = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();
+        var listedFolders = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();
         foreach (var folder in new HsmStateFolders(layout).List())
         {
-            if (named.Contains(folder))
+            if (listedFolders.Contains(folder))
             {
                 HsmStateFolders.MarkFinished(folder);
             }

@@ -18,7 +18,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     public async Task<HsmDescription[]> DescribeAsync(IReadOnlySet<string> local, CancellationToken cancel)
     {
         WireHsmPlace[] places = [];
-        var trouble = await AskAsync(
+        var trouble = await FindTroubleAsync(
             cluster,
             async (client, within) => places = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), within)).Hsms,
             ListWithin,
@@ -29,10 +29,8 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
             throw new RefusalException($"{cluster.ClusterId} does not say which HSMs it has on other machines: {trouble}. Repeat the command.");
         }
 
-        return await DescribeAsync(
-            [.. places.Where(place => !local.Contains(place.Hsm)).Select(place => new HsmPlace(place.Hsm, place.Address, (int)place.Port, place.Zone))],
-            cancel
-        );
+        var remote = places.Where(place => !local.Contains(place.Hsm));
+        return await DescribeAsync([.. remote.Select(place => new HsmPlace(place.Hsm, place.Address, (int)place.Port, place.Zone))], cancel);
     }
 
     /// <summary>Asks each HSM for its state.</summary>
@@ -42,13 +40,8 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     /// <summary>Whether an HSM answers. A refusal of this machine's client certificate is an answer too.</summary>
     public async Task<bool> AnswersAsync(HsmPlace place, CancellationToken cancel)
     {
-        var only = cluster with
-        {
-            Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)],
-            FollowCluster = false,
-            StopsWhenCertificateIsRefused = true,
-        };
-        return await AskAsync(only, TryAsync, AnswerWithin, cancel) is "";
+        var options = OptionsForOnly(new(IPAddress.Parse(place.Address), place.Port));
+        return await FindTroubleAsync(options, TryAsync, AnswerWithin, cancel) is "";
 
         static async Task<string?> TryAsync(HsmClient client, CancellationToken within)
         {
@@ -67,24 +60,15 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     public async Task<HsmProbe?> ProbeAsync(IPEndPoint hsm, CancellationToken cancel)
     {
         HsmProbe? probe = null;
-        var trouble = await AskAsync(
-            cluster with
-            {
-                Hsms = [hsm],
-                FollowCluster = false,
-                StopsWhenCertificateIsRefused = true,
-            },
-            TryAsync,
-            AnswerWithin,
-            cancel
-        );
+        var trouble = await FindTroubleAsync(OptionsForOnly(hsm), TryAsync, AnswerWithin, cancel);
         return trouble is "" ? probe : new(cluster.ClusterId!, trouble);
 
         async Task<HsmProbe?> TryAsync(HsmClient client, CancellationToken within)
         {
             try
             {
-                return probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
+                probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
+                return probe;
             }
             catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
             {
@@ -93,13 +77,15 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         }
     }
 
+    private HsmClientOptions OptionsForOnly(IPEndPoint hsm) => cluster with { Hsms = [hsm], FollowCluster = false, StopsWhenCertificateIsRefused = true };
+
     private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
     {
-        var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
+        var options = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
         string? version = null;
         HsmProbe? probe = null;
-        var trouble = await AskAsync(
-            only,
+        var trouble = await FindTroubleAsync(
+            options,
             async (client, within) =>
             {
                 version = (await client.GetClusterInfoAsync(within)).Version;
@@ -135,7 +121,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     }
 
     // Returns why there was no answer; empty if there was one.
-    private static async Task<string> AskAsync<T>(
+    private static async Task<string> FindTroubleAsync<T>(
         HsmClientOptions options,
         Func<HsmClient, CancellationToken, Task<T>> ask,
         TimeSpan within,

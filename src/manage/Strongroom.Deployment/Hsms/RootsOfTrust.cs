@@ -6,9 +6,7 @@ using Strongroom.Store.Trust;
 
 namespace Strongroom.Deployment.Hsms;
 
-/// <summary>
-/// The names of the roots of trust, what each of them needs, and how one is destroyed.
-/// </summary>
+/// <summary>The names of the roots of trust, what each of them needs, and how one is destroyed.</summary>
 public static class RootsOfTrust
 {
     public const string InFile = "file";
@@ -43,7 +41,7 @@ public static class RootsOfTrust
             DeploymentFile.Change(layout, deployment =>
                 deployment with
                 {
-                    Hsms = [.. deployment.Hsms.Select(known => known.Hsm == hsm.Hsm ? known with { RootOfTrust = name } : known)],
+                    Hsms = [.. deployment.Hsms.Select(listed => listed.Hsm == hsm.Hsm ? listed with { RootOfTrust = name } : listed)],
                 }
             );
         }

@@ -41,13 +41,18 @@ public sealed partial record Machine(string Name, string Zone, string Address, s
     /// <summary>Whether a text can be the name of a machine or of a zone.</summary>
     public static bool IsName(string text) => NameForm().IsMatch(text);
 
-    public static string CheckName(string text) =>
-        IsName(text)
-            ? text
-            : throw new RefusalException(
-                $"'{text}' can't be the name of a machine or a zone.",
-                "Choose up to 32 lower-case letters, digits and hyphens, with --machine or --zone."
-            );
+    public static string CheckName(string text)
+    {
+        if (IsName(text))
+        {
+            return text;
+        }
+
+        throw new RefusalException(
+            $"'{text}' can't be the name of a machine or a zone.",
+            "Choose up to 32 lower-case letters, digits and hyphens, with --machine or --zone."
+        );
+    }
 
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9-]{0,31}\z")]
     private static partial Regex NameForm();

@@ -1,3 +1,4 @@
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
@@ -23,6 +24,18 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
 
     /// <summary>The machines as this machine last knew them, ordered by name.</summary>
     public Machine[] Known => [.. Notes.ReadMachines().Where(IsOfThisStore)];
+
+    /// <summary>This machine among the <see cref="Known"/> ones. Null if they lack it.</summary>
+    internal Machine? Own => Array.Find(Known, IsOwn);
+
+    /// <summary>The other known machines that are neither joining nor leaving.</summary>
+    internal Machine[] OtherMembers => Array.FindAll(Known, machine => machine.Stage == MachineStage.Member && !IsOwn(machine));
+
+    /// <summary>HOST:PORT of this machine's member of etcd.</summary>
+    internal string EtcdAddress => MemberProgram.ClientAddress(Member.Address);
+
+    /// <summary>Whether there are enough machines for etcd to work while one of them restarts.</summary>
+    internal bool HasThreeMachines => Known.Count(machine => machine.Stage == MachineStage.Member) >= 3;
 
     internal MemberData Data => new(Files, Member.Store);
 
@@ -56,16 +69,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
         );
 
     /// <returns>The present machines, ordered by name. Null if no HSM of this machine can read the records now.</returns>
-    public Machine[]? TryRead()
-    {
-        if (_records.Read() is not { } read)
-        {
-            return null;
-        }
-
-        var (records, _) = read;
-        return Sort(records.All(Machine.Kind).Where(IsOfThisStore));
-    }
+    public Machine[]? TryRead() => _records.Read()?.Records is { } records ? PresentIn(records) : null;
 
     public Machine[] Read() => Change(all => all);
 
@@ -73,23 +77,19 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     public Machine[] ReadFormer() => Sort(_records.Change(all => all).All(Machine.Kind).Where(machine => !IsOfThisStore(machine)));
 
     /// <summary>Commits a change of one machine. The function is called again if the records change meanwhile.</summary>
-    public Machine[] Change(Func<Machine[], IEnumerable<Machine>> change) =>
-        Sort(
-            _records
-                .Change(records =>
-                {
-                    var before = Sort(records.All(Machine.Kind).Where(IsOfThisStore));
-                    var after = change(before).ToArray();
-                    return after
-                        .Except(before)
-                        .Aggregate(
-                            records.Without(Machine.Kind, machine => IsOfThisStore(machine) && after.All(other => other.Name != machine.Name)),
-                            (all, machine) => all.With(Machine.Kind, machine)
-                        );
-                })
-                .All(Machine.Kind)
-                .Where(IsOfThisStore)
-        );
+    public Machine[] Change(Func<Machine[], IEnumerable<Machine>> change)
+    {
+        return PresentIn(_records.Change(Apply));
+
+        RecordSet Apply(RecordSet records)
+        {
+            var before = PresentIn(records);
+            var after = change(before).ToArray();
+            var remaining = records.Without(Machine.Kind, machine => IsOfThisStore(machine) && after.All(other => other.Name != machine.Name));
+            var addedOrChanged = after.Except(before);
+            return addedOrChanged.Aggregate(remaining, (updated, machine) => updated.With(Machine.Kind, machine));
+        }
+    }
 
     /// <summary>Changes a machine's record if it still exists.</summary>
     public Machine[] Change(Machine meant, Func<Machine, Machine> change) =>
@@ -105,15 +105,17 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>The value of <c>store</c> in hsm.json. The HSMs follow later changes of the members by themselves.</summary>
-    public string LocationWith(IEnumerable<Machine> others) =>
-        new EtcdAccess(
-            [MemberProgram.ClientAddress(Member.Address), .. others.Select(other => other.EtcdAddress)],
-            Files.Trusted,
-            Files.Certificate,
-            Files.Key
-        ).StoreOf(cluster.Id);
+    public string LocationWith(IEnumerable<Machine> others)
+    {
+        string[] endpoints = [EtcdAddress, .. others.Select(other => other.EtcdAddress)];
+        return new EtcdAccess(endpoints, Files.Trusted, Files.Certificate, Files.Key).StoreOf(cluster.Id);
+    }
+
+    internal bool IsOwn(Machine machine) => machine.Name == Member.Name;
 
     private static Machine[] Sort(IEnumerable<Machine> machines) => [.. machines.OrderBy(machine => machine.Name, StringComparer.Ordinal)];
+
+    private Machine[] PresentIn(RecordSet records) => Sort(records.All(Machine.Kind).Where(IsOfThisStore));
 
     private bool IsOfThisStore(Machine machine) => machine.Store == Member.Store;
 }

@@ -72,6 +72,18 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         }
     }
 
+    /// <summary>Refuses if this machine can't listen on one of these ports.</summary>
+    internal static void RequireFree(IPAddress address, IEnumerable<int> ports)
+    {
+        foreach (var port in ports)
+        {
+            if (HsmAddress.TryBind(address, port) is { } taken)
+            {
+                throw new RefusalException($"This machine can't serve on {address}, port {port}: {taken.Message}");
+            }
+        }
+    }
+
     internal static async Task<int[]> FindClosedAsync(string address, IEnumerable<int> ports, CancellationToken cancel)
     {
         var knocks = await Task.WhenAll(ports.Select(async port => (Port: port, State: await KnockAsync(address, port, cancel))));
@@ -124,12 +136,15 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
     {
         var place = new IPEndPoint(address, Port);
-        var isOther = false;
+        var isPinWrong = false;
         using var deadline = new AnswerDeadline(within, cancel);
         using var handler = new Outgoing { ConnectWithin = StateWithin }.CreateHandler();
         handler.ConnectTimeout = TimeSpan.FromSeconds(15); // includes the handshake
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
-            !(isOther = shown is null || !SHA256.HashData(shown.GetRawCertData()).AsSpan().StartsWith(pin));
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+        {
+            isPinWrong = certificate is null || !SHA256.HashData(certificate.GetRawCertData()).AsSpan().StartsWith(pin);
+            return !isPinWrong;
+        };
         using var http = new HttpClient(handler) { MaxResponseContentBufferSize = MaxMessageBytes };
         using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{place}/{path}") { Content = content };
         try
@@ -140,13 +155,13 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
                 return await response.Content.ReadFromJsonAsync(type, cancel) ?? throw new JsonException("it is empty");
             }
 
-            var text = (await response.Content.ReadAsStringAsync(cancel)).Split('\n', 2);
-            throw new RefusalException(text[0], text.ElementAtOrDefault(1))
+            var messageAndRemedy = (await response.Content.ReadAsStringAsync(cancel)).Split('\n', 2);
+            throw new RefusalException(messageAndRemedy[0], messageAndRemedy.ElementAtOrDefault(1))
             {
                 Problem = response.StatusCode == HttpStatusCode.ServiceUnavailable ? Problem.Unavailable : Problem.Rejected,
             };
         }
-        catch (HttpRequestException failed) when (isOther && failed.InnerException is AuthenticationException)
+        catch (HttpRequestException failed) when (isPinWrong && failed.InnerException is AuthenticationException)
         {
             throw new RefusalException(
                 $"The token is not from the machine at {address}, or is mistyped.",
@@ -160,8 +175,9 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         catch (Exception failed)
             when (failed is HttpRequestException or JsonException || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
         {
+            var cause = failed is OperationCanceledException ? "timed out" : failed.GetBaseException().Message;
             throw new RefusalException(
-                $"{place} does not answer: {(failed is OperationCanceledException ? "timed out" : failed.GetBaseException().Message).TrimEnd('.')}. Check that the machine runs, and that no firewall closes port {Port}.",
+                $"{place} does not answer: {cause.TrimEnd('.')}. Check that the machine runs, and that no firewall closes port {Port}.",
                 Problem.Unavailable,
                 inner: failed
             );

@@ -13,6 +13,8 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
 {
     public const string Active = "active";
     public const string WithoutStore = "no store";
+    public const string NoAnswer = "no answer";
+    public const string Ok = "ok";
     public const string Failing = "failing";
     public const string NoApis = "none";
 
@@ -33,14 +35,26 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>Whether its member of etcd is stopped, because its database is old or damaged.</summary>
     public bool IsMemberSuspended { get; init; }
 
+    /// <summary>Whether its <c>machine set-address</c> has stopped halfway.</summary>
+    public bool IsMoveInterrupted { get; init; }
+
     /// <summary>Null unless it has seen commits that the cluster's store lacks.</summary>
     public ForkReport? Fork { get; init; }
 
     /// <summary>Null before release 0.11.</summary>
     public MachineSpeed? Speed { get; init; }
 
+    /// <summary>Whether its APIs fail their health checks only because it leaves the calls to a faster machine.</summary>
+    public bool IsOnlySlow { get; init; }
+
+    /// <summary>Whether it serves, or would serve if no faster machine did.</summary>
+    internal bool CanServe => Hsm == Active && (Apis != Failing || IsOnlySlow) && !IsHsmUnusable;
+
     /// <summary>Whether clients can use its HSM and its servers.</summary>
     internal bool Serves => Hsm == Active && Apis != Failing && !IsHsmUnusable;
+
+    /// <summary>The state of its HSM for people. If the servers serve, a late HSM does not lack its store.</summary>
+    internal string HsmText => this is { Hsm: WithoutStore, Apis: Ok, Faults: null } ? NoAnswer : Hsm;
 
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;

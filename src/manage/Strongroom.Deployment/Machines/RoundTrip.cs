@@ -38,11 +38,11 @@ internal sealed record RoundTrip(TimeSpan? Time)
     public static async Task<(string Text, bool IsTooFar)?> DescribeAsync(IEnumerable<Machine> others, CancellationToken cancel)
     {
         var measured = await Task.WhenAll(others.Select(async other => (other.Name, Time: await FindShortestAsync(other.Address, cancel))));
-        var known = Array.FindAll(measured, one => one.Time is not null);
-        var text = $"a round trip takes {string.Join(" and ", known.Select(one => $"{TextOf(one.Time!.Value)} to {one.Name}"))}";
+        var answered = Array.FindAll(measured, trip => trip.Time is not null);
+        var text = $"a round trip takes {string.Join(" and ", answered.Select(trip => $"{TextOf(trip.Time!.Value)} to {trip.Name}"))}";
 
         // A link of exactly the tested length needs a little more.
-        return known is [] ? null : (text, known.Any(one => one.Time > MaxTested * 1.25));
+        return answered is [] ? null : (text, answered.Any(trip => trip.Time > MaxTested * 1.25));
     }
 
     public static string TextOf(TimeSpan time) =>

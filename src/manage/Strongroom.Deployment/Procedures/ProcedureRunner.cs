@@ -14,6 +14,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     public async Task RunAsync(Procedure procedure, CancellationToken cancel)
     {
         RequireChecksFirst(procedure);
+        procedure = (progress as IProcedureHook)?.Wrap(procedure) ?? procedure;
         ChangeLock? heldLock = null;
 
         // A run that is refused before its first change leaves the journal as it was.
@@ -38,14 +39,14 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
                 }
 
                 var needsEntry = procedure.OptionsToContinue is not null && step.Kind is StepKind.Prepare or StepKind.Change;
-                isRecording = isRecording || (needsEntry && Resumes(procedure));
+                isRecording = isRecording || (needsEntry && TryResume(procedure));
                 if (isRecording)
                 {
                     Record(procedure, step);
                 }
 
-                var isFirst = needsEntry && !isRecording && (step.Kind == StepKind.Prepare || procedure.HasBegun is not null);
-                await (isFirst ? RunFirstAsync(procedure, step, cancel) : RunAsync(step, cancel));
+                var needsEntryBeforeRun = needsEntry && !isRecording && (step.Kind == StepKind.Prepare || procedure.HasBegun is not null);
+                await (needsEntryBeforeRun ? RunFirstAsync(procedure, step, cancel) : RunAsync(step, cancel));
                 isRecording |= needsEntry;
             }
 
@@ -53,7 +54,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
         catch when (isRecording)
         {
-            NoteFailure(procedure);
+            RecordFailure(procedure);
             throw;
         }
         finally
@@ -70,7 +71,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    private bool Resumes(Procedure procedure)
+    private bool TryResume(Procedure procedure)
     {
         var entry = _journal.Find(procedure.Command, procedure.Cluster);
         if (entry is { IsPaused: false })
@@ -96,7 +97,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     // The entry is written first, because nothing else names the procedure after a power cut during this step.
     private async Task RunFirstAsync(Procedure procedure, ProcedureStep step, CancellationToken cancel)
     {
-        var clusters = DeploymentFile.Read(layout).Clusters.Length;
+        var clustersBefore = DeploymentFile.Read(layout).Clusters.Length;
         Record(procedure, step);
         try
         {
@@ -104,36 +105,35 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
         catch
         {
-            if (DeploymentFile.Read(layout).Clusters.Length == clusters && procedure.HasBegun?.Invoke() != true)
+            if (DeploymentFile.Read(layout).Clusters.Length == clustersBefore && procedure.HasBegun?.Invoke() != true)
             {
                 _journal.Withdraw(procedure.Command, procedure.Cluster);
             }
             else
             {
-                NoteFailure(procedure);
+                RecordFailure(procedure);
             }
 
             throw;
         }
     }
 
-    private void Record(Procedure procedure, ProcedureStep step) => Change(procedure, earlier => new(
-                procedure.Command,
-                procedure.Cluster,
-                earlier is null ? procedure.OptionsToContinue! : new RepeatedOptions(procedure, earlier).Merge(),
-                step.Name
-            )
+    private void Record(Procedure procedure, ProcedureStep step) => ChangeEntry(procedure, earlier =>
+        {
+            var merged = earlier is null ? null : new RepeatedOptions(procedure, earlier).Merge();
+            return new(procedure.Command, procedure.Cluster, merged ?? procedure.OptionsToContinue!, step.Name)
             {
                 StepId = step.Id,
                 Process = ProcessMark.Own,
                 Backup = earlier?.Backup,
-            });
+            };
+        });
 
     private void End(Procedure procedure)
     {
         if (procedure.Pauses())
         {
-            Change(procedure, entry => entry is null ? null : entry with { Process = null, IsPaused = true });
+            ChangeEntry(procedure, entry => entry is null ? null : entry with { Process = null, IsPaused = true });
         }
         else if (procedure.OptionsToContinue is not null)
         {
@@ -141,11 +141,11 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    private void NoteFailure(Procedure procedure)
+    private void RecordFailure(Procedure procedure)
     {
         try
         {
-            Change(procedure, entry => entry is null ? null : entry with { Process = null });
+            ChangeEntry(procedure, entry => entry is null ? null : entry with { Process = null });
         }
         catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
         {
@@ -153,5 +153,5 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    private void Change(Procedure procedure, Func<JournalEntry?, JournalEntry?> change) => _journal.Change(procedure.Command, procedure.Cluster, change);
+    private void ChangeEntry(Procedure procedure, Func<JournalEntry?, JournalEntry?> change) => _journal.Change(procedure.Command, procedure.Cluster, change);
 }

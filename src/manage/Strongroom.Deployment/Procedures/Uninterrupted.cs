@@ -8,7 +8,7 @@ internal static class Uninterrupted
     /// <param name="step">Must have its own deadline, because only SIGKILL and SIGQUIT can end it.</param>
     public static async Task RunAsync(Func<Task> step)
     {
-        var over = new TaskCompletionSource();
+        var stepEnded = new TaskCompletionSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Delay);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Delay);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Delay);
@@ -18,10 +18,10 @@ internal static class Uninterrupted
         }
         finally
         {
-            over.SetResult();
+            stepEnded.SetResult();
         }
 
         // The runtime calls this on another thread, and ends the process when it returns.
-        void Delay(PosixSignalContext context) => over.Task.Wait();
+        void Delay(PosixSignalContext context) => stepEnded.Task.Wait();
     }
 }

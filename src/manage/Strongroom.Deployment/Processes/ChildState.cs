@@ -3,7 +3,6 @@ namespace Strongroom.Deployment.Processes;
 /// <summary>The state of a program that the supervisor manages.</summary>
 public enum ChildState
 {
-    /// <summary>The program runs.</summary>
     Running,
 
     /// <summary>The program has ended and waits for its next start.</summary>

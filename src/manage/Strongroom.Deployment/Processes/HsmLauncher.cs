@@ -9,24 +9,17 @@ namespace Strongroom.Deployment.Processes;
 /// </summary>
 internal static class HsmLauncher
 {
-    public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false) =>
-        new(
-            hsm.Value,
-            InstalledPrograms.Hsm,
-            [
-                "run",
-                "--state",
-                layout.Hsm(hsm),
-                .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>(),
-                .. endsWithParent && DevelopmentMode.IsOn(layout) ? ["--development"] : Array.Empty<string>(),
-            ],
-            CleanEnvironment(),
-            layout.HsmLog(hsm)
-        )
+    public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false)
+    {
+        string[] parentOption = endsWithParent ? ["--exit-with-parent"] : [];
+        string[] developmentOption = endsWithParent && DevelopmentMode.IsOn(layout) ? ["--development"] : [];
+        string[] arguments = ["run", "--state", layout.Hsm(hsm), .. parentOption, .. developmentOption];
+        return new(hsm.Value, InstalledPrograms.Hsm, arguments, CleanEnvironment(), layout.HsmLog(hsm))
         {
             EndsWithParent = endsWithParent,
             Socket = layout.ControlSocket(hsm),
         };
+    }
 
     public static IReadOnlyDictionary<string, string> CleanEnvironment()
     {

@@ -10,8 +10,8 @@ public sealed record LauncherUnit(string Name, string Title, string Folder, IRea
     public const string EtcdPart = "etcd";
     public const string PortPart = "machine-port";
 
-    private static readonly string[] OfLibraries = ["SSL_CERT_", "OPENSSL_", "DOTNET_"];
-    private static readonly string[] OfProxies = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"];
+    private static readonly string[] LibraryVariables = ["SSL_CERT_", "OPENSSL_", "DOTNET_"];
+    private static readonly string[] ProxyVariables = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"];
 
     internal string SocketPath => Path.Combine(Folder, "launcher.sock");
 
@@ -22,7 +22,7 @@ public sealed record LauncherUnit(string Name, string Title, string Folder, IRea
     /// <summary>Whether the unit's user gets a variable of the service. Variables can contain secrets, such as a proxy's password.</summary>
     internal bool Gets(string variable)
     {
-        return Array.Exists(OfLibraries, Matches) || (Parts.Contains(ServersProgram.Name) && Array.Exists(OfProxies, Matches));
+        return Array.Exists(LibraryVariables, Matches) || (Parts.Contains(ServersProgram.Name) && Array.Exists(ProxyVariables, Matches));
 
         bool Matches(string beginning) => variable.StartsWith(beginning, StringComparison.OrdinalIgnoreCase);
     }

@@ -37,7 +37,6 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         SetHandle(descriptor);
     }
 
-    /// <summary>The process id.</summary>
     public int Id { get; }
 
     /// <summary>The program and its arguments.</summary>
@@ -47,8 +46,8 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     {
         get
         {
-            var asked = new Poll { Descriptor = (int)handle, Events = Readable };
-            return IsInvalid ? ProcFiles.ReadStart(Id) != _started : poll(ref asked, 1, 0) > 0;
+            var request = new Poll { Descriptor = (int)handle, Events = Readable };
+            return IsInvalid ? ProcFiles.ReadStart(Id) != _started : poll(ref request, 1, 0) > 0;
         }
     }
 
@@ -108,7 +107,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     /// <param name="arguments">Arguments that directly follow each other in the command line.</param>
     public static ProcessHandle? Running(string program, IEnumerable<string> arguments)
     {
-        var wanted = '\0' + string.Concat(arguments.Select(argument => argument + '\0'));
+        var argumentText = '\0' + string.Concat(arguments.Select(argument => argument + '\0'));
         foreach (var pid in ProcFiles.ListProcesses())
         {
             if (pid != Environment.ProcessId && IsWanted() && Open(pid) is { } process)
@@ -126,7 +125,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             bool IsWanted()
             {
                 var line = ProcFiles.ReadCommandLine(pid);
-                return line.Contains(wanted, StringComparison.Ordinal)
+                return line.Contains(argumentText, StringComparison.Ordinal)
                     && line.Split('\0').Select(word => Path.GetFileName(word)).FirstOrDefault(name => !IsEmulator(name)) == program;
             }
         }

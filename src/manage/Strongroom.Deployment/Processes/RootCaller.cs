@@ -42,8 +42,14 @@ public static class RootCaller
         answers.DisposeLocalCopyOfClientHandle();
         var ended = process.WaitForExitAsync();
         var request = new byte[1];
-        while (requests.ReadAsync(request).AsTask() is { } read && await Task.WhenAny(read, ended) == read && await read == 1)
+        while (true)
         {
+            var reading = requests.ReadAsync(request).AsTask();
+            if (await Task.WhenAny(reading, ended) != reading || await reading != 1)
+            {
+                break;
+            }
+
             var isDone = await answer((RootRequest)request[0]);
             await answers.WriteAsync(new[] { Convert.ToByte(isDone) }).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

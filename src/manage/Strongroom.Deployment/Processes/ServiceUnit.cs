@@ -17,6 +17,9 @@ public static partial class ServiceUnit
     private const int Write = 2;
     private const int Enter = 1;
 
+    private static readonly string[] HiddenFolders = ["/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/"];
+    private static readonly string[] ReadOnlyFolders = ["/usr/", "/boot/", "/efi/", "/etc/"];
+
     /// <summary>The service that can run DIR, even if it is not enabled; null if there is none, or if systemd does not run.</summary>
     public static string? Installed(Layout layout)
     {
@@ -63,10 +66,10 @@ public static partial class ServiceUnit
 
     /// <summary>Whether the supervisor of DIR can read and write in a folder. Services often can't, because of settings such as ProtectSystem.</summary>
     /// <returns>Also true if no supervisor runs.</returns>
-    public static bool CanWrite(Layout layout, string folder) => Can(layout, folder, Read | Write | Enter);
+    public static bool CanWrite(Layout layout, string folder) => CanAccess(layout, folder, Read | Write | Enter);
 
     /// <summary>Whether the supervisor of DIR can read a file. Also true if no supervisor runs.</summary>
-    public static bool CanRead(Layout layout, string file) => Can(layout, file, Read);
+    public static bool CanRead(Layout layout, string file) => CanAccess(layout, file, Read);
 
     /// <summary>Lends the servers files that a command's options name.</summary>
     /// <exception cref="RefusalException">The service can't read one of them. Then none is lent.</exception>
@@ -103,21 +106,19 @@ public static partial class ServiceUnit
     }
 
     /// <summary>Returns the folder above a file that the units hide, or null.</summary>
-    public static string? FindHiddenFolder(string file) =>
-        ((string[])["/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/"]).FirstOrDefault(hidden => file.StartsWith(hidden, StringComparison.Ordinal));
+    public static string? FindHiddenFolder(string file) => Array.Find(HiddenFolders, hidden => file.StartsWith(hidden, StringComparison.Ordinal));
 
     /// <summary>Whether the units hide a folder, or make it read-only.</summary>
     public static bool IsProtected(string folder) =>
-        FindHiddenFolder(folder + "/") is not null
-        || ((string[])["/usr/", "/boot/", "/efi/", "/etc/"]).Any(system => (folder + "/").StartsWith(system, StringComparison.Ordinal));
+        HiddenFolders.Concat(ReadOnlyFolders).Any(parent => (folder + "/").StartsWith(parent, StringComparison.Ordinal));
 
-    private static bool Can(Layout layout, string path, int what)
+    private static bool CanAccess(Layout layout, string path, int mode)
     {
         ArgumentNullException.ThrowIfNull(layout);
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
 
         // This path shows the files as the supervisor sees them (proc(5)).
-        return supervisor is null || access($"/proc/{supervisor.Id}/root{path}", what) == 0;
+        return supervisor is null || access($"/proc/{supervisor.Id}/root{path}", mode) == 0;
     }
 
     // The last part of a control group's path is the unit's name.

@@ -13,7 +13,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
 
     // `strongroom status` must answer within five seconds.
     private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(3.5);
-    private static readonly string Start = ResourceName.Draw();
+    private readonly string _start = ResourceName.Draw();
 
     // No other process serves this path: there is only one supervisor, and it starts only one process for the servers.
     private readonly UnixSocketServer _server = new(path, backlog: 16);
@@ -52,7 +52,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
                 report with
                 {
                     SenderVersion = InstalledPrograms.Version,
-                    SenderStart = Start,
+                    SenderStart = _start,
                 }
             );
             await connection.SendAsync(JsonSerializer.SerializeToUtf8Bytes(reports, ChildJson.Default.ChildReportArray), deadline.Token);

@@ -22,7 +22,8 @@ public static unsafe partial class UnixUser
                 room = texts
         )
         {
-            return getpwnam_r(name, place, room, (nuint)texts.Length, out var found) == 0 && found != 0 ? *(uint*)(place + (2 * sizeof(nint))) : null;
+            var exists = getpwnam_r(name, place, room, (nuint)texts.Length, out var found) == 0 && found != 0;
+            return exists ? *(uint*)(place + (2 * sizeof(nint))) : null;
         }
     }
 

@@ -14,7 +14,7 @@ public static class UserCommand
     // The kernel sends the parent's death signal when the starting thread ends. So that thread must wait for the command.
     private static int Run(Layout layout, IEnumerable<string> words, CancellationToken stop)
     {
-        string[] line =
+        string[] command =
         [
             .. SystemPrograms.FindSetpriv() is { } setpriv ? [setpriv, "--pdeathsig", "TERM"] : Array.Empty<string>(),
             "/bin/bash",
@@ -24,7 +24,7 @@ public static class UserCommand
             layout.EnvironmentFile,
             .. words,
         ];
-        using var process = ChildProcess.Start(new ProcessStartInfo(line[0], line[1..]));
+        using var process = ChildProcess.Start(new ProcessStartInfo(command[0], command[1..]));
         using var handle = ProcessHandle.Open(process.Id);
         using var stopping = stop.Register(() => handle?.AskToEnd());
         process.WaitForExit();

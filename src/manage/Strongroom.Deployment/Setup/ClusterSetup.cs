@@ -23,7 +23,7 @@ namespace Strongroom.Deployment.Setup;
 public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisioner provisioner, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
-    private readonly OwnCluster _own = new(layout, progress, time);
+    private readonly OwnCluster _ownCluster = new(layout, progress, time);
 
     // Earlier steps set these for later ones.
     private DeployedCluster _cluster = null!;
@@ -79,10 +79,8 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         (choices as CustomerChoices)?.Cluster = _cluster;
         if (choices is UnclaimedCluster)
         {
-            new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault()).Require(
-                choices.ChooseHsm(_cluster, 0).Given,
-                "To create another cluster, leave out --cluster."
-            );
+            var earlier = new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault());
+            earlier.Require(choices.ChooseHsm(_cluster, 0).Given, "To create another cluster, leave out --cluster.");
         }
 
         if (Hsms is [var first, ..])
@@ -98,7 +96,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         _state = await choices.StartAsync(provisioner, Hsms[0], cancel);
 
         // A run that was killed before it stored the activation code has left a cluster that nobody can use.
-        if (choices is CustomerChoices && await _own.DeleteIfUnfinishedAsync(_cluster, _state, cancel))
+        if (choices is CustomerChoices && await _ownCluster.DeleteIfUnfinishedAsync(_cluster, _state, cancel))
         {
             await PrepareClusterAsync(cancel);
             await CreateHsmAsync(cancel);
@@ -115,7 +113,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         {
             throw new RefusalException(
                 $"{_cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
-                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", _cluster.Cluster)}"
+                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", _cluster.Cluster)}"
             );
         }
     }
@@ -135,7 +133,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
 
     private async Task CreateAsync(CancellationToken cancel)
     {
-        await _own.CreateAsync(_cluster);
+        await _ownCluster.CreateAsync(_cluster);
         _state = HsmRunState.Uninitialized;
         progress.Done(Customer.DescribeCreation(Hsms[0]));
     }
@@ -184,11 +182,11 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     {
         if (_missingUsers is null)
         {
-            await using var anyone = await _clusters.ConnectAsync(_cluster, cancel);
-            var present = (await anyone.ListUsersAsync(cancel)).Select(user => (user.Name, (Role)user.Role));
-            var byDeletion = Customer.Users.Except(present).ToLookup(user => Customer.CreatedUsers.Contains(user.Name));
-            _missingUsers = [.. byDeletion[false]];
-            foreach (var (name, role) in byDeletion[true])
+            await using var client = await _clusters.ConnectAsync(_cluster, cancel);
+            var existing = (await client.ListUsersAsync(cancel)).Select(user => (user.Name, (Role)user.Role));
+            var byWasDeleted = Customer.Users.Except(existing).ToLookup(user => Customer.CreatedUsers.Contains(user.Name));
+            _missingUsers = [.. byWasDeleted[false]];
+            foreach (var (name, role) in byWasDeleted[true])
             {
                 var command = role == Role.Admin ? "admin create" : "app create";
                 progress.Warning($"{name} is not created, because a finished set-up has had this user. To add it, use `strongroom {command}`.");
@@ -213,7 +211,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     {
         var admin = await Customer.AsAdminAsync(cancel);
         var files = new KmsFiles(layout);
-        var server = await files.ServerNameAsync(_cluster, admin, cancel);
+        await files.ServerNameAsync(_cluster, admin, cancel);
         await Customer.ApproveAsync(() => files.CreateAsync(_cluster, admin, cancel), cancel);
         progress.Done($"the KMS makes its keys in {_cluster.Cluster}");
     }
@@ -221,7 +219,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     private async Task AwaitKmsKeysAsync(CancellationToken cancel)
     {
         var status = await new Readiness(layout, time).StartAsync(cancel);
-        foreach (var hsm in Hsms.Where(hsm => status.Hsms.Any(seen => seen.Hsm == hsm.Hsm && seen.Report.Module.LacksKmsKeys)))
+        foreach (var hsm in Hsms.Where(hsm => status.Hsms.Any(reported => reported.Hsm == hsm.Hsm && reported.Report.Module.LacksKmsKeys)))
         {
             await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
         }

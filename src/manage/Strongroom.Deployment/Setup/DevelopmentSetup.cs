@@ -21,7 +21,6 @@ namespace Strongroom.Deployment.Setup;
 public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimeProvider time) : CustomerChoices(layout)
 {
     private readonly CustomerAuthority _authority = new(layout.Customer);
-    private readonly HsmProvisioner _provisioner = new(layout, new UnattendedHsmCommands(), ProgressReport.Ignored, time) { IsInServer = true };
     private DevelopmentRecord _values = null!;
 
     // Tests wait for this command, so the CAs and the endpoint are created while the HSM starts.
@@ -32,6 +31,12 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
     public override IEnumerable<(string Name, Role Role)> Users => [(_values.Pin.Split(':')[0], Role.CryptoUser)];
 
     public override ProcedureStep[] LastSteps => [Change("let HSMs join, and write the files for clients", FinishAsync)];
+
+    internal IHsmCommands Commands { get; init; } = new UnattendedHsmCommands();
+
+    internal IProgress<ProgressReport> Progress { get; init; } = ProgressReport.Ignored;
+
+    private HsmProvisioner Provisioner => new(Layout, Commands, ProgressReport.Ignored, time) { IsInServer = true };
 
     /// <summary>Returns the KMS's cluster when its HSMs serve.</summary>
     public async Task<DeployedCluster> RunAsync(CancellationToken cancel)
@@ -53,7 +58,7 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
         files.Write((files.Read() ?? throw EndpointFiles.Missing(Layout)) with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
         new EndpointSetup(Layout, time).AddNames(["localhost", IPAddress.Loopback.ToString(), endpoint.Address.ToString()]);
         var cluster = clusters.Find(new KmsFiles(Layout).Require().Cluster);
-        await Task.WhenAll(clusters.Hsms(cluster).Select(hsm => StartAsync(_provisioner, hsm, cancel)));
+        await Task.WhenAll(clusters.Hsms(cluster).Select(hsm => StartAsync(Provisioner, hsm, cancel)));
         return cluster;
     }
 
@@ -66,7 +71,12 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
     {
         var status = await new Readiness(Layout, time) { GivesUp = true }.StartOneAsync(hsm.Hsm, cancel);
         await _creatingFiles;
-        return status.State is HsmRunState.Blank or HsmRunState.Active ? status.State : throw new RefusalException($"The HSM does not start: {status.Cause}");
+        if (status.State is not (HsmRunState.Blank or HsmRunState.Active))
+        {
+            throw new RefusalException($"The HSM does not start: {status.Cause}");
+        }
+
+        return status.State;
     }
 
     public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
@@ -81,7 +91,7 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
         await using (this)
         {
             _creatingFiles = Task.Run(CreateFiles, cancel);
-            await Task.WhenAll(new ClusterSetup(Layout, this, _provisioner, ProgressReport.Ignored, time).RunAsync(cancel), _creatingFiles);
+            await Task.WhenAll(new ClusterSetup(Layout, this, Provisioner, Progress, time).RunAsync(cancel), _creatingFiles);
         }
     }
 

@@ -33,7 +33,6 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
         });
 
     /// <summary>Deletes the cluster and its HSM if <see cref="CreateAsync"/> began but did not store the code. Such a cluster has no users or keys.</summary>
-    /// <param name="cluster">The cluster that the command continues with.</param>
     /// <param name="state">The state of its first HSM. An HSM that is still creating the cluster is blank.</param>
     /// <returns>Whether the cluster was deleted.</returns>
     public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, HsmRunState state, CancellationToken cancel)
@@ -50,11 +49,8 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
         }
 
         // An initialized HSM also reports "uninitialized" until it listens, so the certificates are checked too. That request waits for a running creation.
-        if (
-            state is not (HsmRunState.Blank or HsmRunState.Uninitialized)
-            || DeploymentFile.Read(layout) is not { Clusters.Length: 1, Hsms.Length: 1 }
-            || (await _clusters.GetCertificatesAsync(cluster, cancel)) is not { ClusterCertificate: "", TrustAnchor: "" }
-        )
+        var isOnlyNewHsm = state is HsmRunState.Blank or HsmRunState.Uninitialized && DeploymentFile.Read(layout) is { Clusters.Length: 1, Hsms.Length: 1 };
+        if (!isOnlyNewHsm || await _clusters.GetCertificatesAsync(cluster, cancel) is not { ClusterCertificate: "", TrustAnchor: "" })
         {
             return false;
         }

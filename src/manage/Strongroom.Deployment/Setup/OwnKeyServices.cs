@@ -17,14 +17,11 @@ public static class OwnKeyServices
             return files.Identities.Read().Record.Users.SelectMany(user => user.Keys).Any(key => key.Id == accessKeyId);
         }
 
-        return DeploymentFile
-            .Read(layout)
-            .Clusters.Select(cluster => new JoinFiles(layout, cluster.Id))
-            .Where(joined => joined.HasOffer)
-            .Select(joined => joined.ReadOffer())
-            .Any(offer =>
-                offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true
-                || (offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost))
-            );
+        var joins = DeploymentFile.Read(layout).Clusters.Select(cluster => new JoinFiles(layout, cluster.Id));
+        var offers = joins.Where(joined => joined.HasOffer).Select(joined => joined.ReadOffer());
+        return offers.Any(offer =>
+            offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true
+            || (offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost))
+        );
     }
 }

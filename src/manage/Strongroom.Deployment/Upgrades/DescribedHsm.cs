@@ -18,31 +18,31 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
     public HsmReport ToReport() =>
         new()
         {
-            Version = Named("info").FirstOrDefault() ?? InstalledPrograms.UnreportedVersion,
+            Version = FlaggedLabels("info").FirstOrDefault() ?? InstalledPrograms.UnreportedVersion,
             State = reply.State,
             Cause = reply.Cause,
             SealedReason = (HsmState)reply.State == HsmState.Sealed ? ReasonIn(reply.Cause) : SealedReason.None,
-            IsRestarting = Get("restarting") == 1,
+            IsRestarting = Metric("restarting") == 1,
             RootOfTrust = reply.RootOfTrust,
             Address = reply.Address,
             Epoch = reply.Epoch,
             Sequence = reply.Sequence,
             UptimeSeconds = reply.Uptime,
-            Anchor = Get("anchor_epoch") is { } epoch ? new(epoch, Get("anchor_sequence") ?? 0) : AnchorIn(reply.Cause),
+            Anchor = Metric("anchor_epoch") is { } epoch ? new(epoch, Metric("anchor_sequence") ?? 0) : AnchorIn(reply.Cause),
             IsTpmUnused = Flag("tpm_unused"),
-            FormerRootOpensStore = Get("former_root_opens_store") == 1,
-            FipsMark = Get("fips_module_mark"),
-            CopiedRecords = Get("copied_records") ?? 0,
-            UnusableKeys = Get("backup_unusable_keys") ?? 0,
-            FullDisks = Named("disk_full"),
-            LostFiles = Named("file_lost"),
-            ReplacedFiles = Named("code_replaced"),
-            FailingReceivers = Named("audit_forward_failing"),
-            RejectingReceivers = Named("audit_forward_rejecting"),
+            FormerRootOpensStore = Metric("former_root_opens_store") == 1,
+            FipsMark = Metric("fips_module_mark"),
+            CopiedRecords = Metric("copied_records") ?? 0,
+            UnusableKeys = Metric("backup_unusable_keys") ?? 0,
+            FullDisks = FlaggedLabels("disk_full"),
+            LostFiles = FlaggedLabels("file_lost"),
+            ReplacedFiles = FlaggedLabels("code_replaced"),
+            FailingReceivers = FlaggedLabels("audit_forward_failing"),
+            RejectingReceivers = FlaggedLabels("audit_forward_rejecting"),
             Limits = [.. LimitUse.FindIn(_counters)],
             TrustAnchors = Labelled("certificate_expiry_timestamp_seconds")
-                .Where(one => one.Labels[0].StartsWith(ClientCa, StringComparison.Ordinal))
-                .ToDictionary(one => one.Labels[0][ClientCa.Length..], one => DateTimeOffset.FromUnixTimeSeconds((long)one.Value)),
+                .Where(series => series.Labels[0].StartsWith(ClientCa, StringComparison.Ordinal))
+                .ToDictionary(series => series.Labels[0][ClientCa.Length..], series => DateTimeOffset.FromUnixTimeSeconds((long)series.Value)),
             Module = ReadModule(),
             Counters = _counters,
         };
@@ -50,33 +50,33 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
     private ModuleReport ReadModule() =>
         new()
         {
-            Users = Get("users"),
-            MaxUsers = Get("users_max"),
-            Keys = Get("keys"),
-            Sessions = Get("sessions"),
+            Users = Metric("users"),
+            MaxUsers = Metric("users_max"),
+            Keys = Metric("keys"),
+            Sessions = Metric("sessions"),
             Operations = CountOperations("ok"),
             Signatures = CountOperations("ok", "sign"),
-            LastChange = Get("last_change") ?? 0,
-            LacksKmsKeys = Get("kms_keys_missing") == 1,
-            HasKmsServers = Get("kms_servers") > 0,
-            KmsLagSeconds = Labelled("kms_server_lag_seconds").ToDictionary(one => one.Labels[0], one => one.Value),
-            OlderTrustedKeys = Named("older_trusted_key"),
-            StoreMembers = [.. Labelled("store_member_up").Select(one => new StoreMemberReport(one.Labels[0], one.Labels[1], one.Value == 1))],
+            LastChange = Metric("last_change") ?? 0,
+            LacksKmsKeys = Metric("kms_keys_missing") == 1,
+            HasKmsServers = Metric("kms_servers") > 0,
+            KmsLagSeconds = Labelled("kms_server_lag_seconds").ToDictionary(series => series.Labels[0], series => series.Value),
+            OlderTrustedKeys = FlaggedLabels("older_trusted_key"),
+            StoreMembers = [.. Labelled("store_member_up").Select(series => new StoreMemberReport(series.Labels[0], series.Labels[1], series.Value == 1))],
             Audit = new(
-                Get("audit_used_bytes") ?? 0,
-                Get("audit_capacity_bytes") ?? 0,
-                IsSkipping: Get("audit_full") == 1 || Get("audit_failing") == 1,
-                IsRefusing: Get("audit_refusing") == 1
+                Metric("audit_used_bytes") ?? 0,
+                Metric("audit_capacity_bytes") ?? 0,
+                IsSkipping: Metric("audit_full") == 1 || Metric("audit_failing") == 1,
+                IsRefusing: Metric("audit_refusing") == 1
             ),
-            Approvals = new(Get("approvals_needed") ?? 0, Get("approvers"), Flag("named_approvals"), Named("shared_approval_key")),
+            Approvals = new(Metric("approvals_needed") ?? 0, Metric("approvers"), Flag("named_approvals"), FlaggedLabels("shared_approval_key")),
             Rotation = new(
-                Get("rotation_records_left") ?? 0,
-                Get("rotation_old_keys") ?? 0,
-                Get("rotation_destruction_timestamp_seconds") ?? 0,
-                Get("rotation_next_timestamp_seconds") ?? 0,
-                Named("rotation_waits_for")
+                Metric("rotation_records_left") ?? 0,
+                Metric("rotation_old_keys") ?? 0,
+                Metric("rotation_destruction_timestamp_seconds") ?? 0,
+                Metric("rotation_next_timestamp_seconds") ?? 0,
+                FlaggedLabels("rotation_waits_for")
             ),
-            Fips = Flag("fips_strict") is { } isStrict ? new FipsReport(isStrict, Get("fips_provider") == 1, Get("fips_provider_required") == 1) : null,
+            Fips = Flag("fips_strict") is { } isStrict ? new FipsReport(isStrict, Metric("fips_provider") == 1, Metric("fips_provider_required") == 1) : null,
         };
 
     private static SealedReason ReasonIn(string cause) =>
@@ -98,15 +98,15 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
         ulong Number(int group) => ulong.Parse(match.Groups[group].Value, CultureInfo.InvariantCulture);
     }
 
-    private ulong? Get(string metric) => _counters.TryGetValue(Prefix + metric, out var value) ? value : null;
+    private ulong? Metric(string metric) => _counters.TryGetValue(Prefix + metric, out var value) ? value : null;
 
-    private bool? Flag(string metric) => Get(metric) is { } value ? value == 1 : null;
+    private bool? Flag(string metric) => Metric(metric) is { } value ? value == 1 : null;
 
     // Returns the first label of each line whose value is 1.
-    private string[] Named(string metric) => [.. from one in Labelled(metric) where one.Value == 1 select one.Labels[0]];
+    private string[] FlaggedLabels(string metric) => [.. from series in Labelled(metric) where series.Value == 1 select series.Labels[0]];
 
     private ulong CountOperations(params string[] labels) =>
-        Labelled("operations_total").Where(one => labels.All(label => one.Labels.Contains(label))).Aggregate(0UL, (sum, one) => sum + one.Value);
+        Labelled("operations_total").Where(series => labels.All(label => series.Labels.Contains(label))).Aggregate(0UL, (sum, series) => sum + series.Value);
 
     // The values of the labels are in quotes.
     private IEnumerable<(string[] Labels, ulong Value)> Labelled(string metric) =>

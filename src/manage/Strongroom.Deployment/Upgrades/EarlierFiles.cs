@@ -94,11 +94,16 @@ internal sealed class EarlierFiles(Layout layout)
     }
 
     private static RecordSet Add<T>(RecordSet records, RecordKind<T> kind, JsonNode? items, string machine)
-        where T : class => (items?.AsArray() ?? []).Aggregate(records, (all, item) =>
+        where T : class
+    {
+        foreach (var item in items?.AsArray() ?? [])
         {
             item!["Machine"] = machine;
-            return all.With(kind, item.Deserialize(kind.Type)!);
-        });
+            records = records.With(kind, item.Deserialize(kind.Type)!);
+        }
+
+        return records;
+    }
 
     private RecordSet WithEndpoint(RecordSet records)
     {
@@ -107,14 +112,11 @@ internal sealed class EarlierFiles(Layout layout)
         records = records.WithIdentities(EarlierIdentities.Read(Has(Frozen) && common is not null ? common : Open(Identities, "identities")));
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(PathOf(Has(Sessions) ? Sessions : Root))));
         var endpoint = new EndpointFiles(layout).Read();
-        (string Name, string? Value)[] settings =
-        [
-            (Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common)),
-            (Setting.EndpointAuthority, EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority()),
-            (Setting.EndpointNames, endpoint?.Names),
-            (Setting.EndpointOrigins, endpoint?.Origins),
-        ];
-        return settings.Aggregate(records, (all, setting) => Setting.Write(all, setting.Name, setting.Value));
+        var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority();
+        records = Setting.Write(records, Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common));
+        records = Setting.Write(records, Setting.EndpointAuthority, authority);
+        records = Setting.Write(records, Setting.EndpointNames, endpoint?.Names);
+        return Setting.Write(records, Setting.EndpointOrigins, endpoint?.Origins);
     }
 
     private RecordSet WithServices(RecordSet records, string machine)

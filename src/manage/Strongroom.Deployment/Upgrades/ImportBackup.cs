@@ -17,8 +17,8 @@ internal sealed class ImportBackup(Layout layout)
 
     public async Task<string?> RunAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var earlier = new EarlierFiles(layout);
-        if (!earlier.Exist)
+        var earlierFiles = new EarlierFiles(layout);
+        if (!earlierFiles.Exist)
         {
             return null;
         }
@@ -42,7 +42,7 @@ internal sealed class ImportBackup(Layout layout)
 
             // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.
             new EndpointFiles(layout).Records.Update(local => local);
-            earlier.Retire();
+            earlierFiles.Retire();
             return null;
         }
         catch (Exception failed)

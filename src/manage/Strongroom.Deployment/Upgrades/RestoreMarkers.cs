@@ -44,5 +44,5 @@ internal static class RestoreMarkers
     }
 
     private static IEnumerable<string> ListMarked(Layout layout) =>
-        Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters).Where(folder => File.Exists(Path.Combine(folder, Options))) : [];
+        IfPresent.ListFolders(layout.Clusters).Where(folder => File.Exists(Path.Combine(folder, Options)));
 }

@@ -78,14 +78,17 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
     {
         var values = token.Read(key, Ck.Attribute.Modulus, Ck.Attribute.PublicExponent);
         var modulus = values[Ck.Attribute.Modulus].AsSpan().TrimStart((byte)0).ToArray();
+        if (modulus.Length * 8 is < 2048 or > 8192)
+        {
+            throw new RefusalException("The key is not an RSA key of 2048 to 8192 bits.", "Generate such a key in the token.");
+        }
 
         // Before PKCS#11 2.40, a private key did not have to show its exponent. The trial in Wrap fails if the usual one is wrong.
-        return modulus.Length * 8 is >= 2048 and <= 8192
-            ? RSA.Create(new RSAParameters { Modulus = modulus, Exponent = values[Ck.Attribute.PublicExponent] is [_, ..] exponent ? exponent : [1, 0, 1] })
-            : throw new RefusalException("The key is not an RSA key of 2048 to 8192 bits.", "Generate such a key in the token.");
+        var exponent = values[Ck.Attribute.PublicExponent];
+        return RSA.Create(new RSAParameters { Modulus = modulus, Exponent = exponent is [] ? [1, 0, 1] : exponent });
     }
 
-    private byte[] WithKey(Func<Pkcs11Token, ulong, byte[]> task)
+    private byte[] WithKey(Func<Pkcs11Token, ulong, byte[]> operation)
     {
         KeyProcess.SetVariables(use.ReadVariables());
         var pin = use.ReadPrivate(_uri.PinFile).Split('\n')[0].TrimEnd('\r');
@@ -96,12 +99,12 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
 
         using var guard = new PinGuard(use.Layout) { IsUnattended = use.IsUnattended };
         using var token = new Pkcs11Token(use.RequireVisible(_uri.Module));
-        var chosen = Choose(token.ListTokens());
-        token.OpenSession(chosen);
-        guard.Send(chosen, pin, _uri.PinFile, () => token.LogIn(Encoding.UTF8.GetBytes(pin)));
+        var chosenToken = Choose(token.ListTokens());
+        token.OpenSession(chosenToken);
+        guard.Send(chosenToken, pin, _uri.PinFile, () => token.LogIn(Encoding.UTF8.GetBytes(pin)));
         return token.Find(_uri.ToTemplate()) switch
         {
-            [var key] => task(token, key),
+            [var key] => operation(token, key),
             [] => throw new RefusalException("The token has no such private key.", "Check id and object in the URI."),
             var keys => throw new RefusalException($"The token has {keys.Count} such private keys.", "Name one with id in the URI."),
         };

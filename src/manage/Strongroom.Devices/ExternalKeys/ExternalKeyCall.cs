@@ -28,12 +28,12 @@ public static class ExternalKeyCall
     public static async Task AnswerAsync(string[] arguments, Stream input, CancellationToken cancel)
     {
         await using var output = KeyProcess.Isolate();
-        var given = ReadAll(input);
+        var inputBytes = ReadAll(input);
         byte status = 0;
         byte[] answer;
         try
         {
-            answer = await RunAsync(arguments, given, cancel);
+            answer = await RunAsync(arguments, inputBytes, cancel);
         }
         catch (Exception failed)
             when (failed
@@ -66,15 +66,15 @@ public static class ExternalKeyCall
     private static Task<byte[]> RunAsync(string[] arguments, byte[] input, CancellationToken cancel)
     {
         if (
-            arguments is not [var verb, var kind, var name, var variables, var hsm, var directory]
+            arguments is not [var verb, var kind, var name, var variablesFile, var hsm, var directory]
             || verb is not ("wrap" or "unwrap" or "try" or "check")
-            || !Kinds.TryGetValue(kind, out var open)
+            || !Kinds.TryGetValue(kind, out var createKey)
         )
         {
             throw new RefusalException("This release of strongroom does not know the call.", "Install the same release of all programs.");
         }
 
-        var key = open(new KeyUse(new Layout(directory), name, variables, hsm, IsTrial: verb != "unwrap") { IsUnattended = verb == "check" });
+        var key = createKey(new KeyUse(new Layout(directory), name, variablesFile, hsm, IsTrial: verb != "unwrap") { IsUnattended = verb == "check" });
         return verb == "wrap" ? key.WrapAsync(input, cancel) : key.UnwrapAsync(input, cancel);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ForeignKmsKey(KeyUse use) : IExternalKey
 
     public Task<byte[]> UnwrapAsync(byte[] wrapped, CancellationToken cancel) => CallAsync("Decrypt", "CiphertextBlob", wrapped, "Plaintext", cancel);
 
-    private async Task<byte[]> CallAsync(string operation, string input, byte[] value, string output, CancellationToken cancel)
+    private async Task<byte[]> CallAsync(string operation, string inputMember, byte[] value, string outputMember, CancellationToken cancel)
     {
         var access = ReadAccess();
         if (use.IsTrial && OwnKeyServices.HasKms(use.Layout, access.Endpoint, access.AccessKeyId))
@@ -31,12 +31,14 @@ internal sealed class ForeignKmsKey(KeyUse use) : IExternalKey
         var request = new JsonObject
         {
             ["KeyId"] = use.Key,
-            [input] = Convert.ToBase64String(value),
+            [inputMember] = Convert.ToBase64String(value),
             ["EncryptionContext"] = new JsonObject { ["strongroom:hsm"] = use.Hsm },
         };
-        return $"{(await kms.CallJsonAsync(operation, request, cancel))[output]}" is { Length: > 0 } answer
-            ? Convert.FromBase64String(answer)
-            : throw new RefusalException($"The answer of {access.Endpoint} has no {output}.", $"Check {Endpoint}.");
+        var reply = await kms.CallJsonAsync(operation, request, cancel);
+        var answer = $"{reply[outputMember]}";
+        return answer is ""
+            ? throw new RefusalException($"The answer of {access.Endpoint} has no {outputMember}.", $"Check {Endpoint}.")
+            : Convert.FromBase64String(answer);
     }
 
     private KmsAccess ReadAccess()
@@ -54,9 +56,15 @@ internal sealed class ForeignKmsKey(KeyUse use) : IExternalKey
             throw new RefusalException($"The variable {other} is not supported.", Remedy);
         }
 
-        return Uri.TryCreate(Required(Endpoint), UriKind.Absolute, out var url) && url is { Scheme: "https", UserInfo: "" }
-            ? new(url, region, Required(KeyId), Required(Secret), null, variables.TryGetValue(Authorities, out var file) ? use.RequireVisible(file) : null)
-            : throw new RefusalException($"{Endpoint} must have the form https://HOST, because the answers contain the HSM's secret.");
+        if (!Uri.TryCreate(Required(Endpoint), UriKind.Absolute, out var url) || url is not { Scheme: "https", UserInfo: "" })
+        {
+            throw new RefusalException($"{Endpoint} must have the form https://HOST, because the answers contain the HSM's secret.");
+        }
+
+        var keyId = Required(KeyId);
+        var secret = Required(Secret);
+        var caFile = variables.TryGetValue(Authorities, out var file) ? use.RequireVisible(file) : null;
+        return new(url, region, keyId, secret, null, caFile);
 
         string Required(string name) => variables.GetValueOrDefault(name) ?? throw new RefusalException($"{name} is missing.", Remedy);
     }

@@ -35,35 +35,38 @@ internal sealed class PinGuard : IDisposable
     /// <summary>Calls <paramref name="logIn"/>, unless this could bring the token closer to being locked.</summary>
     public void Send(PresentToken token, string pin, string pinFile, Action logIn)
     {
-        if (token.IsLocked || token.IsAtFinalTry)
+        if (token.IsLocked)
         {
-            throw token.IsLocked
-                ? new RefusalException("The token's PIN is locked.", "Unlock it with the vendor's tool.")
-                : new RefusalException("One more wrong PIN would lock the token, so none is sent.", "Log in once with the vendor's tool.");
+            throw new RefusalException("The token's PIN is locked.", "Unlock it with the vendor's tool.");
+        }
+
+        if (token.IsAtFinalTry)
+        {
+            throw new RefusalException("One more wrong PIN would lock the token, so none is sent.", "Log in once with the vendor's tool.");
         }
 
         // Two bytes tell a corrected PIN from the refused one, and are too few to identify a PIN.
-        var name = Path.Combine(_folder, $"{Hash($"{token.Manufacturer}\n{token.Serial}\n{token.Label}", 8)}-{Hash(pin, 2)}");
-        var accepted = name + ".accepted";
-        var refused = name + ".refused";
-        var spaces = pin == pin.Trim() ? "" : ", whose PIN begins or ends with white space";
-        var remedy = $"Correct {pinFile}{spaces}. If that PIN is right, delete {refused}.";
-        if (File.Exists(refused))
+        var filePrefix = Path.Combine(_folder, $"{Hash($"{token.Manufacturer}\n{token.Serial}\n{token.Label}", 8)}-{Hash(pin, 2)}");
+        var acceptedFile = filePrefix + ".accepted";
+        var refusedFile = filePrefix + ".refused";
+        var whiteSpaceHint = pin == pin.Trim() ? "" : ", whose PIN begins or ends with white space";
+        var remedy = $"Correct {pinFile}{whiteSpaceHint}. If that PIN is right, delete {refusedFile}.";
+        if (File.Exists(refusedFile))
         {
             throw new RefusalException("The token did not accept this PIN earlier, so it is not sent again.", remedy);
         }
 
         // A new PIN counts as refused if this process dies. A proven PIN does not, or one lost answer would stop unattended starts.
-        var isNew = !File.Exists(accepted);
-        if (IsUnattended && (isNew || token.HasCountedWrongPin))
+        var isNewPin = !File.Exists(acceptedFile);
+        if (IsUnattended && (isNewPin || token.HasCountedWrongPin))
         {
-            var cause = isNew ? $"The PIN in {pinFile} has not been tried yet." : "The token has counted a wrong PIN.";
+            var cause = isNewPin ? $"The PIN in {pinFile} has not been tried yet." : "The token has counted a wrong PIN.";
             throw new RefusalException(cause, $"If the token has the PIN in {pinFile}, let `strongroom doctor` send it.");
         }
 
-        if (isNew)
+        if (isNewPin)
         {
-            PrivateFile.Write(refused, "");
+            PrivateFile.Write(refusedFile, "");
             DiskSync.DirectoryOf(_folder);
         }
 
@@ -73,21 +76,21 @@ internal sealed class PinGuard : IDisposable
         }
         catch (Pkcs11Exception absent) when (absent.Result is Ck.Result.CKR_DEVICE_REMOVED or Ck.Result.CKR_TOKEN_NOT_PRESENT)
         {
-            File.Delete(refused);
+            File.Delete(refusedFile);
             throw;
         }
-        catch (Pkcs11Exception failed) when (isNew || failed.IsPinRefused)
+        catch (Pkcs11Exception failed) when (isNewPin || failed.IsPinRefused)
         {
-            Mark(accepted, refused);
+            RenameIfExists(acceptedFile, refusedFile);
             throw new RefusalException($"{failed.Message}. This PIN is not sent again.", remedy);
         }
 
-        Mark(refused, accepted);
+        RenameIfExists(refusedFile, acceptedFile);
     }
 
     public void Dispose() => _lock.Dispose();
 
-    private static void Mark(string from, string to)
+    private static void RenameIfExists(string from, string to)
     {
         if (File.Exists(from))
         {

@@ -19,8 +19,8 @@ internal sealed class Pkcs11Uri
         Read(parts.ElementAtOrDefault(1) ?? "", '&', ["module-path", "pin-source"]);
 
         // Without this, the PIN would be sent to any token that somebody plugs in.
-        _ = Text("token") ?? Text("serial") ?? throw Invalid("needs token or serial");
-        _ = Text("id") ?? Text("object") ?? throw Invalid("needs id or object");
+        RequireEither("token", "serial");
+        RequireEither("id", "object");
         if (Text("type") is not (null or "private"))
         {
             throw Invalid("must have type=private, or no type");
@@ -52,7 +52,15 @@ internal sealed class Pkcs11Uri
 
     private static RefusalException Invalid(string fault) => new($"The URI in --external-key {fault}.", Example);
 
-    private bool Allows(string name, string value) => (Text(name) ?? value) == value;
+    private void RequireEither(string first, string second)
+    {
+        if (!_values.ContainsKey(first) && !_values.ContainsKey(second))
+        {
+            throw Invalid($"needs {first} or {second}");
+        }
+    }
+
+    private bool Allows(string name, string value) => !_values.ContainsKey(name) || Text(name) == value;
 
     private string? Text(string name) => _values.TryGetValue(name, out var value) ? Encoding.UTF8.GetString(value) : null;
 

@@ -29,12 +29,11 @@ internal sealed unsafe class NativeArguments : IDisposable
     public ulong Template(ObjectAttributes template) =>
         Words([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, Bytes(pair.Value), (ulong)pair.Value.Length })]);
 
-    public ulong Mechanism(Pkcs11Mechanism call) =>
-        Words(
-            (ulong)call.Type,
-            call.Fields.Length == 0 ? 0 : Words([.. call.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)]),
-            (ulong)call.Fields.Length * sizeof(ulong)
-        );
+    public ulong Mechanism(Pkcs11Mechanism call)
+    {
+        ulong[] fields = [.. call.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)];
+        return Words((ulong)call.Type, fields.Length == 0 ? 0 : Words(fields), (ulong)fields.Length * sizeof(ulong));
+    }
 
     /// <summary>Also clears the memory, which may contain a PIN.</summary>
     public void Dispose()

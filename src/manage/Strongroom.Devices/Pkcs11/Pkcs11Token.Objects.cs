@@ -12,11 +12,13 @@ internal sealed partial class Pkcs11Token
         var count = memory.Words(0);
         List<ulong> found = [];
         Call(Ck.Function.C_FindObjectsInit, _session, memory.Template(template), (ulong)template.Values.Count);
+        int batchSize;
         do
         {
             Call(Ck.Function.C_FindObjects, _session, handles, HandlesAtOnce, count);
-            found.AddRange(Enumerable.Range(0, (int)Math.Min(NativeArguments.Word(count), HandlesAtOnce)).Select(at => NativeArguments.Word(handles, at)));
-        } while (NativeArguments.Word(count) > 0);
+            batchSize = (int)Math.Min(NativeArguments.Word(count), HandlesAtOnce);
+            found.AddRange(Enumerable.Range(0, batchSize).Select(index => NativeArguments.Word(handles, index)));
+        } while (batchSize > 0);
         Call(Ck.Function.C_FindObjectsFinal, _session);
         return found;
     }
@@ -114,10 +116,10 @@ internal sealed partial class Pkcs11Token
         return NewObject(Ck.Function.C_DeriveKey, memory, template, memory.Mechanism(mechanism), key);
     }
 
-    private ulong NewObject(Ck.Function function, NativeArguments memory, ObjectAttributes template, params ReadOnlySpan<ulong> before)
+    private ulong NewObject(Ck.Function function, NativeArguments memory, ObjectAttributes template, params ReadOnlySpan<ulong> firstArguments)
     {
         var handle = memory.Words(0);
-        Call(function, [_session, .. before, memory.Template(template), (ulong)template.Values.Count, handle]);
+        Call(function, [_session, .. firstArguments, memory.Template(template), (ulong)template.Values.Count, handle]);
         return NativeArguments.Word(handle);
     }
 }

@@ -34,11 +34,11 @@ internal sealed partial class Pkcs11Token
         return Output(finish, memory, memory.Bytes(data), (ulong)data.Length);
     }
 
-    private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> before)
+    private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> firstArguments)
     {
         var room = memory.Room(MaxOutputLength);
         var length = memory.Words(MaxOutputLength);
-        Call(function, [_session, .. before, room, length]);
+        Call(function, [_session, .. firstArguments, room, length]);
         return NativeArguments.Read(room, Math.Min(NativeArguments.Word(length), MaxOutputLength));
     }
 }

@@ -38,9 +38,12 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             throw new RefusalException($"{module} has no PKCS#11 functions.");
         }
 
-        if (NativeLibrary.TryGetExport(library, "C_GetInterface", out var find) && Invoke((ulong)find, memory.Bytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
+        var hasInterfaces = NativeLibrary.TryGetExport(library, "C_GetInterface", out var getInterface);
+        if (hasInterfaces && Invoke((ulong)getInterface, memory.Bytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
         {
-            _lastCause = NativeArguments.Word(NativeArguments.Word(NativeArguments.Word(list), 1), 2);
+            var vendorInterface = NativeArguments.Word(list);
+            var vendorFunctions = NativeArguments.Word(vendorInterface, 1);
+            _lastCause = NativeArguments.Word(vendorFunctions, 2);
         }
 
         var result = Try(Ck.Function.C_Initialize, memory.Words(0, 0, 0, 0, Ckf.OsLockingOk, 0));
@@ -55,7 +58,6 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     public string Label { get; private set; }
 
     /// <summary>Loads the module and opens a session.</summary>
-    /// <param name="module">The path of the shared library.</param>
     /// <param name="label">The token's label. Null if the module has only one initialized token.</param>
     public static Pkcs11Token Open(string module, string? label)
     {
@@ -84,10 +86,9 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         {
             // SoftHSM always offers an empty token without a label.
             var slot = NativeArguments.Word(slots, index);
-            if (
-                Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK
-                && PresentToken.Parse(slot, NativeArguments.Read(info, PresentToken.SizeOfInfo)) is { Label.Length: > 0 } token
-            )
+            var hasInfo = Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK;
+            var token = hasInfo ? PresentToken.Parse(slot, NativeArguments.Read(info, PresentToken.SizeOfInfo)) : null;
+            if (token is { Label.Length: > 0 })
             {
                 tokens.Add(token);
             }
@@ -130,17 +131,16 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     {
         var tokens = ListTokens();
         var matching = tokens.FindAll(token => label is null || token.Label == label);
-        if (matching.Count != 1)
+        if (matching is [var only])
         {
-            throw new RefusalException(
-                $"{Label} has {matching.Count} tokens{(label is null ? "" : $" with the label {label}")}.",
-                tokens.Count == 0
-                    ? "Check the module's configuration, for example SOFTHSM2_CONF."
-                    : $"Its tokens are: {Printable.Text(string.Join(", ", tokens.Select(token => token.Label)))}. Name one with --token."
-            );
+            return only;
         }
 
-        return matching[0];
+        var labels = Printable.Text(string.Join(", ", tokens.Select(token => token.Label)));
+        throw new RefusalException(
+            $"{Label} has {matching.Count} tokens{(label is null ? "" : $" with the label {label}")}.",
+            tokens is [] ? "Check the module's configuration, for example SOFTHSM2_CONF." : $"Its tokens are: {labels}. Name one with --token-label."
+        );
     }
 
     // The first word of the list is its version.
@@ -151,19 +151,20 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
 
     private void Check(Ck.Function function, Ck.Result result)
     {
-        const int MaxCauseLength = 1024;
-        if (result == Ck.Result.CKR_OK)
+        if (result != Ck.Result.CKR_OK)
         {
-            return;
+            var name = Enum.IsDefined(result) ? result.ToString() : $"0x{(ulong)result:X}";
+            throw new Pkcs11Exception(result, $"{Label} refused {function}: {name}{ReadLastCause()}");
         }
+    }
 
+    private string ReadLastCause()
+    {
+        const int MaxCauseLength = 1024;
         using var memory = new NativeArguments();
         var text = memory.Room(MaxCauseLength);
         var length = memory.Words(MaxCauseLength);
-        var cause =
-            _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.Word(length) > 0
-                ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.Word(length)))})"
-                : "";
-        throw new Pkcs11Exception(result, $"{Label} refused {function}: {(Enum.IsDefined(result) ? result.ToString() : $"0x{(ulong)result:X}")}{cause}");
+        var hasCause = _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.Word(length) > 0;
+        return hasCause ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.Word(length)))})" : "";
     }
 }

@@ -48,11 +48,11 @@ internal sealed record CollectedTrail(
         var changes = new List<JsonObject>();
         var exports = new KmipExports();
         var size = 0L;
-        HashSet<UInt128> seen = [];
+        HashSet<UInt128> lineHashes = [];
         foreach (var line in lines)
         {
             // The branches of a log begin with the same lines.
-            if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time) || !seen.Add(HashOf(line)))
+            if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time) || !lineHashes.Add(HashOf(line)))
             {
                 continue;
             }
@@ -106,11 +106,12 @@ internal sealed record CollectedTrail(
     private static EvidenceStatement Describe(TrailVerdict verdict, Log log, string? ownServer)
     {
         var server = ownServer ?? verdict.Newest?.Mark.Server;
+        var owner = server is null ? "the console" : $"the KMS server {server}";
+        var state = verdict.Break is null ? "intact" : "broken";
+        var since = log.Oldest is { } time ? $" since {Period.Text(time)}" : "";
+        var deleted = verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Text(until)} were deleted to make room." : "";
         return new(
-            $"The trail of {(server is null ? "the console" : $"the KMS server {server}")} is {(verdict.Break is null ? "intact" : "broken")}. It confirms {verdict.Calls} calls"
-                + (log.Oldest is { } time ? $" since {Period.Text(time)}" : "")
-                + $", of which HSMs have signed {verdict.Calls - verdict.Unsigned}."
-                + (verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Text(until)} were deleted to make room." : ""),
+            $"The trail of {owner} is {state}. It confirms {verdict.Calls} calls{since}, of which HSMs have signed {verdict.Calls - verdict.Unsigned}.{deleted}",
             EvidenceStatement.KmsLogged,
             new JsonObject
             {
@@ -138,7 +139,6 @@ internal sealed record CollectedTrail(
         }
     }
 
-    /// <param name="Servers">The KMS servers that have written it.</param>
     /// <param name="Oldest">The time of its first call. Null if it is empty or broken.</param>
     public sealed record Log(string[] Servers, DateTimeOffset? Oldest, DateTimeOffset? Newest);
 }

@@ -22,6 +22,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     /// <returns>Whether the folder now begins with a segment from the archive.</returns>
     public async Task<bool> FillAsync(string hsm, string folder, uint? listedFrom, CancellationToken cancel)
     {
+        // If listedFrom is null, the comparison is false, so all copies count.
         var copies = archive.Segments.Where(copy => copy.Hsm == hsm && !(copy.Number >= listedFrom)).ToLookup(copy => copy.Number);
         if (copies.Count == 0 || !await AddCertificatesAsync(hsm, folder, cancel))
         {
@@ -32,7 +33,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         var oldest = files.Keys.Append(uint.MaxValue).Min();
         var bytes = files.Values.Sum(file => new FileInfo(file.Path).Length);
         OpeningRecord? next = null;
-        for (var number = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max(); number > 0; number--)
+        var newest = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max();
+        for (var number = newest; number > 0; number--)
         {
             if (number < oldest && next?.Time < since && bytes >= MaxBytes)
             {

@@ -19,9 +19,10 @@ internal static class LogCopies
     )
     {
         var members = hsms.Select(hsm => hsm.Place.Hsm).Concat(stored.Where(log => !log.IsRestoreTest).Select(log => log.Hsm.Value)).ToHashSet();
-        if (stored.FirstOrDefault(log => log.IsRestoreTest && members.Contains(log.Hsm.Value)) is { } own)
+        if (stored.FirstOrDefault(log => log.IsRestoreTest && members.Contains(log.Hsm.Value)) is { } ownLog)
         {
-            throw new RefusalException($"{own.Folder} is not from a restore test: {own.Hsm} is an HSM of the cluster itself.", "Give this folder with --logs.");
+            var problem = $"{ownLog.Folder} is not from a restore test: {ownLog.Hsm} is an HSM of the cluster itself.";
+            throw new RefusalException(problem, "Give this folder with --logs.");
         }
 
         var ends = new List<(HsmId Hsm, bool IsRestoreTest, AuditHead? End)>();
@@ -40,7 +41,7 @@ internal static class LogCopies
             }
         }
 
-        var current = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, false))[0].Number);
+        var firstSent = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, false))[0].Number);
 
         // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
         foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))
@@ -55,19 +56,15 @@ internal static class LogCopies
         {
             var (hsm, isRestoreTest) = log.Key;
             var folder = FolderOf(hsm, isRestoreTest);
-            var beginsInArchive = !isRestoreTest && await backfill.FillAsync(hsm.Value, folder, current.GetValueOrDefault(hsm), cancel);
+            var beginsInArchive = !isRestoreTest && await backfill.FillAsync(hsm.Value, folder, firstSent.GetValueOrDefault(hsm), cancel);
             if (LogFiles.Segments(folder).Count == 0)
             {
                 Directory.Delete(folder, recursive: true);
                 continue;
             }
 
-            logs.Add(
-                CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive) with
-                {
-                    IsCurrent = current.ContainsKey(hsm),
-                }
-            );
+            var copied = CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive);
+            logs.Add(copied with { IsCurrent = firstSent.ContainsKey(hsm) });
         }
 
         return logs;
@@ -94,8 +91,8 @@ internal static class LogCopies
 
     private static void AddMissingFiles(string from, string to)
     {
-        var present = LogFiles.Segments(to).Select(segment => segment.Number).ToHashSet();
-        foreach (var segment in LogFiles.Segments(from).Where(segment => !present.Contains(segment.Number)))
+        var numbers = LogFiles.Segments(to).Select(segment => segment.Number).ToHashSet();
+        foreach (var segment in LogFiles.Segments(from).Where(segment => !numbers.Contains(segment.Number)))
         {
             File.Copy(segment.Path, Path.Combine(to, LogFiles.NameOf(segment.Number, segment.Compressed)));
         }

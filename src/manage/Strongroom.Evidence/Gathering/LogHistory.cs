@@ -13,7 +13,7 @@ internal sealed class LogHistory
     // Threads read the clock before their events get a number. So the times of neighbouring events can be slightly out of order.
     private static readonly TimeSpan MinClockStep = TimeSpan.FromSeconds(5);
 
-    private readonly List<(Topic Topic, AuditEntry Entry)> _kept = [];
+    private readonly List<(Topic Topic, AuditEntry Entry)> _entries = [];
     private readonly Dictionary<ulong, AuditEntry> _creations = [];
 
     public LogHistory(IReadOnlyList<CopiedLog> logs, Period period)
@@ -70,7 +70,7 @@ internal sealed class LogHistory
     public IEnumerable<AuditEntry> InPeriod(Topic topic) => Ever(topic).Where(entry => Period.Contains(entry.Event.Time));
 
     /// <summary>Returns the entries of a topic, oldest first. For HSMs, users, rules and backups this includes entries outside the period.</summary>
-    public IEnumerable<AuditEntry> Ever(Topic topic) => _kept.Where(kept => kept.Topic == topic).Select(kept => kept.Entry).OrderBy(entry => entry.Event.Time);
+    public IEnumerable<AuditEntry> Ever(Topic topic) => _entries.Where(row => row.Topic == topic).Select(row => row.Entry).OrderBy(entry => entry.Event.Time);
 
     /// <summary>
     /// Returns the entries that show the age of a key: first the creation of its material, then each copy. Empty if the creation is not logged.
@@ -154,15 +154,20 @@ internal sealed class LogHistory
     private void Take(AuditEntry entry, Topic topic, bool isInPeriod)
     {
         var e = entry.Event;
-        var isOfSession = ((topic == Topic.KeyCreation ? CreatedKey(e) : e.Key) & SessionBit) > 0;
-        if (topic == Topic.KeyCreation && e.Result == 0 && !isOfSession && CreatedKey(e) is { } key)
+        var key = topic == Topic.KeyCreation ? CreatedKey(e) : e.Key;
+        var isOfSession = (key & SessionBit) > 0;
+        if (topic == Topic.KeyCreation && e.Result == 0 && !isOfSession && key is not null)
         {
-            _creations.TryAdd(key, entry);
+            _creations.TryAdd(key.Value, entry);
         }
 
         // A session key that is a copy is listed, because it can be the first step of an export.
         var isOnlyCounted = topic == Topic.KeyCreation && isOfSession && e.Operation != AuditOperation.CopyObject;
-        SessionKeys += isOnlyCounted && isInPeriod && e.Result == 0 ? 1 : 0;
+        if (isOnlyCounted && isInPeriod && e.Result == 0)
+        {
+            SessionKeys++;
+        }
+
         var isKept = topic switch
         {
             Topic.Hsms or Topic.Users or Topic.Rules or Topic.Backups => true,
@@ -173,7 +178,7 @@ internal sealed class LogHistory
         };
         if (isKept)
         {
-            _kept.Add((topic, entry));
+            _entries.Add((topic, entry));
         }
     }
 }

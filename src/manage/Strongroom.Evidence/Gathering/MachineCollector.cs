@@ -30,7 +30,7 @@ internal sealed class MachineCollector(Layout layout, string cluster, HealthRead
 
     private IEnumerable<EvidenceStatement> NameMachine()
     {
-        if (Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)?.Member is { Name: var name })
+        if (Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster)?.Member is { Name: var name })
         {
             var text = $"Each machine keeps the results of its own backup tests, also of failed ones. This report has those of the machine {name}.";
             yield return new(text, EvidenceStatement.Observed, new JsonObject { ["tests_of_machine"] = name }) { NeedsAttention = true };

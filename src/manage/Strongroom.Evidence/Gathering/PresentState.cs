@@ -91,7 +91,8 @@ internal sealed record PresentState
         using var connection = new KmsConnection(kms, time);
         try
         {
-            if ((await connection.CallJsonAsync("ListKeyDetails", new() { ["Limit"] = 1, ["WithRegions"] = true }, cancel))["Regions"] is JsonArray regions)
+            var answer = await connection.CallJsonAsync("ListKeyDetails", new() { ["Limit"] = 1, ["WithRegions"] = true }, cancel);
+            if (answer["Regions"] is JsonArray regions)
             {
                 return [.. regions.Select(region => $"{region}").Order(StringComparer.Ordinal).Prepend(kms.Region).Distinct()];
             }
@@ -140,7 +141,8 @@ internal sealed record PresentState
                 .ToUnixTimeSeconds();
 
             // The HSM has read its clock at some moment during the call. So a slow answer is not a difference.
-            return new ObservedHsm(place, info, clock - Math.Max(asked, Math.Min(clock, answered)));
+            var localClock = Math.Max(asked, Math.Min(clock, answered));
+            return new ObservedHsm(place, info, clock - localClock);
         }
         catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {

@@ -35,9 +35,9 @@ internal sealed partial record SentEvidence(
             sent = (await machine.AskAsync(ReaderQuestions.CollectEvidence, query, cancel)).Deserialize(SentJson.Default.SentEvidence)
                 ?? throw new JsonException("it is null");
         }
-        catch (JsonException other)
+        catch (JsonException malformed)
         {
-            throw new RefusalException($"The machine's answer can't be read: {other.Message}", inner: other);
+            throw new RefusalException($"The machine's answer can't be read: {malformed.Message}", inner: malformed);
         }
 
         // The auditor's computer must be safe from the machines that the auditor checks.

@@ -17,12 +17,15 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     {
         const string Remedy = "Create an export with: cloudhsm-cli audit export --path FOLDER";
         var logs = new List<StoredLog>();
-        foreach (var folder in Directory.Exists(export) ? Directory.GetDirectories(export, "hsm-*").Prepend(export) : [])
+        var folders = Directory.Exists(export) ? Directory.GetDirectories(export, "hsm-*").Prepend(export) : [];
+        foreach (var (log, logCluster) in ReadAll(folders, isRestoreTest))
         {
-            if (Read(folder, isRestoreTest) is { } read)
+            if (logCluster != cluster)
             {
-                logs.Add(read.Cluster == cluster ? read.Log : throw new RefusalException($"The log in {folder} is from {read.Cluster}, not from {cluster}."));
+                throw new RefusalException($"The log in {log.Folder} is from {logCluster}, not from {cluster}.");
             }
+
+            logs.Add(log);
         }
 
         return logs.Count > 0 ? logs : throw new RefusalException($"{export} does not contain an audit log.", Remedy);
@@ -35,7 +38,6 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     /// <summary>Returns the logs that <c>strongroom backup test</c> has kept.</summary>
     public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
 
-    /// <summary>Returns the paths of its segments, certificates and end.</summary>
     public IEnumerable<string> ListFiles() =>
         LogFiles
             .Segments(Folder)
@@ -44,12 +46,14 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
             .Where(File.Exists);
 
     /// <summary>Returns the logs of this cluster in the subfolders of a folder that need not exist.</summary>
-    public static StoredLog[] KeptIn(string kept, string cluster, bool isRestoreTest) =>
-        In(Directory.Exists(kept) ? Directory.GetDirectories(kept) : [], cluster, isRestoreTest);
+    public static StoredLog[] KeptIn(string parent, string cluster, bool isRestoreTest)
+    {
+        var folders = Directory.Exists(parent) ? Directory.GetDirectories(parent) : [];
+        return [.. ReadAll(folders, isRestoreTest).Where(read => read.Cluster == cluster).Select(read => read.Log)];
+    }
 
-    /// <summary>Returns the logs of this cluster among these folders.</summary>
-    private static StoredLog[] In(string[] folders, string cluster, bool isRestoreTest) =>
-        [.. folders.Select(folder => Read(folder, isRestoreTest)).Where(found => found?.Cluster == cluster).Select(found => found!.Value.Log)];
+    private static IEnumerable<(StoredLog Log, string Cluster)> ReadAll(IEnumerable<string> folders, bool isRestoreTest) =>
+        folders.Select(folder => Read(folder, isRestoreTest)).OfType<(StoredLog, string)>();
 
     // Returns null if the folder has no segments.
     private static (StoredLog Log, string Cluster)? Read(string folder, bool isRestoreTest)

@@ -100,7 +100,6 @@ internal sealed class EvidenceFolder : IDisposable
         DiskSync.DirectoryOf(Path);
     }
 
-    /// <summary>Deletes the folder if it is not complete.</summary>
     public void Dispose()
     {
         if (Directory.Exists(Draft))

@@ -40,7 +40,7 @@ internal static class EvidencePage
         <ul>
         <li><b>log</b>: the HSMs' signed audit logs prove it. An entry is named by its HSM and its number.</li>
         <li><b>observed</b>: the state when the evidence was collected. The entries show how this state came about.</li>
-        <li><b>kms-log</b>: the KMS's trail, which has a hash chain but no signatures. The entries show the HSM's part of the call.</li>
+        <li><b>kms-log</b>: the KMS's trail, which the HSMs have signed. The entries show the HSM's part of the call.</li>
         </ul>
         <p>Get the root certificate <code>owner-root.crt</code> from the people who hold the ceremony's roots. Then run these commands in this folder.
         They need no network.</p>
@@ -55,12 +55,11 @@ internal static class EvidencePage
         using var page = new StreamWriter(to, leaveOpen: true);
         page.WriteLine(Head);
         page.WriteLine($"<title>Evidence for {Escape(report.Cluster)}</title>\n<h1>Evidence for {Escape(report.Cluster)}</h1>");
-        page.WriteLine($"<p>Period: {report.Period}.<br>Collected at {Period.Text(report.Collected)} by <code>strongroom evidence</code>.</p>");
+        page.WriteLine($"<p>Period: {report.Period}.<br>Collected at {Period.Text(report.Collected)} by <code>strongroom evidence create</code>.</p>");
         if (report.Gaps.Count > 0)
         {
-            page.WriteLine(
-                $"<p><strong>This evidence is incomplete.</strong></p>\n<ul>{string.Concat(report.Gaps.Select(gap => $"<li>{Escape(gap)}</li>"))}</ul>"
-            );
+            var items = string.Concat(report.Gaps.Select(gap => $"<li>{Escape(gap)}</li>"));
+            page.WriteLine($"<p><strong>This evidence is incomplete.</strong></p>\n<ul>{items}</ul>");
         }
 
         page.WriteLine("<table><thead><tr><th>No.<th>Section<th>Statements<th>Need attention</thead>");

@@ -9,7 +9,7 @@ internal static class BackupStatements
 {
     public static IEnumerable<EvidenceStatement> All(LogHistory history)
     {
-        AuditEntry[] made = [.. history.InPeriod(Topic.Backups).Where(IsVerifiedBackup)];
+        AuditEntry[] backups = [.. history.InPeriod(Topic.Backups).Where(IsVerifiedBackup)];
         AuditEntry[] restores =
         [
             .. history.InPeriod(Topic.Backups).Where(entry => entry.Event.Operation == AuditOperation.RestoreEnd),
@@ -26,9 +26,9 @@ internal static class BackupStatements
             .ToHashSet();
         return
         [
-            Count("backups", "Backups that the HSMs wrote and then verified by reading them", made),
-            Count("restores", "Restores of a backup that an admin accepted, including tests", restores),
-            .. history.InPeriod(Topic.Backups).Where(entry => !finished.Contains(entry)).Select(Of),
+            CountOf("backups", "Backups that the HSMs wrote and then verified by reading them", backups),
+            CountOf("restores", "Restores of a backup that an admin accepted, including tests", restores),
+            .. history.InPeriod(Topic.Backups).Where(entry => !finished.Contains(entry)).Select(Describe),
             .. history.RestoreTests.SelectMany(restore => OfTest(restore, history)),
         ];
     }
@@ -36,14 +36,11 @@ internal static class BackupStatements
     public static IEnumerable<EvidenceStatement> FailedTests(Layout layout, string cluster, Period period) =>
         from test in FailedBackupTest.ReadAll(layout, cluster)
         where period.Contains(test.Began)
-        select new EvidenceStatement(
+        select EvidenceStatement.Warning(
             $"{Period.Text(test.Began)}: A backup test has not passed. {test.Cause}",
             EvidenceStatement.Observed,
             new JsonObject { ["failed_test"] = Period.Iso(test.Began), ["cause"] = test.Cause }
-        )
-        {
-            NeedsAttention = true,
-        };
+        );
 
     private static IEnumerable<EvidenceStatement> OfTest(AuditEntry restore, LogHistory history)
     {
@@ -63,7 +60,7 @@ internal static class BackupStatements
         }
     }
 
-    private static EvidenceStatement Of(AuditEntry entry)
+    private static EvidenceStatement Describe(AuditEntry entry)
     {
         var statement = EventStatement.Of(entry);
         var remark = entry.Event switch
@@ -81,7 +78,7 @@ internal static class BackupStatements
         && detail.Contains(" records at ", StringComparison.Ordinal)
         && !detail.EndsWith(": failed", StringComparison.Ordinal);
 
-    private static EvidenceStatement Count(string name, string text, AuditEntry[] entries) =>
+    private static EvidenceStatement CountOf(string name, string text, AuditEntry[] entries) =>
         new($"{text}: {entries.Length}.", EvidenceStatement.Logged, new JsonObject { [name] = entries.Length }, entries)
         {
             NeedsAttention = entries.Length == 0,

@@ -12,11 +12,12 @@ internal static class ClusterStatements
 
         // The last start before the period shows which version ran when the period began.
         var earlier = starts.Where(entry => entry.Event.Time < history.Period.Since).GroupBy(entry => entry.Log.Hsm).Select(hsm => hsm.Last());
+        AuditEntry[] shown = [.. earlier, .. history.InPeriod(Topic.Hsms)];
         return
         [
             .. state.Hsms.Select(hsm => Hsm(hsm, [.. starts.Where(entry => entry.Log.Hsm == hsm.Place.Hsm).TakeLast(1)])),
-            .. state.Hsms.Any(hsm => hsm.Info?.Mode == "FIPS") ? FipsStatements.OfRuns([.. earlier.Concat(history.InPeriod(Topic.Hsms))], starts) : [],
-            .. earlier.Concat(history.InPeriod(Topic.Hsms)).Select(EventStatement.Of),
+            .. state.Hsms.Any(hsm => hsm.Info?.Mode == "FIPS") ? FipsStatements.OfRuns(shown, starts) : [],
+            .. shown.Select(EventStatement.Of),
         ];
     }
 
@@ -35,7 +36,7 @@ internal static class ClusterStatements
                 approvals > 1 ? $"Changes of {subject} need the approvals of {approvals} admins." : $"One admin can change {subject} without approvals.",
                 EvidenceStatement.Observed,
                 new JsonObject { ["service"] = service.ToString().ToLowerInvariant(), ["approvals"] = approvals },
-                Last(AuditOperation.SetQuorum, $"{service} ")
+                LastChange(AuditOperation.SetQuorum, $"{service} ")
             );
         }
 
@@ -43,7 +44,7 @@ internal static class ClusterStatements
             state.RequiresClientCertificates ? "Clients need a certificate." : "Clients do not need a certificate.",
             EvidenceStatement.Observed,
             new JsonObject { ["client_certificates"] = state.RequiresClientCertificates },
-            Last(AuditOperation.SetMtlsEnforcement, "")
+            LastChange(AuditOperation.SetMtlsEnforcement, "")
         );
         foreach (var (name, value) in state.Settings)
         {
@@ -51,14 +52,14 @@ internal static class ClusterStatements
                 $"The setting {name} is {value}.{FipsStatements.WeaknessOf(name, value)}",
                 EvidenceStatement.Observed,
                 new JsonObject { ["setting"] = name, ["value"] = value },
-                Last(AuditOperation.ChangeSetting, $"{name}=")
+                LastChange(AuditOperation.ChangeSetting, $"{name}=")
             )
             {
                 NeedsAttention = FipsStatements.WeaknessOf(name, value) is not null,
             };
         }
 
-        AuditEntry[] Last(AuditOperation operation, string detail) =>
+        AuditEntry[] LastChange(AuditOperation operation, string detail) =>
             [.. changes.Where(entry => entry.Event.Operation == operation && entry.Event.Detail.Contains(detail, StringComparison.Ordinal)).TakeLast(1)];
     }
 

@@ -16,11 +16,8 @@ internal static class EventStatement
     {
         var e = entry.Event;
         var (topic, text) = ShownEvents.Find(e.Operation)!.Value;
-        var operation = text.Replace(
-                "{key}",
-                e is { Operation: AuditOperation.GiveKey, Key: null } ? "a deleted user's keys" : Key(e.Key),
-                StringComparison.Ordinal
-            )
+        var key = e is { Operation: AuditOperation.GiveKey, Key: null } ? "a deleted user's keys" : Key(e.Key);
+        var operation = text.Replace("{key}", key, StringComparison.Ordinal)
             .Replace("{hsm}", entry.Log.Hsm, StringComparison.Ordinal)
             .Replace("{second}", Key(e.SecondKey), StringComparison.Ordinal)
             .Replace("{user}", Target(entry), StringComparison.Ordinal);

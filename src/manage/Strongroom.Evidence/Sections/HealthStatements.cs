@@ -10,7 +10,7 @@ public static class HealthStatements
         [.. findings.AtLeast(Severity.Warning).Select(Of).DefaultIfEmpty(new("The deployment has no fault and no warning.", EvidenceStatement.Observed, []))];
 
     private static EvidenceStatement Of(Finding finding) =>
-        new(
+        EvidenceStatement.Warning(
             $"{finding.Kind.Severity}: {finding.Text.TrimEnd('.')}.",
             EvidenceStatement.Observed,
             new JsonObject
@@ -19,8 +19,5 @@ public static class HealthStatements
                 ["severity"] = finding.Kind.SeverityName,
                 ["subject"] = finding.Subject,
             }
-        )
-        {
-            NeedsAttention = true,
-        };
+        );
 }

@@ -7,7 +7,7 @@ namespace Strongroom.Evidence.Sections;
 internal static class KeyAccessStatements
 {
     public static IEnumerable<EvidenceStatement> Of(PresentState state) =>
-        state.KmsRegion is null ? [Unchecked()] : state.KmsAccess.Select(key => key.Value is { } report ? Known(key.Key, report) : Unknown(key.Key));
+        state.KmsRegion is null ? [Unchecked()] : state.KmsAccess.Select(key => key.Value is { } report ? OfReport(key.Key, report) : OfUnread(key.Key));
 
     // An empty section would say that there are no keys.
     private static EvidenceStatement Unchecked() =>
@@ -15,24 +15,23 @@ internal static class KeyAccessStatements
             "The KMS was not examined, because the command ran without --kms. Its keys are missing here, and among the present keys and the violations."
         );
 
-    private static EvidenceStatement Known(string key, JsonObject report)
+    private static EvidenceStatement OfReport(string key, JsonObject report)
     {
-        var own = report["Access"]!.AsArray();
+        var ownAccount = report["Access"]!.AsArray();
         var others = report["OtherAccounts"]!.AsArray();
-        var outside = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
-        outside += report.Texts("MissingPermissions") is [_, ..] missing
-            ? $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}."
-            : "";
+        var remarks = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
+        var missing = report.Texts("MissingPermissions");
+        remarks += missing is [] ? "" : $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}.";
         var state = report.Text("KeyState");
-        outside += state == "Enabled" ? "" : $" The key's state is {state}, so it can't be used now.";
-        outside += string.Concat(report.Texts("Notes").Select(note => $" {note}"));
+        remarks += state == "Enabled" ? "" : $" The key's state is {state}, so it can't be used now.";
+        remarks += string.Concat(report.Texts("Notes").Select(note => $" {note}"));
         return new(
-            $"Access to the KMS key {key}: {(own.Count == 0 ? "nobody in its account" : Describe(own))}.{outside}",
+            $"Access to the KMS key {key}: {(ownAccount.Count == 0 ? "nobody in its account" : Describe(ownAccount))}.{remarks}",
             EvidenceStatement.Observed,
             new JsonObject
             {
                 ["key"] = key,
-                ["access"] = own.DeepClone(),
+                ["access"] = ownAccount.DeepClone(),
                 ["other_accounts"] = others.DeepClone(),
                 ["state"] = state,
                 ["missing_permissions"] = report["MissingPermissions"]?.DeepClone(),
@@ -40,27 +39,23 @@ internal static class KeyAccessStatements
             }
         )
         {
-            NeedsAttention = others.Any(one => $"{one!["Principal"]}" == "*") || report.Texts("MissingPermissions") is [_, ..],
+            NeedsAttention = others.Any(access => $"{access!["Principal"]}" == "*") || missing is not [],
         };
     }
 
-    private static EvidenceStatement Unknown(string key) =>
-        new(
+    private static EvidenceStatement OfUnread(string key) =>
+        EvidenceStatement.Warning(
             $"The access to the KMS key {key} was not read. That needs iam:SimulatePrincipalPolicy, and kms:GetKeyPolicy for the key.",
             EvidenceStatement.Observed,
             new JsonObject { ["key"] = key }
-        )
-        {
-            NeedsAttention = true,
-        };
-
-    private static string Describe(JsonArray entries) =>
-        string.Join(
-            ". ",
-            entries
-                .OfType<JsonObject>()
-                .Select(one =>
-                    $"{one["Principal"]} ({one["Through"]}): {string.Join(", ", one.Texts("Actions"))}{(one["Conditions"] is { } words ? $", {words}" : "")}"
-                )
         );
+
+    private static string Describe(JsonArray entries) => string.Join(". ", entries.OfType<JsonObject>().Select(DescribeAccess));
+
+    private static string DescribeAccess(JsonObject access)
+    {
+        var actions = string.Join(", ", access.Texts("Actions"));
+        var conditions = access["Conditions"] is { } text ? $", {text}" : "";
+        return $"{access["Principal"]} ({access["Through"]}): {actions}{conditions}";
+    }
 }

@@ -22,7 +22,7 @@ internal sealed class KmipExports
 
     public IEnumerable<EvidenceStatement> Statements()
     {
-        foreach (var ((client, user, arn, error), (count, first, last)) in _gets.OrderBy(one => one.Value.First))
+        foreach (var ((client, user, arn, error), (count, first, last)) in _gets.OrderBy(entry => entry.Value.First))
         {
             var when = count == 1 ? $"at {Period.Text(first)}" : $"{count} times from {Period.Text(first)} to {Period.Text(last)}";
             var result = error is null ? "The client received it, so this key exists outside the HSMs." : $"The KMS refused it with {error}.";
@@ -42,14 +42,8 @@ internal sealed class KmipExports
                 facts["assumed_by"] = user.AssumedBy;
             }
 
-            yield return new EvidenceStatement(
-                $"The KMIP client {client} of {user.FullName} requested {arn ?? "an unknown object"} {when}. {result}",
-                EvidenceStatement.KmsLogged,
-                facts
-            )
-            {
-                NeedsAttention = true,
-            };
+            var text = $"The KMIP client {client} of {user.FullName} requested {arn ?? "an unknown object"} {when}. {result}";
+            yield return EvidenceStatement.Warning(text, EvidenceStatement.KmsLogged, facts);
         }
     }
 }

@@ -31,7 +31,8 @@ internal static class KmsStatements
             return [];
         }
 
-        gaps.AddRange(trail.Breaks is [] && FindMissingKey(trail, history) is { } gap ? [gap] : trail.Breaks);
+        var missingKey = trail.Breaks is [] ? FindMissingKey(trail, history) : null;
+        gaps.AddRange(missingKey is null ? trail.Breaks : [missingKey]);
         gaps.AddRange(trail.Uncovered.Select(uncovered => uncovered.Text));
         history.Uncovered.AddRange(trail.Uncovered);
         Topic[] topics = [Topic.KeyCreation, Topic.KeyExport, Topic.KeyDestruction];
@@ -65,18 +66,11 @@ internal static class KmsStatements
 
     internal static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
     {
-        var key = ResourceOf(call)
-            ?? (
-                call["requestParameters"] is JsonObject named
-                    ? $"{named["keyId"] ?? named["userName"] ?? named["roleName"] ?? named["groupName"] ?? named["accessKeyId"]}"
-                    : ""
-            );
+        var input = call["requestParameters"] as JsonObject ?? [];
+        var key = ResourceOf(call) ?? $"{input["keyId"] ?? input["userName"] ?? input["roleName"] ?? input["groupName"] ?? input["accessKeyId"]}";
         var client = call["requestParameters"]?["clientName"] is { } name ? $" (KMIP client {name})" : "";
-        var given = call["requestParameters"] as JsonObject ?? [];
-        var subject = (given["aliasName"] ?? given["granteePrincipal"] ?? given["grantId"] ?? (call["additionalEventData"] as JsonObject)?["command"])
-            is { } told
-            ? $" ({told})"
-            : "";
+        var detail = input["aliasName"] ?? input["granteePrincipal"] ?? input["grantId"] ?? (call["additionalEventData"] as JsonObject)?["command"];
+        var subject = detail is null ? "" : $" ({detail})";
         var error = (string?)call["errorCode"];
         var actor = (string?)call["eventType"] != "AwsServiceEvent" ? $"{TrueCaller.Of(call).FullName} called" : "The KMS itself performed";
         var forKey = key is "" ? "" : $" for {key}";

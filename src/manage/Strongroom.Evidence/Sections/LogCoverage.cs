@@ -13,14 +13,15 @@ internal sealed partial class LogCoverage(LogHistory history)
     private readonly Period _period = history.Period;
     private readonly AuditEntry[] _events = [.. history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Backups)).Where(entry => entry.Event.Result == 0)];
 
-    /// <summary>Returns the parts of the period that the logs do not cover.</summary>
     public LogGap[] Gaps() => [.. history.Logs.SelectMany(GapsOf), .. history.Outlines.Keys.SelectMany(Losses), .. MissingLogs(), .. UnknownPast()];
 
-    private IEnumerable<LogGap> Losses(string hsm) =>
-        history
-            .Outlines[hsm]
-            .Losses(EndOf(hsm, history.FirstEntries.GetValueOrDefault(hsm)?.Event.Time)?.Event.Time)
-            .Where(gap => Overlaps(gap.Since, gap.Until));
+    private IEnumerable<LogGap> Losses(string hsm)
+    {
+        var end = EndOf(hsm, FirstTimeOf(hsm))?.Event.Time;
+        return history.Outlines[hsm].Losses(end).Where(gap => Overlaps(gap.Since, gap.Until));
+    }
+
+    private DateTimeOffset? FirstTimeOf(string hsm) => history.FirstEntries.GetValueOrDefault(hsm)?.Event.Time;
 
     private IEnumerable<LogGap> GapsOf(CopiedLog log)
     {
@@ -43,15 +44,10 @@ internal sealed partial class LogCoverage(LogHistory history)
             yield return Missing(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", null, first.Time);
         }
 
-        foreach (var hole in log.Report.Holes.Where(one => Overlaps(one.Before?.Time, one.After.Time)))
+        foreach (var hole in log.Report.Holes.Where(range => Overlaps(range.Before?.Time, range.After.Time)))
         {
-            yield return Missing(
-                log.Hsm,
-                GapCause.Deleted,
-                $"The entries {hole.First} to {hole.Last} of {log.Hsm} are missing",
-                hole.Before?.Time,
-                hole.After.Time
-            );
+            var text = $"The entries {hole.First} to {hole.Last} of {log.Hsm} are missing";
+            yield return Missing(log.Hsm, GapCause.Deleted, text, hole.Before?.Time, hole.After.Time);
         }
 
         if (log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log) && MissingEnd(log) is { } gap)
@@ -65,28 +61,31 @@ internal sealed partial class LogCoverage(LogHistory history)
     // Even a log that ends with a stop proves nothing about the time after it: the copy may be older than the next start.
     private LogGap? MissingEnd(CopiedLog log)
     {
-        var signed = log.Report.CompleteUpTo?.Time;
-        var end = EndOf(log.Hsm, history.FirstEntries.GetValueOrDefault(log.Hsm)?.Event.Time);
-        if (signed >= _period.Until || signed >= end?.Event.Time || (end?.Event.Time ?? signed) < _period.Since)
+        var signedAt = log.Report.CompleteUpTo?.Time;
+        var end = EndOf(log.Hsm, FirstTimeOf(log.Hsm));
+        var isSignedToEnd = signedAt >= _period.Until || signedAt >= end?.Event.Time;
+        var endsBeforePeriod = (end?.Event.Time ?? signedAt) < _period.Since;
+        if (isSignedToEnd || endsBeforePeriod)
         {
             return null;
         }
 
-        var ends = signed is { } time ? $"The signed log of {log.Hsm} ends at {Period.Text(time)}" : $"No entry in the log of {log.Hsm} is signed";
+        var ends = signedAt is { } time ? $"The signed log of {log.Hsm} ends at {Period.Text(time)}" : $"No entry in the log of {log.Hsm} is signed";
         var later = end?.Event switch
         {
             null => "and no log shows that the HSM has left the cluster",
             { Operation: AuditOperation.RestoreEnd } restore => $"but the cluster was restored only at {Period.Text(restore.Time)}",
             var removal => $"but the HSM was removed only at {Period.Text(removal.Time)}",
         };
-        return Missing(log.Hsm, GapCause.UnknownEnd, $"{ends}, {later}", signed, end?.Event.Time);
+        return Missing(log.Hsm, GapCause.UnknownEnd, $"{ends}, {later}", signedAt, end?.Event.Time);
     }
 
     // If no log shows the end of an HSM, the end is before the period, or in a part of a log that is a gap itself.
     private IEnumerable<LogGap> MissingLogs()
     {
-        var admissions = Of(AuditOperation.AdmitHsm).ToLookup(Named);
-        foreach (var hsm in admissions.Select(admission => admission.Key).Union(Removals().Select(Named)).Except(history.Logs.Select(log => log.Hsm)))
+        var admissions = EventsOf(AuditOperation.AdmitHsm).ToLookup(HsmNamedIn);
+        var members = admissions.Select(admission => admission.Key).Union(Removals().Select(HsmNamedIn));
+        foreach (var hsm in members.Except(history.Logs.Select(log => log.Hsm)))
         {
             var admitted = admissions[hsm].FirstOrDefault()?.Event.Time;
             var end = EndOf(hsm, admitted);
@@ -102,38 +101,33 @@ internal sealed partial class LogCoverage(LogHistory history)
     // all: the HSM that made the backup, and the HSM that admitted each of the others.
     private IEnumerable<LogGap> UnknownPast()
     {
-        var founders = Of(AuditOperation.CreateCluster).Concat(Of(AuditOperation.RestoreEnd)).Select(entry => entry.Log.Hsm);
-        var explained = founders.Concat(Of(AuditOperation.AdmitHsm).Select(Named)).ToHashSet();
-        foreach (var restore in Of(AuditOperation.RestoreEnd).Where(entry => !(entry.Event.Time < _period.Since)))
+        var founders = EventsOf(AuditOperation.CreateCluster).Concat(EventsOf(AuditOperation.RestoreEnd)).Select(entry => entry.Log.Hsm);
+        var explained = founders.Concat(EventsOf(AuditOperation.AdmitHsm).Select(HsmNamedIn)).ToHashSet();
+        foreach (var restore in EventsOf(AuditOperation.RestoreEnd).Where(entry => !(entry.Event.Time < _period.Since)))
         {
             var earlier = history
                 .Logs.Where(log => !log.IsRestoreTest && log.Hsm != restore.Log.Hsm)
                 .Select(log => log.Hsm)
-                .Where(hsm => history.FirstEntries.GetValueOrDefault(hsm)?.Event.Time < restore.Event.Time)
+                .Where(hsm => FirstTimeOf(hsm) < restore.Event.Time)
                 .ToList();
-            if (!earlier.Contains(Named(restore)) || !earlier.TrueForAll(explained.Contains))
+            if (!earlier.Contains(HsmNamedIn(restore)) || !earlier.TrueForAll(explained.Contains))
             {
-                yield return Missing(
-                    "",
-                    GapCause.Lost,
-                    $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing",
-                    null,
-                    restore.Event.Time
-                );
+                var text = $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing";
+                yield return Missing("", GapCause.Lost, text, null, restore.Event.Time);
             }
         }
     }
 
     // Returns the entry with which an HSM has left the cluster: its removal, or the first restore on another HSM.
     private AuditEntry? EndOf(string hsm, DateTimeOffset? began) =>
-        Removals().FirstOrDefault(entry => Named(entry) == hsm)
-        ?? Of(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && !(entry.Event.Time < began));
+        Removals().FirstOrDefault(entry => HsmNamedIn(entry) == hsm)
+        ?? EventsOf(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && !(entry.Event.Time < began));
 
     // An HSM that "may leave" still serves.
     private IEnumerable<AuditEntry> Removals() =>
-        Of(AuditOperation.WithdrawHsm).Where(entry => !entry.Event.Detail.Contains(" may leave", StringComparison.Ordinal));
+        EventsOf(AuditOperation.WithdrawHsm).Where(entry => !entry.Event.Detail.Contains(" may leave", StringComparison.Ordinal));
 
-    private IEnumerable<AuditEntry> Of(AuditOperation operation) => _events.Where(entry => entry.Event.Operation == operation);
+    private IEnumerable<AuditEntry> EventsOf(AuditOperation operation) => _events.Where(entry => entry.Event.Operation == operation);
 
     private LogGap Missing(string hsm, GapCause cause, string text, DateTimeOffset? since, DateTimeOffset? until) =>
         new(hsm, history.UnreadCopies is null ? cause : GapCause.Unreachable, $"{text}. {history.UnreadCopies ?? Remedy}")
@@ -144,7 +138,7 @@ internal sealed partial class LogCoverage(LogHistory history)
 
     private bool Overlaps(DateTimeOffset? from, DateTimeOffset to) => !(from >= _period.Until) && !(to < _period.Since);
 
-    private static string Named(AuditEntry entry) => HsmName().Match(entry.Event.Detail).Value;
+    private static string HsmNamedIn(AuditEntry entry) => HsmName().Match(entry.Event.Detail).Value;
 
     [GeneratedRegex("hsm-[a-z0-9]+", RegexOptions.CultureInvariant)]
     private static partial Regex HsmName();

@@ -54,16 +54,13 @@ internal static class LogStatements
 
         foreach (var (before, after) in history.ClockSteps)
         {
-            yield return new EvidenceStatement(
+            yield return EvidenceStatement.Warning(
                 $"The clock of {after.Log.Hsm} went back from {Period.Text(before.Event.Time)} to {Period.Text(after.Event.Time)}.",
                 EvidenceStatement.Logged,
                 new JsonObject { ["hsm"] = after.Log.Hsm, ["seconds_back"] = (long)(before.Event.Time - after.Event.Time).TotalSeconds },
                 before,
                 after
-            )
-            {
-                NeedsAttention = true,
-            };
+            );
         }
     }
 

@@ -12,27 +12,20 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         .. state.Keys.Select(key => key with { MaterialSince = OriginOf(history, key) is [var creation, ..] ? creation.Event.Time : null }),
     ];
 
-    public static IEnumerable<EvidenceStatement> SessionKeys(LogHistory history) =>
-        history.SessionKeys == 0
-            ? []
-            :
-            [
-                new EvidenceStatement(
-                    $"Events that created session keys, which end with their session: {history.SessionKeys}. They are in the logs but not listed here.",
-                    EvidenceStatement.Logged,
-                    new JsonObject { ["session_keys"] = history.SessionKeys }
-                ),
-            ];
+    public static IEnumerable<EvidenceStatement> SessionKeys(LogHistory history)
+    {
+        var count = history.SessionKeys;
+        var text = $"Events that created session keys, which end with their session: {count}. They are in the logs but not listed here.";
+        return count == 0 ? [] : [new(text, EvidenceStatement.Logged, new JsonObject { ["session_keys"] = count })];
+    }
 
     public IEnumerable<EvidenceStatement> Ages()
     {
         foreach (var key in _clusterKeys.Concat(state.KmsKeys))
         {
             var days = (state.Time - key.MaterialSince)?.Days;
-            var limit =
-                (key.Owner is null ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope)) is { } rule && !rule.Except.Contains(key.Id) && !key.IsRetired
-                    ? rule.RotateWithinDays
-                    : null;
+            var rule = key.Owner is null ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope);
+            var limit = rule is null || rule.Except.Contains(key.Id) || key.IsRetired ? null : rule.RotateWithinDays;
             var facts = Facts(key);
             facts["kind"] = key.Kind;
             facts["material_since"] = Period.Iso(key.MaterialSince);
@@ -42,12 +35,10 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
             facts["approvals"] = key.Approvals;
             facts["retired"] = key.IsRetired;
             var age = key.MaterialSince is { } since ? $"has material from {Period.Text(since)}. Age in days: {days}" : "has an unknown age";
-            yield return new EvidenceStatement(
-                $"{Name(key)} {age}{(limit is null ? "" : $", limit: {limit}")}.{(key.IsRetired ? " It is disabled or waits for its deletion." : "")}",
-                EvidenceStatement.Observed,
-                facts,
-                OriginOf(history, key)
-            );
+            var limitNote = limit is null ? "" : $", limit: {limit}";
+            var retiredNote = key.IsRetired ? " It is disabled or waits for its deletion." : "";
+            var text = $"{Name(key)} {age}{limitNote}.{retiredNote}";
+            yield return new EvidenceStatement(text, EvidenceStatement.Observed, facts, OriginOf(history, key));
         }
     }
 
@@ -68,14 +59,13 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         [
             Demands(state.Cluster, state.Cluster, rules.OfCluster(state.Cluster)),
             .. accounts.Select(account => Demands(account, $"account {account} in {state.KmsRegion}", rules.OfAccount(account))),
-            .. unread.Select(account => new EvidenceStatement(
-                $"Account {account} has rules, but no key of this account was read.",
-                EvidenceStatement.Observed,
-                new JsonObject { ["scope"] = account, ["finding"] = "unchecked" }
-            )
-            {
-                NeedsAttention = true,
-            }),
+            .. unread.Select(account =>
+                EvidenceStatement.Warning(
+                    $"Account {account} has rules, but no key of this account was read.",
+                    EvidenceStatement.Observed,
+                    new JsonObject { ["scope"] = account, ["finding"] = "unchecked" }
+                )
+            ),
             .. findings.Select(Of),
         ];
     }
@@ -125,14 +115,11 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         facts["rule"] = finding.Rule;
         facts["finding"] = finding.IsViolation ? "violation" : "unchecked";
         var subject = finding.Key is null ? "The cluster" : Name(finding.Key);
-        return new EvidenceStatement(
+        return EvidenceStatement.Warning(
             $"{subject} {(finding.IsViolation ? "violates" : "could not be checked for")} {finding.Rule}: {finding.Reason.TrimEnd('.')}.",
             EvidenceStatement.Observed,
             facts,
             OriginOf(history, finding.Key)
-        )
-        {
-            NeedsAttention = true,
-        };
+        );
     }
 }

@@ -15,13 +15,11 @@ internal static class ReportBuilder
 
         // An empty section would say that nothing has happened.
         EvidenceStatement[] unread = machine is null ? [EvidenceStatement.Unchecked("This was not examined, because no machine has sent its part.")] : [];
+        var lacksRules = ReferenceEquals(rules, KeyRuleFile.None) && machine is null;
+        EvidenceStatement[] health = [.. MachineStatement.Open(machine?.Health)];
         EvidenceSection[] sections =
         [
-            new(
-                "violations",
-                "Rules for keys and their violations",
-                [.. ReferenceEquals(rules, KeyRuleFile.None) && machine is null ? unread : keys.Violations(gaps)]
-            ),
+            new("violations", "Rules for keys and their violations", [.. lacksRules ? unread : keys.Violations(gaps)]),
             new("hsms", "HSMs, versions and cryptographic module", [.. ClusterStatements.Hsms(state, history)]),
             new("roots_of_trust", "Roots of trust", [.. RootOfTrustStatements.OfPeriod(history, roots), .. MachineStatement.Open(machine?.Holders)]),
             new("roles", "Users and their roles", [.. UserStatements.Roles(state.Users, history)]),
@@ -39,13 +37,7 @@ internal static class ReportBuilder
             new("backups", "Backups and restores", [.. BackupStatements.All(history), .. MachineStatement.Open(machine?.BackupTests)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
-            new(
-                "health",
-                "Present faults and warnings",
-                machine?.Health is [_, ..]
-                    ? [.. MachineStatement.Open(machine.Health)]
-                    : [EvidenceStatement.Unchecked("The health of the machines was not read.")]
-            ),
+            new("health", "Present faults and warnings", health is [] ? [EvidenceStatement.Unchecked("The health of the machines was not read.")] : health),
         ];
         return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections) { Uncovered = history.Uncovered };
 

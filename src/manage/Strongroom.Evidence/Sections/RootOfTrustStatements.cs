@@ -26,21 +26,19 @@ internal static partial class RootOfTrustStatements
     /// <param name="present">The root of trust of each HSM that answers now.</param>
     public static IEnumerable<EvidenceStatement> OfPeriod(LogHistory history, IReadOnlyDictionary<string, string> present)
     {
+        var period = history.Period;
         var entries = history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Rules)).OrderBy(entry => entry.Event.Sequence).ToLookup(entry => entry.Log.Hsm);
         foreach (var hsm in history.Logs.Where(log => !log.IsRestoreTest && history.FirstEntries.ContainsKey(log.Hsm)).Select(log => log.Hsm))
         {
-            var uses = Read(entries[hsm], history.FirstEntries[hsm].Event.Time, present.GetValueOrDefault(hsm), history.Period.Until);
+            var uses = Read(entries[hsm], history.FirstEntries[hsm].Event.Time, present.GetValueOrDefault(hsm), period.Until);
+            var end = present.ContainsKey(hsm) ? period.Until : history.LastEntries[hsm].Event.Time;
             foreach (var (index, use) in uses.Index())
             {
-                var to = uses.ElementAtOrDefault(index + 1)?.From ?? (present.ContainsKey(hsm) ? history.Period.Until : history.LastEntries[hsm].Event.Time);
-                if (use.From < history.Period.Until && !(to < history.Period.Since))
+                var to = uses.ElementAtOrDefault(index + 1)?.From ?? end;
+                if (use.From < period.Until && !(to < period.Since))
                 {
-                    yield return Of(
-                        hsm,
-                        use,
-                        history.Period.Since > use.From ? history.Period.Since.Value : use.From,
-                        to < history.Period.Until ? to : history.Period.Until
-                    );
+                    var from = period.Since > use.From ? period.Since.Value : use.From;
+                    yield return Of(hsm, use, from, to < period.Until ? to : period.Until);
                 }
             }
         }
@@ -80,18 +78,18 @@ internal static partial class RootOfTrustStatements
     }
 
     // Starts of earlier releases name no root of trust. Then the next change or the present state shows which one it was.
-    private static List<Use> Read(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? present, DateTimeOffset now)
+    private static List<Use> Read(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? presentRoot, DateTimeOffset now)
     {
         var uses = new List<Use>();
         foreach (var entry in entries)
         {
             if (entry.Event.Operation == AuditOperation.Start && AtStart().Match(entry.Event.Detail) is { Success: true } start)
             {
-                Found(start.Groups["root"].Value, entry);
+                Confirm(start.Groups["root"].Value, entry);
             }
             else if (entry.Event.Operation == AuditOperation.ChangeSetting && Change().Match(entry.Event.Detail) is { Success: true } change)
             {
-                Found(change.Groups["from"].Value, entry);
+                Confirm(change.Groups["from"].Value, entry);
                 if (entry.Event.Result == 0)
                 {
                     uses.Add(new Use(change.Groups["to"].Value, entry.Event.Time, entry, IsConfirmed: false));
@@ -99,22 +97,22 @@ internal static partial class RootOfTrustStatements
             }
         }
 
-        if (present is not null)
+        if (presentRoot is not null)
         {
-            Found(present, null);
+            Confirm(presentRoot, null);
         }
 
         return uses.Count > 0 ? uses : [new Use(null, began, null, IsConfirmed: false)];
 
-        void Found(string root, AuditEntry? entry)
+        void Confirm(string root, AuditEntry? entry)
         {
             // A change is logged before it is made. Logs of earlier releases also contain changes that were then refused.
-            if (uses is [.., { IsConfirmed: false } change] && !Fits(root, change.Root!))
+            if (uses is [.., { IsConfirmed: false } change] && !IsSame(root, change.Root!))
             {
                 uses.RemoveAt(uses.Count - 1);
             }
 
-            if (uses is [.., var last] && Fits(root, last.Root!))
+            if (uses is [.., var last] && IsSame(root, last.Root!))
             {
                 uses[^1] = last with { IsConfirmed = true };
             }
@@ -126,7 +124,7 @@ internal static partial class RootOfTrustStatements
     }
 
     // Some sources name only the type, and not the PCRs.
-    private static bool Fits(string one, string other) => one == other || one == TypeOf(other) || TypeOf(one) == other;
+    private static bool IsSame(string one, string two) => one == two || one == TypeOf(two) || TypeOf(one) == two;
 
     private static string TypeOf(string root) => root.Split(',')[0];
 

@@ -13,7 +13,7 @@ internal static class UserStatements
     /// <summary>Returns one statement for each user that existed in the period. A name that was deleted and created again has two.</summary>
     public static IEnumerable<EvidenceStatement> Roles(IReadOnlyList<WireUser> users, LogHistory history)
     {
-        var present = users.ToDictionary(user => new TargetUser((int)user.Role, user.Name));
+        var existing = users.ToDictionary(user => new TargetUser((int)user.Role, user.Name));
         var created = new Dictionary<TargetUser, AuditEntry>();
         var tenures = new List<Tenure>();
         foreach (var entry in history.Ever(Topic.Users).Where(entry => entry.Event.Result == 0))
@@ -34,11 +34,12 @@ internal static class UserStatements
 
         tenures.AddRange(
             created
-                .Keys.Union(present.Keys)
-                .Select(user => new Tenure(user, created.GetValueOrDefault(user), null, present.TryGetValue(user, out var now) ? now : null))
+                .Keys.Union(existing.Keys)
+                .Select(user => new Tenure(user, created.GetValueOrDefault(user), null, existing.TryGetValue(user, out var now) ? now : null))
         );
+        bool IsOutsidePeriod(Tenure tenure) => tenure.Creation?.Event.Time >= history.Period.Until || tenure.Deletion?.Event.Time < history.Period.Since;
         return tenures
-            .Where(tenure => !(tenure.Creation?.Event.Time >= history.Period.Until) && !(tenure.Deletion?.Event.Time < history.Period.Since))
+            .Where(tenure => !IsOutsidePeriod(tenure))
             .OrderBy(tenure => tenure.User.Role)
             .ThenBy(tenure => tenure.User.Name, StringComparer.Ordinal)
             .Select(Of);
@@ -54,7 +55,7 @@ internal static class UserStatements
             var last = entries[^1].Event.Time;
             var result = StandardNames.OfResult(group.Key.Result);
             var when = entries.Length == 1 ? $"once, at {Period.Text(first)}" : $"{entries.Length} times between {Period.Text(first)} and {Period.Text(last)}";
-            yield return new EvidenceStatement(
+            yield return EvidenceStatement.Warning(
                 $"The login as {EventStatement.Target(entries[0])} from {(group.Key.Address is "" ? "the HSM's own machine" : group.Key.Address)} failed with {result} {when}.",
                 EvidenceStatement.Logged,
                 new JsonObject
@@ -68,10 +69,7 @@ internal static class UserStatements
                     ["last"] = Period.Iso(last),
                 },
                 entries
-            )
-            {
-                NeedsAttention = true,
-            };
+            );
         }
     }
 
@@ -96,6 +94,7 @@ internal static class UserStatements
             [.. new[] { creation, deletion }.OfType<AuditEntry>()]
         )
         {
+            // A locked user needs attention, and so does one that is gone without a logged deletion.
             NeedsAttention = now?.Locked ?? deletion is null,
         };
     }

@@ -29,8 +29,8 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         try
         {
             Version = 11;
-            Version = (await CallAsync(buffers, Operation.DiscoverVersions)).All(ProtocolVersion).Select(Versions.Read).Where(version => version < 20).Max()
-                ?? 11;
+            var offered = (await CallAsync(buffers, Operation.DiscoverVersions)).All(ProtocolVersion);
+            Version = offered.Select(Versions.Read).Where(version => version < 20).Max() ?? 11;
         }
         catch (AwsException)
         {
@@ -48,11 +48,16 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             Ttlv.Of(RequestHeader, Versions.Write(Version), Ttlv.Of(BatchCount, 1)),
             Ttlv.Of(BatchItem, Ttlv.Of(KmipTag.Operation, operation), Ttlv.Of(RequestPayload, fields))
         );
-        var answer = TtlvCodec.Read(await ExchangeAsync(secrets.Own(TtlvCodec.WriteSecret(request)), secrets)).Require(BatchItem, ItemType.Structure);
+        var response = await ExchangeAsync(secrets.Own(TtlvCodec.WriteSecret(request)), secrets);
+        var answer = TtlvCodec.Read(response).Require(BatchItem, ItemType.Structure);
         var reason = unchecked((Reason?)answer.Find(ResultReason, null)?.Number) ?? Reason.GeneralFailure;
-        return answer.Require(ResultStatus, ItemType.Enumeration).Number == 0
-            ? answer.Find(ResponsePayload, ItemType.Structure) ?? Ttlv.Of(ResponsePayload)
-            : throw Refusals.Of(reason, $"{address.Server} refused {operation}: {answer.Find(ResultMessage, null)?.Text ?? $"{reason}"}");
+        if (answer.Require(ResultStatus, ItemType.Enumeration).Number != 0)
+        {
+            var message = answer.Find(ResultMessage, null)?.Text ?? $"{reason}";
+            throw Refusals.Of(reason, $"{address.Server} refused {operation}: {message}");
+        }
+
+        return answer.Find(ResponsePayload, ItemType.Structure) ?? Ttlv.Of(ResponsePayload);
     }
 
     public void Dispose()
@@ -99,10 +104,10 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             throw new RefusalException($"'{address.Server}' does not have the form HOST:PORT.");
         }
 
-        var own = Path.Combine(address.Folder, "client.pem");
+        var clientPem = Path.Combine(address.Folder, "client.pem");
         var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(own);
-        _certificate = X509Certificate2.CreateFromPemFile(own);
+        chain.ImportFromPemFile(clientPem);
+        _certificate = X509Certificate2.CreateFromPemFile(clientPem);
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = address.Name ?? server.IdnHost,

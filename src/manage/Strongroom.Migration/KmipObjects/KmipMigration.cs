@@ -11,7 +11,7 @@ namespace Strongroom.Migration.KmipObjects;
 /// <summary>Copies objects with Get and Import. Then it fetches each copy as a database would, and compares it with the original.</summary>
 public sealed class KmipMigration
 {
-    private const int Page = 1000;
+    private const int PageSize = 1000;
 
     // The beginnings of attributes that only repeat a part of the object.
     private static readonly string[] Derived = ["Certificate ", "X.509 ", "Digital Signature Algorithm", "Random Number Generator", "Key Value Present"];
@@ -33,7 +33,9 @@ public sealed class KmipMigration
         using var target = new KmipConnection(to, cancel);
         await source.NegotiateAsync();
         var migration = new KmipMigration(source, target, report);
-        foreach (var id in report.Track(await migration.InOrderAsync(await migration.ListAsync())))
+        var listed = await migration.ListAsync();
+        var ordered = await migration.InOrderAsync(listed);
+        foreach (var id in report.Track(ordered))
         {
             await migration.MoveAsync(Ttlv.Of(UniqueIdentifier, id));
         }
@@ -57,7 +59,7 @@ public sealed class KmipMigration
         }
 
         // These follow from the certificate, and many servers refuse them in Import.
-        known.Remove(one => one.IsOfCertificate);
+        known.Remove(attribute => attribute.IsOfCertificate);
         unknown.RemoveAll(name => Array.Exists(Derived, start => name.StartsWith(start, StringComparison.Ordinal)));
         return (known, unknown);
     }
@@ -65,31 +67,31 @@ public sealed class KmipMigration
     // Servers describe the same key with different optional fields.
     private static IEnumerable<ReadOnlyMemory<byte>> BytesIn(Ttlv item) => item.Bytes.IsEmpty ? item.Items.SelectMany(BytesIn) : [item.Bytes];
 
-    private static bool HasSameBytes(Ttlv one, Ttlv other) =>
-        BytesIn(one).SequenceEqual(BytesIn(other), EqualityComparer<ReadOnlyMemory<byte>>.Create((left, right) => left.Span.SequenceEqual(right.Span)));
+    private static bool HasSameBytes(Ttlv original, Ttlv copy) =>
+        BytesIn(original).SequenceEqual(BytesIn(copy), EqualityComparer<ReadOnlyMemory<byte>>.Create((left, right) => left.Span.SequenceEqual(right.Span)));
 
     // A server can return fewer objects than it was asked for, so only an empty page ends the list.
     private async Task<List<string>> ListAsync()
     {
-        var all = new List<string>();
-        var seen = new HashSet<string>();
+        var ids = new List<string>();
+        var distinctIds = new HashSet<string>();
         var hasPages = _source.Version >= 13;
         try
         {
-            for (var offset = 0; ; )
+            var offset = 0;
+            while (true)
             {
                 using var buffers = new KmipBatch();
-                var page = (
-                    await _source.CallAsync(buffers, Operation.Locate, hasPages ? [Ttlv.Of(MaximumItems, Page), Ttlv.Of(OffsetItems, offset)] : [])
-                ).All(UniqueIdentifier);
-                all.AddRange(page.Select(id => id.Text).Where(seen.Add));
+                Ttlv?[] paging = hasPages ? [Ttlv.Of(MaximumItems, PageSize), Ttlv.Of(OffsetItems, offset)] : [];
+                var page = (await _source.CallAsync(buffers, Operation.Locate, paging)).All(UniqueIdentifier);
+                ids.AddRange(page.Select(id => id.Text).Where(distinctIds.Add));
                 if (page is [] || !hasPages)
                 {
-                    return all;
+                    return ids;
                 }
 
                 offset += page.Length;
-                if (all.Count < offset)
+                if (ids.Count < offset)
                 {
                     throw Refusals.Invalid("Its list has changed meanwhile, or it ignores Offset Items.");
                 }
@@ -110,7 +112,8 @@ public sealed class KmipMigration
             using var buffers = new KmipBatch();
             try
             {
-                names.AddRange((await ReadAttributesAsync(_source, Ttlv.Of(UniqueIdentifier, id), buffers)).Known.Names.Select(name => (id, name)));
+                var (attributes, _) = await ReadAttributesAsync(_source, Ttlv.Of(UniqueIdentifier, id), buffers);
+                names.AddRange(attributes.Names.Select(name => (id, name)));
             }
             catch (AwsException)
             {
@@ -118,7 +121,8 @@ public sealed class KmipMigration
             }
         }
 
-        var owners = names.GroupBy(one => one.Name, one => one.Id).Where(same => same.Count() > 1).Select(same => same.First());
+        var namesakes = names.GroupBy(entry => entry.Name, entry => entry.Id).Where(ids => ids.Count() > 1);
+        var owners = namesakes.Select(ids => ids.First());
         return [.. owners.Reverse().Union(Enumerable.Reverse(listed))];
     }
 
@@ -158,7 +162,7 @@ public sealed class KmipMigration
         var isNew = (await _target.CallAsync(secrets, Operation.Locate, KmipAttribute.Read(id).Write(_target.Version))).All(UniqueIdentifier) is [];
         if (isNew && _report.IsDryRun)
         {
-            foreach (var name in attributes.All.Where(one => one.Value.Tag == Name))
+            foreach (var name in attributes.All.Where(attribute => attribute.Value.Tag == Name))
             {
                 if ((await _target.CallAsync(secrets, Operation.Locate, name.Write(_target.Version))).All(UniqueIdentifier) is [var owner, ..])
                 {
@@ -172,29 +176,31 @@ public sealed class KmipMigration
         if (isNew)
         {
             var wrapping = ObjectContent.IsWrapped(content) ? Ttlv.Of(KeyWrapType, WrapType.AsRegistered) : null;
-            await _target.CallAsync(secrets, Operation.Import, [id, wrapping, .. attributes.All.Select(one => one.Write(_target.Version)), content]);
+            await _target.CallAsync(
+                secrets,
+                Operation.Import,
+                [id, wrapping, .. attributes.All.Select(attribute => attribute.Write(_target.Version)), content]
+            );
         }
 
-        if ((await _target.CallAsync(secrets, Operation.Get, id)).Find(content.Tag, null) is not { } copy || !HasSameBytes(content, copy))
+        var fetched = await _target.CallAsync(secrets, Operation.Get, id);
+        if (fetched.Find(content.Tag, null) is not { } copy || !HasSameBytes(content, copy))
         {
             return MoveResult.Failed("the target has another object with this identifier");
         }
 
         // Get Attributes without names omits some attributes, and Get changes Fresh.
-        var (copied, _) = await ReadAttributesAsync(_target, id, secrets);
-        if (!copied.Names.ToHashSet().SetEquals(attributes.Names))
+        var (copyAttributes, _) = await ReadAttributesAsync(_target, id, secrets);
+        if (!copyAttributes.Names.ToHashSet().SetEquals(attributes.Names))
         {
-            return MoveResult.Failed("the copy has other names, so a search by name would find another key. Correct them with `strongroom kmip rename`");
+            return MoveResult.Failed("the copy has other names, so a search by name would find another key. Correct them with `strongroom kmip object rename`");
         }
 
-        string[] differing =
-        [
-            .. attributes
-                .All.Where(one => one.Value.Tag == State || !(one.IsOfServer || one.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate))
-                .Where(one => !copied.All.Any(other => other.Name == one.Name && other.Value.Includes(one.Value)))
-                .Select(one => one.Name)
-                .Distinct(),
-        ];
+        var compared = attributes.All.Where(attribute =>
+            attribute.Value.Tag == State || !(attribute.IsOfServer || attribute.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate)
+        );
+        var notInCopy = compared.Where(attribute => !copyAttributes.All.Any(other => other.Name == attribute.Name && other.Value.Includes(attribute.Value)));
+        string[] differing = [.. notInCopy.Select(attribute => attribute.Name).Distinct()];
         var outcome = isNew ? MoveOutcome.Moved : MoveOutcome.Present;
         return differing is []
             ? new(outcome, "same identifier, bytes and attributes")

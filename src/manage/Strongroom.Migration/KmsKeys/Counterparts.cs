@@ -18,7 +18,7 @@ internal sealed class Counterparts
 
     // By the ARN of the original.
     private readonly Dictionary<string, JsonObject> _current = [];
-    private readonly Dictionary<string, string> _ending = [];
+    private readonly Dictionary<string, string> _scheduledForDeletion = [];
 
     // Ids of the target's keys.
     private readonly HashSet<string> _migrated = [];
@@ -32,7 +32,7 @@ internal sealed class Counterparts
 
     public static async Task<Counterparts> FindAsync(MigrationKms target, MigrationReport report)
     {
-        var found = new Counterparts();
+        var counterparts = new Counterparts();
         foreach (var listed in report.Track(await target.ListAsync("Keys"), "Finding earlier copies"))
         {
             var arn = listed.Field("KeyArn");
@@ -42,25 +42,25 @@ internal sealed class Counterparts
                 if (tags.Find(tag => tag.Field("TagKey") == OriginTag) is { } origin)
                 {
                     var isWaiting = tags.Exists(tag => tag.Field("TagKey") == WaitingTag);
-                    found.Add(origin.Field("TagValue"), await target.DescribeAsync(arn), isWaiting);
+                    counterparts.Add(origin.Field("TagValue"), await target.DescribeAsync(arn), isWaiting);
                 }
                 else if (tags.Count == MaxTags)
                 {
                     var key = await target.DescribeAsync(arn);
                     if (key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']])
                     {
-                        found.Add(original, key);
+                        counterparts.Add(original, key);
                     }
                 }
             }
             catch (KmsClientException refused) when (refused.IsDenial)
             {
-                found._unreadable.Add(listed.Field("KeyId"));
+                counterparts._unreadable.Add(listed.Field("KeyId"));
                 report.Warn($"You may not read the tags of {Printable.Text(arn)}. If an earlier run created this key, this run can create a second one.");
             }
         }
 
-        return found;
+        return counterparts;
     }
 
     public void Add(string originalArn, JsonObject copy, bool isWaiting = false)
@@ -73,7 +73,7 @@ internal sealed class Counterparts
 
         if (IsEnding(copy))
         {
-            _ending[originalArn] = copy.Field("Arn");
+            _scheduledForDeletion[originalArn] = copy.Field("Arn");
         }
         else if (!_current.TryAdd(originalArn, copy))
         {
@@ -95,7 +95,7 @@ internal sealed class Counterparts
     /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
     public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds)
     {
-        if (_ending.TryGetValue(originalArn, out var arn))
+        if (_scheduledForDeletion.TryGetValue(originalArn, out var arn))
         {
             return $"the deletion of its copy {arn} is scheduled";
         }

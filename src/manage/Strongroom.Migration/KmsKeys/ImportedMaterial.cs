@@ -51,22 +51,22 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
     {
-        var where = copy is null ? "" : PlaceOf(copy);
+        var place = copy is null ? "" : PlaceOf(copy);
         if (!IsImported)
         {
-            var duty = key.Field("KeyUsage") switch
+            var nextStep = key.Field("KeyUsage") switch
             {
                 "ENCRYPT_DECRYPT" => "re-encrypt its data",
                 "GENERATE_VERIFY_MAC" => "compute its MACs again",
                 _ => "certify or distribute the new public key",
             };
-            return new(MoveOutcome.Replaced, $"{where}its material can't leave the KMS; {duty}");
+            return new(MoveOutcome.Replaced, $"{place}its material can't leave the KMS; {nextStep}");
         }
 
         var isMissing = IsMissingIn(copy);
         if (isMissing && LacksFile)
         {
-            return MoveResult.Stays($"{where}its material was imported; give --material a folder with {FileName}");
+            return MoveResult.Stays($"{place}its material was imported; give --material a folder with {FileName}");
         }
 
         if (isAwaited && !isDryRun)
@@ -82,7 +82,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
         if (WhyIncomparable(copy) is { } reason)
         {
-            return new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true);
+            return new(outcome, $"{place}not verified, because {reason}", NeedsOriginal: true);
         }
 
         if (isMissing && isDryRun)
@@ -92,11 +92,11 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
         if (await VerifyAsync(copy!, isDryRun))
         {
-            return new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}");
+            return new(outcome, $"{place}verified by {(IsSecretKey ? "a MAC" : "its public key")}");
         }
 
         return MoveResult.Failed(
-            $"{where}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
+            $"{place}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
         );
     }
 
@@ -140,8 +140,8 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
         var expected = await AskAsync(source, key);
-        var found = await AskAsync(target, copy);
-        var isSame = expected is not [] && expected.SequenceEqual(found);
+        var actual = await AskAsync(target, copy);
+        var isSame = expected is not [] && expected.SequenceEqual(actual);
         if (!isSame && !isDryRun)
         {
             await target.CallAsync("DisableKey", copy.Field("KeyId"));
@@ -150,5 +150,5 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         return isSame;
     }
 
-    private Task<byte[]> AskAsync(MigrationKms kms, JsonObject which) => MaterialCheck.AskAsync(kms, which.Field("Arn"), SpecOf(key), _challenge);
+    private Task<byte[]> AskAsync(MigrationKms kms, JsonObject metadata) => MaterialCheck.AskAsync(kms, metadata.Field("Arn"), SpecOf(key), _challenge);
 }

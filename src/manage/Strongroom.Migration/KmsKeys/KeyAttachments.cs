@@ -40,16 +40,16 @@ internal sealed class KeyAttachments(
 
     private async Task CopyGrantsAsync(JsonObject key, string copyId, bool mayLoosen)
     {
-        var present = copyId is "" ? [] : await target.GrantsAsync(copyId);
+        var unmatchedInTarget = copyId is "" ? [] : await target.GrantsAsync(copyId);
         foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
         {
-            var same = present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
-            var isPresent = same is not null && present.Remove(same);
+            var match = unmatchedInTarget.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
+            var isPresent = match is not null && unmatchedInTarget.Remove(match);
             report.Add("grant", NameOf(key, grant), isPresent ? new(MoveOutcome.Present, "") : await CopyGrantAsync(grant, copyId, mayLoosen));
         }
 
         // Such a grant was revoked in the source, or created in the target. Only the owner knows which.
-        foreach (var grant in present)
+        foreach (var grant in unmatchedInTarget)
         {
             var revoke = $"aws kms revoke-grant --key-id {copyId} --grant-id {grant.Field("GrantId")}";
             report.Add("grant", NameOf(key, grant), MoveResult.Failed($"only the target has this grant; to remove it, run: {revoke}"));
@@ -81,31 +81,35 @@ internal sealed class KeyAttachments(
 
     private async Task<MoveResult> CopyAliasAsync(string alias, string copyId, bool mayLoosen)
     {
-        var now = targetAliases[alias].FirstOrDefault();
+        var currentKeyId = targetAliases[alias].FirstOrDefault();
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
-        if (now == copyId)
+        if (currentKeyId == copyId)
         {
             return new(MoveOutcome.Present, "");
         }
 
-        if (now is not null && !counterparts.Contains(now))
+        if (currentKeyId is not null && !counterparts.Contains(currentKeyId))
         {
-            return MoveResult.Failed($"in the target, it names the key {now}, which was not migrated");
+            return MoveResult.Failed($"in the target, it names the key {currentKeyId}, which was not migrated");
         }
 
         if (!mayLoosen)
         {
-            return Loosening.Refuse(now is null ? "only the source has this alias" : $"in the target, it names the key {now}", "copies it");
+            return Loosening.Refuse(currentKeyId is null ? "only the source has this alias" : $"in the target, it names the key {currentKeyId}", "copies it");
         }
 
-        return await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request));
+        return await ChangeAsync(() => target.CallAsync(currentKeyId is null ? "CreateAlias" : "UpdateAlias", request));
     }
 
     private async Task<MoveResult> ChangeAsync(Func<Task> change)
     {
         try
         {
-            await (report.IsDryRun ? Task.CompletedTask : change());
+            if (!report.IsDryRun)
+            {
+                await change();
+            }
+
             return new(MoveOutcome.Moved, "");
         }
         catch (KmsClientException refused)

@@ -38,18 +38,25 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     {
         try
         {
-            var change = await compare();
-            if (change is { CanLoosen: true } && !mayLoosen)
+            if (await compare() is not { } change)
+            {
+                return;
+            }
+
+            if (change.CanLoosen && !mayLoosen)
             {
                 report.Add(name, Arn, Loosening.Refuse(change.Difference, $"copies the {name}"));
+                return;
             }
-            else if (change is not null)
+
+            if (!report.IsDryRun)
             {
-                await (report.IsDryRun ? Task.CompletedTask : change.Apply());
-                if (!isNew)
-                {
-                    report.Add(name, Arn, new(MoveOutcome.Moved, change.Difference));
-                }
+                await change.Apply();
+            }
+
+            if (!isNew)
+            {
+                report.Add(name, Arn, new(MoveOutcome.Moved, change.Difference));
             }
         }
         catch (KmsClientException refused)
@@ -62,10 +69,10 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
     private async Task<Change?> CompareDescriptionAsync()
     {
-        var present = await ReadCopyAsync("Description");
+        var actual = await ReadCopyAsync("Description");
         var mark = Counterparts.MarkOf(Arn);
-        var wanted = key.Field("Description") + (present.EndsWith(mark, StringComparison.Ordinal) ? mark : "");
-        return wanted == present
+        var wanted = key.Field("Description") + (actual.EndsWith(mark, StringComparison.Ordinal) ? mark : "");
+        return wanted == actual
             ? null
             : new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }));
     }
@@ -82,29 +89,30 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     private async Task<Change?> ComparePolicyAsync(bool bypassesLockoutCheck)
     {
         var wanted = await source.PolicyAsync(Arn);
-        var present = await target.PolicyAsync(copyId);
-        var canLoosen = !PolicyOrder.IsWithin(wanted, present);
-        return !canLoosen && PolicyOrder.IsWithin(present, wanted)
-            ? null
-            : new(canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter", canLoosen, () => target.CallAsync(
-                    "PutKeyPolicy",
-                    copyId,
-                    new()
-                    {
-                        ["PolicyName"] = "default",
-                        ["Policy"] = wanted,
-                        [MigrationKms.Bypass] = bypassesLockoutCheck,
-                    }
-                ));
+        var actual = await target.PolicyAsync(copyId);
+        var canLoosen = !PolicyOrder.IsWithin(wanted, actual);
+        if (!canLoosen && PolicyOrder.IsWithin(actual, wanted))
+        {
+            return null;
+        }
+
+        var request = new JsonObject
+        {
+            ["PolicyName"] = "default",
+            ["Policy"] = wanted,
+            [MigrationKms.Bypass] = bypassesLockoutCheck,
+        };
+        var difference = canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter";
+        return new(difference, canLoosen, () => target.CallAsync("PutKeyPolicy", copyId, request));
     }
 
     // Policies can allow and deny by tags, so both adding and removing a tag can give access.
     private async Task<Change?> CompareTagsAsync()
     {
         var wanted = (await source.TagsAsync(Arn)).FindAll(IsCopied);
-        var present = (await target.TagsAsync(copyId)).FindAll(IsCopied);
-        var surplus = present.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
-        var missing = wanted.FindAll(tag => !present.Exists(other => JsonNode.DeepEquals(tag, other)));
+        var actual = (await target.TagsAsync(copyId)).FindAll(IsCopied);
+        var surplus = actual.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
+        var missing = wanted.FindAll(tag => !actual.Exists(other => JsonNode.DeepEquals(tag, other)));
         var names = string.Join(", ", missing.Select(tag => tag.Field("TagKey")).Concat(surplus));
         return surplus is [] && missing is [] ? null : new($"these tags differ: {names}", true, CopyTagsAsync);
 
@@ -116,7 +124,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
             }
 
             // The mark in the description no longer counts when there is room for the tag.
-            if (present.Count == Counterparts.MaxTags && wanted.Count < present.Count)
+            if (actual.Count == Counterparts.MaxTags && wanted.Count < actual.Count)
             {
                 missing.Add(new() { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = Arn });
             }
@@ -132,24 +140,23 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     {
         const string Enabled = "KeyRotationEnabled";
         const string Period = "RotationPeriodInDays";
-        if (
-            ImportedMaterial.SpecOf(key) != ImportedMaterial.Symmetric
-            || key.Field("Origin") == ImportedMaterial.Imported
-            || await ReadCopyAsync("KeyState") != "Enabled"
-        )
+        var canRotate = ImportedMaterial.SpecOf(key) == ImportedMaterial.Symmetric && key.Field("Origin") != ImportedMaterial.Imported;
+        if (!canRotate || await ReadCopyAsync("KeyState") != "Enabled")
         {
             return null;
         }
 
         var wanted = await source.CallAsync("GetKeyRotationStatus", Arn);
-        var present = await target.CallAsync("GetKeyRotationStatus", copyId);
+        var actual = await target.CallAsync("GetKeyRotationStatus", copyId);
         var rotates = wanted.Field(Enabled) == "true";
-        var copyRotates = present.Field(Enabled) == "true";
-        return rotates != copyRotates || (rotates && wanted.Field(Period) is { Length: > 0 } days && days != present.Field(Period))
-            ? new(rotates ? "the original rotates on another schedule" : "the original does not rotate", copyRotates, () =>
-                target.CallAsync(rotates ? "EnableKeyRotation" : "DisableKeyRotation", copyId, rotates ? wanted.Pick(Period) : null)
-            )
-            : null;
+        var copyRotates = actual.Field(Enabled) == "true";
+        var hasOtherPeriod = wanted.Field(Period) is not "" && wanted.Field(Period) != actual.Field(Period);
+        if (rotates && (!copyRotates || hasOtherPeriod))
+        {
+            return new("the original rotates on another schedule", copyRotates, () => target.CallAsync("EnableKeyRotation", copyId, wanted.Pick(Period)));
+        }
+
+        return !rotates && copyRotates ? new("the original does not rotate", true, () => target.CallAsync("DisableKeyRotation", copyId)) : null;
     }
 
     private sealed record Change(string Difference, bool CanLoosen, Func<Task> Apply);

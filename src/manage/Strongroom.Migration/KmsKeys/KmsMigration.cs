@@ -80,24 +80,25 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     private async Task MoveAsync(JsonObject key, List<string> aliases, Counterparts counterparts, KeyAttachments attachments)
     {
         var arn = key.Field("Arn");
-        var earlier = counterparts.Of(arn);
-        var material = new ImportedMaterial(
-            source,
-            target,
-            key,
-            options.MaterialFolder,
-            isAwaited: earlier is not null && counterparts.IsWaiting(earlier.Field("KeyId"))
-        );
-        var withdrawal = earlier is null && !options.Loosens ? counterparts.WithdrawalOf(arn, attachments.TargetsOf(aliases).Append(key.Field("KeyId"))) : null;
-        var obstacle = ObstacleOf(key, earlier)
-            ?? (withdrawal is null ? await material.CheckAsync(earlier, options.Loosens) : Loosening.Refuse(withdrawal, "creates a new copy"));
+        var earlierCopy = counterparts.Of(arn);
+        var isAwaited = earlierCopy is not null && counterparts.IsWaiting(earlierCopy.Field("KeyId"));
+        var material = new ImportedMaterial(source, target, key, options.MaterialFolder, isAwaited);
+        var likelyIds = attachments.TargetsOf(aliases).Append(key.Field("KeyId"));
+        var withdrawal = earlierCopy is null && !options.Loosens ? counterparts.WithdrawalOf(arn, likelyIds) : null;
+        var obstacle = ObstacleOf(key, earlierCopy);
+        if (withdrawal is not null)
+        {
+            obstacle ??= Loosening.Refuse(withdrawal, "creates a new copy");
+        }
+
+        obstacle ??= await material.CheckAsync(earlierCopy, options.Loosens);
         if (obstacle is not null)
         {
             report.Add("key", arn, obstacle.Value);
             return;
         }
 
-        var copy = earlier;
+        var copy = earlierCopy;
         if (copy is null && !report.IsDryRun)
         {
             copy = await CreateAsync(key, material.LacksFile);
@@ -111,11 +112,17 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
             return;
         }
 
-        var mayLoosen = earlier is null || options.Loosens;
-        var settings = copy is null ? null : new KeySettings(source, target, report, key, copy.Field("KeyId"), isNew: earlier is null, mayLoosen);
-        await (settings?.EnableAsync() ?? Task.CompletedTask);
+        var mayLoosen = earlierCopy is null || options.Loosens;
+        if (copy is null)
+        {
+            await attachments.CopyAsync(key, copy, aliases, mayLoosen);
+            return;
+        }
+
+        var settings = new KeySettings(source, target, report, key, copy.Field("KeyId"), isNew: earlierCopy is null, mayLoosen);
+        await settings.EnableAsync();
         await attachments.CopyAsync(key, copy, aliases, mayLoosen);
-        await (settings?.CopyAsync(options.BypassesLockoutCheck) ?? Task.CompletedTask);
+        await settings.CopyAsync(options.BypassesLockoutCheck);
     }
 
     // Policy and tag are part of the creation. So the key is never open to more users than its original, and an interrupted run finds it again.

@@ -28,7 +28,7 @@ internal static class MaterialCheck
     {
         try
         {
-            return Compute(spec, material, message) is { } own ? answer.AsSpan().EndsWith(own) : null;
+            return Compute(spec, material, message) is { } computed ? answer.AsSpan().EndsWith(computed) : null;
         }
         catch (CryptographicException)
         {

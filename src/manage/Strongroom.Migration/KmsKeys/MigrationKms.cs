@@ -14,15 +14,14 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
 
     public Task<JsonObject> CallAsync(string operation, JsonObject input) => _connection.CallJsonAsync(operation, input, cancel);
 
-    public Task<JsonObject> CallAsync(string operation, string key, JsonObject? more = null)
+    public Task<JsonObject> CallAsync(string operation, string key, JsonObject? input = null)
     {
-        more ??= [];
-        more["KeyId"] = key;
-        return CallAsync(operation, more);
+        input ??= [];
+        input["KeyId"] = key;
+        return CallAsync(operation, input);
     }
 
     /// <summary>Creates a key, and returns its metadata. A KMS of Strongroom gives it the wanted id if that is free and has the right form.</summary>
-    /// <param name="request">The request of CreateKey.</param>
     /// <param name="id">Null for a KMS that chooses all ids itself.</param>
     /// <param name="replacesDeleted">Whether the key is also created if the wanted id belonged to a deleted key, which may have been an earlier copy.</param>
     public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id, bool replacesDeleted)
@@ -53,12 +52,12 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     /// <param name="expiry">Contains ValidTo, or nothing.</param>
     public async Task ImportAsync(string key, byte[] material, bool isSecretKey, JsonObject expiry)
     {
-        var wanted = new JsonObject
+        var wrapping = new JsonObject
         {
             ["WrappingAlgorithm"] = isSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
             ["WrappingKeySpec"] = WrappingSpec,
         };
-        var parameters = await CallAsync("GetParametersForImport", key, wanted);
+        var parameters = await CallAsync("GetParametersForImport", key, wrapping);
         using var recipient = RSA.Create();
         recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
         var wrapped = isSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);

@@ -18,24 +18,29 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
     /// <exception cref="FormatException">The material is missing, can't be read, or is not of the entry's spec.</exception>
     public static LocalKey? Read(SeedEntry entry)
     {
-        var stated = entry.Metadata.Field("KeySpec");
-        var key = ReadMaterial(entry, stated);
-        return key is null || stated is "" || stated == key.Spec ? key : throw new FormatException($"its spec is {stated}, but its material is {key.Spec}");
+        var statedSpec = entry.Metadata.Field("KeySpec");
+        var key = ReadMaterial(entry, statedSpec);
+        if (key is not null && statedSpec != "" && statedSpec != key.Spec)
+        {
+            throw new FormatException($"its spec is {statedSpec}, but its material is {key.Spec}");
+        }
+
+        return key;
     }
 
     // The material must not appear in a log.
     public override string ToString() => Spec;
 
-    private static LocalKey? ReadMaterial(SeedEntry entry, string stated)
+    private static LocalKey? ReadMaterial(SeedEntry entry, string statedSpec)
     {
         if (entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest])
         {
-            return ReadSecret(entry.List == "Hmac" || stated.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString());
+            return ReadSecret(entry.List == "Hmac" || statedSpec.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString());
         }
 
         if (PemOf(entry.Material) is { Length: > 0 } pem)
         {
-            return ReadPair(entry.List, stated, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem);
+            return ReadPair(entry.List, statedSpec, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem);
         }
 
         return entry.Metadata.Field("Origin") == ImportedMaterial.Imported
@@ -67,23 +72,22 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         };
     }
 
-    private static LocalKey ReadPair(string list, string stated, string usage, string pem)
+    private static LocalKey ReadPair(string list, string statedSpec, string usage, string pem)
     {
         try
         {
             // .NET has no classes for these keys.
-            if (stated is Ed25519 or "ML_DSA_44" or "ML_DSA_65" or "ML_DSA_87")
+            if (statedSpec is Ed25519 or "ML_DSA_44" or "ML_DSA_65" or "ML_DSA_87")
             {
                 using var file = new PemFile(pem);
                 var der = file.Blocks is [var first, ..] ? first.Der : throw new CryptographicException();
-                Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true);
-                using var edwards = stated == Ed25519 ? FileKey.FromPkcs8("", der) : null;
-                return stated != Ed25519 || edwards?.Type is Ckk.EcEdwards or Ckk.EcMontgomery
-                    ? new(stated, usage, [.. der], edwards?.PublicKey)
-                    : throw new CryptographicException();
+                Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true); // throws if it is not PKCS#8
+                using var edwards = statedSpec == Ed25519 ? FileKey.FromPkcs8("", der) : null;
+                var hasStatedType = statedSpec != Ed25519 || edwards?.Type is Ckk.EcEdwards or Ckk.EcMontgomery;
+                return hasStatedType ? new(statedSpec, usage, [.. der], edwards?.PublicKey) : throw new CryptographicException();
             }
 
-            using var key = FileKey.FromText(pem, list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal) ? Ckk.Rsa : Ckk.Ec);
+            using var key = FileKey.FromText(pem, list == "Rsa" || statedSpec.StartsWith("RSA", StringComparison.Ordinal) ? Ckk.Rsa : Ckk.Ec);
             using AsymmetricAlgorithm pair = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
             pair.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
             var spec = pair switch
@@ -96,7 +100,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {
-            throw new FormatException($"PrivateKeyPem is not a private key of the kind {(stated is "" ? list : stated)}", wrong);
+            throw new FormatException($"PrivateKeyPem is not a private key of the kind {(statedSpec is "" ? list : statedSpec)}", wrong);
         }
     }
 }

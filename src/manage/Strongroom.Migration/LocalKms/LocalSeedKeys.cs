@@ -13,9 +13,12 @@ internal static class LocalSeedKeys
     {
         var aliases = (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>().ToLookup(alias => alias.TargetKeyId(), SeedEntry.AliasNameOf);
         SeedKey[] keys = [.. SeedEntry.AllOf(seed).Select(entry => Read(entry) with { Aliases = [.. aliases[entry.Id]] })];
-        return aliases.ExceptBy(keys.Select(key => key.Id), names => names.Key).FirstOrDefault() is { } stray
-            ? throw new FormatException($"{stray.First()} has the TargetKeyId '{stray.Key}', but the file has no such key")
-            : keys;
+        if (aliases.ExceptBy(keys.Select(key => key.Id), names => names.Key).FirstOrDefault() is { } aliasesWithoutKey)
+        {
+            throw new FormatException($"{aliasesWithoutKey.First()} has the TargetKeyId '{aliasesWithoutKey.Key}', but the file has no such key");
+        }
+
+        return keys;
     }
 
     private static SeedKey Read(SeedEntry entry)
@@ -23,16 +26,16 @@ internal static class LocalSeedKeys
         try
         {
             var key = entry.Id is "" ? throw new FormatException("it has no KeyId") : LocalKey.Read(entry);
-            var spec = key?.Spec ?? Stated("KeySpec") ?? ImportedMaterial.Symmetric;
-            var origin = Stated("Origin") ?? "AWS_KMS";
+            var spec = key?.Spec ?? MetadataText("KeySpec") ?? ImportedMaterial.Symmetric;
+            var origin = MetadataText("Origin") ?? "AWS_KMS";
             var isSymmetric = spec == ImportedMaterial.Symmetric;
             return new(
                 entry.Id,
                 key is { IsSecretKey: true } ? Convert.ToHexString(key.Material) : null,
                 key is { IsSecretKey: false } ? PemEncoding.WriteString("PRIVATE KEY", key.Material) : null,
                 spec,
-                key?.Usage ?? Stated("KeyUsage"),
-                Stated("Description"),
+                key?.Usage ?? MetadataText("KeyUsage"),
+                MetadataText("Description"),
                 Origin: origin,
                 OlderMaterials: isSymmetric && entry.Material["BackingKeys"] is JsonArray all ? [.. all.SkipLast(1).Select(older => $"{older}")] : null,
                 RotationDays: isSymmetric && origin != ImportedMaterial.Imported && entry.Entry["NextKeyRotation"] is not null ? 365 : null
@@ -43,6 +46,6 @@ internal static class LocalSeedKeys
             throw new FormatException($"key '{entry.Id}': {wrong.Message}", wrong);
         }
 
-        string? Stated(string name) => entry.Metadata[name]?.ToString();
+        string? MetadataText(string name) => entry.Metadata[name]?.ToString();
     }
 }

@@ -10,7 +10,7 @@ namespace Strongroom.Migration.LocalKms;
 /// </summary>
 internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport report, bool loosens)
 {
-    private readonly Lazy<Task<Counterparts>> _tagged = new(() => Counterparts.FindAsync(kms, report));
+    private readonly Lazy<Task<Counterparts>> _counterparts = new(() => Counterparts.FindAsync(kms, report));
     private readonly Dictionary<string, string> _newIds = [];
 
     public static bool KeepsId(string id) => KmsId().IsMatch(id);
@@ -23,12 +23,15 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
     {
         if (IdOf(id) is null)
         {
-            var tagged = await _tagged.Value;
-            if (tagged.Of(OriginOf(id)) is not { } copy)
+            var counterparts = await _counterparts.Value;
+            if (counterparts.Of(OriginOf(id)) is not { } copy)
             {
-                return !loosens && tagged.WithdrawalOf(OriginOf(id), []) is { } withdrawal
-                    ? throw new KmsClientException($"{withdrawal}; --loosen creates a new copy")
-                    : null;
+                if (!loosens && counterparts.WithdrawalOf(OriginOf(id), []) is { } withdrawal)
+                {
+                    throw new KmsClientException($"{withdrawal}; --loosen creates a new copy");
+                }
+
+                return null;
             }
 
             _newIds[id] = copy.Field("KeyId");

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Clients;
+using Strongroom.Files;
 using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.Migration.LocalKms;
@@ -16,13 +17,19 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             report.Warn($"{place} is ignored. Check its spelling and its indentation.");
         }
 
-        HashSet<string> usable = [];
-        foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? report.Track(entries) : throw new FormatException("it has no keys"))
+        var entries = SeedEntry.AllOf(seed);
+        if (entries is [])
+        {
+            throw new FormatException("it has no keys");
+        }
+
+        HashSet<string> usableIds = [];
+        foreach (var entry in report.Track(entries))
         {
             var result = await TryAsync(() => MoveKeyAsync(entry));
             if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
             {
-                usable.Add(entry.Id);
+                usableIds.Add(entry.Id);
                 if (!SeedCopies.KeepsId(entry.Id))
                 {
                     var change = $"its id is not a UUID in lower case, so programs must use an alias or the new id {_copies.IdOf(entry.Id)}".TrimEnd();
@@ -42,13 +49,13 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             }
         }
 
-        var present = await kms.AliasesAsync();
+        var existingAliases = await kms.AliasesAsync();
         foreach (var alias in report.Track((seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>(), "Aliases"))
         {
             var name = SeedEntry.AliasNameOf(alias);
             var id = alias.TargetKeyId();
-            var result = usable.Contains(id)
-                ? await TryAsync(() => MoveAliasAsync(name, id, present[name].FirstOrDefault()))
+            var result = usableIds.Contains(id)
+                ? await TryAsync(() => MoveAliasAsync(name, id, existingAliases[name].FirstOrDefault()))
                 : MoveResult.Stays("its key was not moved");
             report.Add("alias", name, result);
         }
@@ -66,11 +73,11 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         }
     }
 
-    private async Task<MoveResult> MoveAliasAsync(string name, string id, string? presentId)
+    private async Task<MoveResult> MoveAliasAsync(string name, string id, string? currentKeyId)
     {
-        if (presentId is not null)
+        if (currentKeyId is not null)
         {
-            return presentId == _copies.IdOf(id) ? new(MoveOutcome.Present, "") : MoveResult.Failed($"the KMS has this alias for the key {presentId}");
+            return currentKeyId == _copies.IdOf(id) ? new(MoveOutcome.Present, "") : MoveResult.Failed($"the KMS has this alias for the key {currentKeyId}");
         }
 
         if (!report.IsDryRun)
@@ -88,55 +95,55 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             return MoveResult.Stays("the file has no material for it");
         }
 
-        try
+        using var clearedOnExit = new ClearedBytes(key.Material);
+        if (entry.Id is "")
         {
-            var copy = await _copies.FindAsync(entry.Id is { Length: > 0 } named ? named : throw new FormatException("it has no KeyId"));
-            if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
-            {
-                return MoveResult.Failed("the KMS has another kind of key with this id");
-            }
-
-            var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
-            if (copy is not null && isMissing && !loosens)
-            {
-                return Loosening.Refuse("the KMS has this key, but its material may have been deleted on purpose", "imports it");
-            }
-
-            var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
-            MoveResult? symmetric =
-                key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data", NeedsOriginal: true) : null;
-            if (report.IsDryRun)
-            {
-                return symmetric ?? new(outcome, isMissing ? "" : "not verified in a dry run", NeedsOriginal: !isMissing);
-            }
-
-            var id = copy?.Field("KeyId") ?? await _copies.CreateAsync(entry, key);
-
-            // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
-            var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
-            if (isMissing || !isComparable)
-            {
-                await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
-            }
-
-            if (!isComparable)
-            {
-                return symmetric ?? new(outcome, "");
-            }
-
-            return await IsSameAsync(id, key)
-                ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
-                : MoveResult.Failed("the KMS has other material under this id");
+            throw new FormatException("it has no KeyId");
         }
-        finally
+
+        var copy = await _copies.FindAsync(entry.Id);
+        if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
         {
-            CryptographicOperations.ZeroMemory(key.Material);
+            return MoveResult.Failed("the KMS has another kind of key with this id");
         }
+
+        var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
+        if (copy is not null && isMissing && !loosens)
+        {
+            return Loosening.Refuse("the KMS has this key, but its material may have been deleted on purpose", "imports it");
+        }
+
+        var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
+        MoveResult? symmetricResult =
+            key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data", NeedsOriginal: true) : null;
+        if (report.IsDryRun)
+        {
+            return symmetricResult ?? new(outcome, isMissing ? "" : "not verified in a dry run", NeedsOriginal: !isMissing);
+        }
+
+        var id = copy?.Field("KeyId") ?? await _copies.CreateAsync(entry, key);
+
+        // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
+        var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
+        if (isMissing || !isComparable)
+        {
+            await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
+        }
+
+        if (!isComparable)
+        {
+            return symmetricResult ?? new(outcome, "");
+        }
+
+        return await IsSameAsync(id, key)
+            ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
+            : MoveResult.Failed("the KMS has other material under this id");
     }
 
     private async Task<bool> IsSameAsync(string id, LocalKey key)
     {
         var message = Challenge.Create();
-        return MaterialCheck.Gives(key.Spec, key.Material, message, await MaterialCheck.AskAsync(kms, id, key.Spec, message)) == true;
+        var answer = await MaterialCheck.AskAsync(kms, id, key.Spec, message);
+        return MaterialCheck.Gives(key.Spec, key.Material, message, answer) == true;
     }
 }

@@ -30,10 +30,10 @@ internal sealed class YamlTree(IParser parser)
         catch (Exception wrong) when (wrong is YamlException or InvalidOperationException)
         {
             // The exception has the line where the value before a tab begins. The scanner has stopped at the tab.
-            var reached = (int)scanner.CurrentPosition.Line;
-            var hasTab = (text.Split('\n').ElementAtOrDefault(reached - 1) ?? "").TakeWhile(char.IsWhiteSpace).Contains('\t');
-            var place = wrong is YamlException known ? $"line {known.Start.Line}" : "it";
-            throw new FormatException(hasTab ? $"line {reached} is indented with a tab, but YAML needs spaces" : $"{place} is not valid YAML", wrong);
+            var scannerLine = (int)scanner.CurrentPosition.Line;
+            var hasTab = (text.Split('\n').ElementAtOrDefault(scannerLine - 1) ?? "").TakeWhile(char.IsWhiteSpace).Contains('\t');
+            var place = wrong is YamlException yamlError ? $"line {yamlError.Start.Line}" : "it";
+            throw new FormatException(hasTab ? $"line {scannerLine} is indented with a tab, but YAML needs spaces" : $"{place} is not valid YAML", wrong);
         }
     }
 
@@ -46,13 +46,13 @@ internal sealed class YamlTree(IParser parser)
                 throw new FormatException($"line {alias.Start.Line} has an alias whose anchor is not defined before it");
             }
 
-            Count(original, depth, alias.Start);
+            AddToSize(original, depth, alias.Start);
             return original?.DeepClone();
         }
 
-        var next = parser.Consume<NodeEvent>();
-        Count((next as Scalar)?.Value, depth, next.Start);
-        return _anchors[next.Anchor] = next switch
+        var node = parser.Consume<NodeEvent>();
+        AddToSize((node as Scalar)?.Value, depth, node.Start);
+        return _anchors[node.Anchor] = node switch
         {
             Scalar { Value: "" } or Scalar { Style: ScalarStyle.Plain, Value: "~" or "null" or "Null" or "NULL" } => null,
             Scalar scalar => JsonValue.Create(scalar.Value),
@@ -82,7 +82,7 @@ internal sealed class YamlTree(IParser parser)
             var value = Read(depth);
             if (name.Value == MergeKey)
             {
-                merged.AddRange(value is JsonObject one ? [one] : (value as JsonArray ?? []).OfType<JsonObject>());
+                merged.AddRange(value is JsonObject single ? [single] : (value as JsonArray ?? []).OfType<JsonObject>());
             }
             else if (!members.TryAdd(name.Value, value))
             {
@@ -98,7 +98,7 @@ internal sealed class YamlTree(IParser parser)
         return members;
     }
 
-    private void Count(JsonNode? node, int depth, Mark place)
+    private void AddToSize(JsonNode? node, int depth, Mark place)
     {
         _size += SizeOfNode + (node is JsonValue text ? text.GetValue<string>().Length : 0);
         if (depth > Deepest || _size > MaxSize)
@@ -109,12 +109,12 @@ internal sealed class YamlTree(IParser parser)
         foreach (var (name, child) in node as JsonObject ?? [])
         {
             _size += name.Length;
-            Count(child, depth + 1, place);
+            AddToSize(child, depth + 1, place);
         }
 
         foreach (var child in node as JsonArray ?? [])
         {
-            Count(child, depth + 1, place);
+            AddToSize(child, depth + 1, place);
         }
     }
 }

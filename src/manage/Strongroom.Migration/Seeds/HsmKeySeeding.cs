@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -34,18 +35,12 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     public async Task RunAsync(bool checkOnly)
     {
         var material = key.Read();
-        try
+        using var clearedOnExit = new ClearedBytes(material);
+        var handle = await EnsureKeyAsync(material, checkOnly);
+        if (Class == Cko.PrivateKey && !checkOnly)
         {
-            var handle = await EnsureKeyAsync(material, checkOnly);
-            if (Class == Cko.PrivateKey && !checkOnly)
-            {
-                await EnsurePublicKeyAsync(handle);
-                await EnsureCertificateAsync();
-            }
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(material);
+            await EnsurePublicKeyAsync(handle);
+            await EnsureCertificateAsync();
         }
     }
 
@@ -87,11 +82,16 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     // Given material is compared through a copy that ends with the session.
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
     {
-        var mark = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
-        var hasSize = key.Row?.RsaBits is { } bits ? (await ValueAsync(existing, Cka.Modulus)).Length == bits / 8 : await MatchesAsync(existing, Size);
-        var hasMaterial =
-            material is null || Enumerable.SequenceEqual(await ValueAsync(existing, mark), await ValueAsync(await ImportAsync(material, Names(Class)), mark));
-        return hasSize && hasMaterial && await MatchesAsync(existing, Names(Class))
+        var fingerprint = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
+        var isSame = key.Row?.RsaBits is { } bits ? (await ValueAsync(existing, Cka.Modulus)).Length == bits / 8 : await MatchesAsync(existing, Size);
+        if (material is not null)
+        {
+            var existingValue = await ValueAsync(existing, fingerprint);
+            var temporary = await ImportAsync(material, Names(Class));
+            isSame &= Enumerable.SequenceEqual(existingValue, await ValueAsync(temporary, fingerprint));
+        }
+
+        return isSame && await MatchesAsync(existing, Names(Class))
             ? existing
             : throw new RefusalException(
                 $"The HSM has the key {key} with another spec, id or material than the seed file.",

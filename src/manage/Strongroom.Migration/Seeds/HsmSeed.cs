@@ -44,12 +44,12 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
     {
         var users = Users ?? [];
         var pin = defaultPin.Split(':', 2);
-        var place = "the login of admin";
-        var owned = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
+        var step = "the login of admin";
+        var keysByOwner = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
         var everyone = users.Append(new(pin[0], pin[^1])).DistinctBy(user => user.Name, Names).ToArray();
-        if (owned.FirstOrDefault(keys => !everyone.Any(user => user.Role == CryptoUser && Names.Equals(user.Name, keys.Key))) is { } stray)
+        if (keysByOwner.FirstOrDefault(keys => !everyone.Any(user => user.Role == CryptoUser && Names.Equals(user.Name, keys.Key))) is { } orphans)
         {
-            throw new RefusalException($"{path}: the owner of the key {stray.First()} must be {pin[0]} or a crypto user of the file, not {stray.Key}.");
+            throw new RefusalException($"{path}: the owner of the key {orphans.First()} must be {pin[0]} or a crypto user of the file, not {orphans.Key}.");
         }
 
         try
@@ -62,28 +62,30 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
                 missing = [.. users.ExceptBy((await admin.ListUsersAsync(cancel)).Select(user => user.Name), user => user.Name, Names)];
                 foreach (var user in checkOnly ? [] : missing)
                 {
-                    place = $"the user {user}";
+                    step = $"the user {user}";
                     await admin.CreateUserAsync(user.Name, RoleName.Parse(user.Role), Encoding.UTF8.GetBytes(user.Password), cancel);
                 }
             }
 
             // For an existing user, the login also shows that the password and role are those of the file.
-            foreach (var user in users.Except(missing).Union(everyone.Where(user => owned.Contains(user.Name))).Except(checkOnly ? missing : []))
+            var owners = everyone.Where(user => keysByOwner.Contains(user.Name));
+            var toLogIn = users.Except(missing).Union(owners).Except(checkOnly ? missing : []);
+            foreach (var user in toLogIn)
             {
-                place = $"the login of the existing user {user}";
+                step = $"the login of the existing user {user}";
                 await using var client = await connect();
                 await client.LoginAsync(user.Role == CryptoUser ? UserType.User : UserType.So, user.Name, Encoding.UTF8.GetBytes(user.Password), cancel);
                 await using var session = await client.OpenSessionAsync(readWrite: true, cancel);
-                foreach (var key in owned[user.Name])
+                foreach (var key in keysByOwner[user.Name])
                 {
-                    place = $"the key {key}";
+                    step = $"the key {key}";
                     await new HsmKeySeeding(session, key, cancel).RunAsync(checkOnly);
                 }
             }
         }
         catch (HsmRefusedException refused)
         {
-            throw new RefusalException($"{path}: the HSM refused {place}: {refused.Cause}.", "Correct the file, and repeat the command.", refused);
+            throw new RefusalException($"{path}: the HSM refused {step}: {refused.Cause}.", "Correct the file, and repeat the command.", refused);
         }
     }
 
@@ -104,26 +106,26 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
             return "each key needs \"label\" and \"spec\"";
         }
 
-        if (users.FirstOrDefault(user => !RoleName.Creatable.Contains(user.Role)) is { } other)
+        if (users.FirstOrDefault(user => !RoleName.Creatable.Contains(user.Role)) is { } withWrongRole)
         {
-            return $"the role of {other} must be admin or {CryptoUser}";
+            return $"the role of {withWrongRole} must be admin or {CryptoUser}";
         }
 
-        if (users.FirstOrDefault(user => !user.IsValid()) is { } wrong)
+        if (users.FirstOrDefault(user => !user.IsValid()) is { } invalidUser)
         {
-            return $"the user {wrong} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon";
+            return $"the user {invalidUser} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon";
         }
 
-        if (users.GroupBy(user => user.Name, Names).FirstOrDefault(same => same.Count() > 1) is { } name)
+        if (users.GroupBy(user => user.Name, Names).FirstOrDefault(group => group.Count() > 1) is { } name)
         {
             return $"two users have the name {name.Key}";
         }
 
-        if (keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(same => same.Count() > 1) is { } label)
+        if (keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(group => group.Count() > 1) is { } label)
         {
             return $"two keys of one owner have the label {label.Key.Label}";
         }
 
-        return keys.Select(key => key.FindFault()).FirstOrDefault(found => found is not null);
+        return keys.Select(key => key.FindFault()).FirstOrDefault(fault => fault is not null);
     }
 }

@@ -89,16 +89,20 @@ internal sealed record HsmSeedKey(
     {
         try
         {
-            CryptographicOperations.ZeroMemory(
-                Specs.Contains(Spec) ? Read() : throw new FormatException($"\"spec\" must be one of {string.Join(", ", Specs)}")
-            );
+            if (!Specs.Contains(Spec))
+            {
+                throw new FormatException($"\"spec\" must be one of {string.Join(", ", Specs)}");
+            }
+
+            CryptographicOperations.ZeroMemory(Read()); // Read throws if the material is not valid.
             if (Uses?.Except(PossibleUses).Any() == true)
             {
                 throw new FormatException($"\"uses\" can have only {string.Join(", ", PossibleUses)}");
             }
 
             CheckCertificate();
-            return Id is null || (Id.Length % 2 == 0 && Id.All(char.IsAsciiHexDigit)) ? null : $"key '{Label}': \"id\" must be pairs of hexadecimal digits";
+            var isIdValid = Id is null || (Id.Length % 2 == 0 && Id.All(char.IsAsciiHexDigit));
+            return isIdValid ? null : $"key '{Label}': \"id\" must be pairs of hexadecimal digits";
         }
         catch (FormatException wrong)
         {

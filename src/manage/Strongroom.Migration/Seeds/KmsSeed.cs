@@ -16,22 +16,22 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
     /// <summary>Checks all entries before it creates the first one.</summary>
     public async Task ApplyAsync(string region)
     {
-        var before = _identities.Read().Record;
-        SeedKey[] placed = [.. keys.Select(key => key with { Account = key.Account ?? before.Accounts[0], Region = key.Region ?? region })];
-        Check(placed, before);
-        string[] visited = [.. placed.Select(key => key.Account!).Distinct().Where(account => Admin(before, account) is null)];
-        var unwanted = WithAccounts(before).Accounts.Except(before.Accounts);
-        ChangeIf(visited is not [], all => visited.Aggregate(WithoutTemporaryUsers(WithAccounts(all)), WithTemporaryUser));
+        var original = _identities.Read().Record;
+        SeedKey[] locatedKeys = [.. keys.Select(key => key with { Account = key.Account ?? original.Accounts[0], Region = key.Region ?? region })];
+        Check(locatedKeys, original);
+        string[] withoutAdmin = [.. locatedKeys.Select(key => key.Account!).Distinct().Where(account => Admin(original, account) is null)];
+        var accountsToUndo = WithAccounts(original).Accounts.Except(original.Accounts);
+        ChangeIf(withoutAdmin is not [], all => withoutAdmin.Aggregate(WithoutTemporaryUsers(WithAccounts(all)), WithTemporaryUser));
         try
         {
-            await SendAsync(placed, checkOnly: true);
-            unwanted = [];
+            await SendAsync(locatedKeys, checkOnly: true);
+            accountsToUndo = [];
             ChangeIf(roles is not [], WithRoles);
-            await SendAsync(placed, checkOnly: false);
+            await SendAsync(locatedKeys, checkOnly: false);
         }
         finally
         {
-            ChangeIf(visited is not [], all => WithoutTemporaryUsers(all) with { Accounts = [.. all.Accounts.Except(unwanted)] });
+            ChangeIf(withoutAdmin is not [], all => WithoutTemporaryUsers(all) with { Accounts = [.. all.Accounts.Except(accountsToUndo)] });
         }
     }
 
@@ -68,12 +68,12 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         }
     }
 
-    private void Check(SeedKey[] placed, IdentityRecord present)
+    private void Check(SeedKey[] locatedKeys, IdentityRecord identities)
     {
         try
         {
-            var planned = WithRoles(present);
-            foreach (var key in placed)
+            var planned = WithRoles(identities);
+            foreach (var key in locatedKeys)
             {
                 if (key.Principals().FirstOrDefault(name => !planned.HasPrincipal(name)) is { } unknown)
                 {
@@ -81,9 +81,9 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
                 }
             }
 
-            if (placed is not [])
+            if (locatedKeys is not [])
             {
-                new SeedFile(placed).Check();
+                new SeedFile(locatedKeys).Check();
             }
         }
         catch (Exception wrong) when (wrong is IdentityException or FormatException)
@@ -92,10 +92,10 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         }
     }
 
-    private async Task SendAsync(SeedKey[] placed, bool checkOnly)
+    private async Task SendAsync(SeedKey[] locatedKeys, bool checkOnly)
     {
         var all = _identities.Read().Record;
-        foreach (var key in placed)
+        foreach (var key in locatedKeys)
         {
             try
             {

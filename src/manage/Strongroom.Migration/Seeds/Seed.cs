@@ -71,9 +71,8 @@ public sealed class Seed
         if (KmsKeyCount > 0 || _document.Roles is [_, ..])
         {
             var endpoint = new EndpointFiles(layout);
-            await new KmsSeed(_path, _document.Keys ?? [], _document.Roles ?? [], endpoint, send).ApplyAsync(
-                (endpoint.Read() ?? throw EndpointFiles.Missing(layout)).Region
-            );
+            var region = (endpoint.Read() ?? throw EndpointFiles.Missing(layout)).Region;
+            await new KmsSeed(_path, _document.Keys ?? [], _document.Roles ?? [], endpoint, send).ApplyAsync(region);
         }
 
         KmsSeeding.NoteHsmKeys(layout, (_document.Hsm?.Keys ?? []).Where(key => (key.Material ?? key.PrivateKey) is not null).Select(key => key.Label));
@@ -89,7 +88,7 @@ public sealed class Seed
     public async Task ApplyAsync(Layout layout, Func<(byte[] AdminPassword, string Pin)> credentials, CancellationToken cancel)
     {
         var cluster = KmsSeeding.RequireTestCluster(layout);
-        using var alone = MigrationLock.Take(new KmsFiles(layout).SeedFile, "Another command is seeding this deployment.");
+        using var heldLock = MigrationLock.Take(new KmsFiles(layout).SeedFile, "Another command is seeding this deployment.");
         var (password, pin) = HasHsmSection ? credentials() : ([], "");
 
         await new Readiness(layout, TimeProvider.System).StartAsync(cancel);

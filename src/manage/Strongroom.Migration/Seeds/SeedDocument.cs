@@ -24,9 +24,13 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
 
         document.Hsm?.Check();
         var roles = document.Roles ?? [];
-        return roles.Any(role => role?.Name is null) || roles.DistinctBy(role => (role.Account, role.Name)).Count() < roles.Length
-            ? throw new FormatException("each role needs a \"name\" of its own")
-            : document;
+        var hasUnnamedRole = roles.Any(role => role?.Name is null);
+        if (hasUnnamedRole || roles.DistinctBy(role => (role.Account, role.Name)).Count() < roles.Length)
+        {
+            throw new FormatException("each role needs a \"name\" of its own");
+        }
+
+        return document;
     }
 
     private static SeedDocument Read(string text)
@@ -38,13 +42,14 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
             RefuseEmptyPolicies(tree);
             RefuseEmptyMaterial(tree);
             RefuseEmptyMaterial(tree["hsm"] as JsonObject);
-            return LocalSeedKeys.AreIn(tree)
-                ? Bind(new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone(), ["roles"] = tree["roles"]?.DeepClone() }.ToJsonString()) with
-                {
-                    Keys = LocalSeedKeys.Read(tree),
-                    Unread = [.. UnreadMembers.In(tree)],
-                }
-                : Bind(isJson ? text : tree.ToJsonString());
+            if (!LocalSeedKeys.AreIn(tree))
+            {
+                return Bind(isJson ? text : tree.ToJsonString());
+            }
+
+            var sections = new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone(), ["roles"] = tree["roles"]?.DeepClone() };
+            var document = Bind(sections.ToJsonString());
+            return document with { Keys = LocalSeedKeys.Read(tree), Unread = [.. UnreadMembers.In(tree)] };
         }
         catch (JsonException wrong)
         {

@@ -6,18 +6,26 @@ internal sealed record SeedRole(string Name, string? Account = null, string? Pat
     private const int SessionSeconds = 3600;
 
     /// <summary>Creates all roles before it sets their policies, because a role can trust one that is listed later.</summary>
-    public static IdentityRecord AddAll(SeedRole[] roles, IdentityRecord all) =>
-        roles.Select(role => role with { Trust = null, Policy = null }).Concat(roles).Aggregate(all, (next, role) => role.AddTo(next));
+    public static IdentityRecord AddAll(SeedRole[] roles, IdentityRecord all)
+    {
+        var withoutPolicies = roles.Select(role => role with { Trust = null, Policy = null });
+        foreach (var role in withoutPolicies.Concat(roles))
+        {
+            all = role.AddTo(all);
+        }
+
+        return all;
+    }
 
     /// <summary>Adds the role, or gives the existing one the seed's policies.</summary>
     public IdentityRecord AddTo(IdentityRecord all)
     {
         var account = all.Account(Account);
         var trust = Trust?.ToString() ?? $$"""{"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{account}}"},"Action":"sts:AssumeRole"}]}""";
-        all = Array.Find(all.AllRoles(), role => role.Account == account && role.Name == Name) is { } old
-            ? all.WithTrust(old, Trust?.ToString(), maxSession: null)
+        all = Array.Find(all.AllRoles(), role => role.Account == account && role.Name == Name) is { } existing
+            ? all.WithTrust(existing, Trust?.ToString(), maxSession: null)
             : all.WithRole(account, Name, trust, SessionSeconds, TimeProvider.System.GetUtcNow(), Path ?? "/");
-        var present = all.FindRole(account, Name);
-        return Policy is null ? all : all.WithPolicies(present, IdentityChanges.Add(present.Policies, new("seed", Policy.ToString()), Name));
+        var stored = all.FindRole(account, Name);
+        return Policy is null ? all : all.WithPolicies(stored, IdentityChanges.Add(stored.Policies, new("seed", Policy.ToString()), Name));
     }
 }

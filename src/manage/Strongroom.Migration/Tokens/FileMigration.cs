@@ -14,8 +14,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     private readonly TokenTarget _target = new(token);
 
     // The keys that are in the HSM, or that a dry run would have moved. By their public keys.
-    private readonly Dictionary<string, (string Label, byte[] Id)> _names = [];
-    private readonly HashSet<string> _taken = [];
+    private readonly Dictionary<string, (string Label, byte[] Id)> _movedKeys = [];
+    private readonly HashSet<string> _usedLabels = [];
 
     public async Task RunAsync(KeyFileReader contents)
     {
@@ -28,29 +28,24 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         foreach (var key in report.Track(contents.Keys))
         {
             var label = options.Prefix + (options.Label ?? key.Label);
-            report.Add(
-                $"{key.Kind} private key",
-                label,
-                key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await TryAsync(() => MoveAsync(label, key))
-            );
+            var result = key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await TryAsync(() => MoveAsync(label, key));
+            report.Add($"{key.Kind} private key", label, result);
         }
 
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
             var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
             var key = keys[Convert.ToHexString(publicKey)].FirstOrDefault();
-            var isMoved = _names.TryGetValue(Convert.ToHexString(publicKey), out var names);
+            var isMoved = _movedKeys.TryGetValue(Convert.ToHexString(publicKey), out var names);
             var (label, id) = isMoved
                 ? names
                 : await FindNamesAsync(publicKey)
                     ?? (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
-            report.Add(
-                "certificate",
-                label,
-                key is not null && !isMoved
-                    ? MoveResult.Stays("its private key was not moved")
-                    : await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
-            );
+            var result =
+                key is null || isMoved
+                    ? await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
+                    : MoveResult.Stays("its private key was not moved");
+            report.Add("certificate", label, result);
         }
     }
 
@@ -81,54 +76,55 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
     private async Task<MoveResult> MoveAsync(string label, FileKey key)
     {
-        var name = Convert.ToHexString(key.PublicKey);
+        var publicKeyHex = Convert.ToHexString(key.PublicKey);
         var id = KeyImporter.IdOf(key.PublicKey);
-        if (_names.TryGetValue(name, out var earlier))
+        if (_movedKeys.TryGetValue(publicKeyHex, out var earlier))
         {
             return new(MoveOutcome.Present, $"it is the same key as {earlier.Label}, and has that label");
         }
 
-        using var clear = key.ToClearKey();
-        var importer = new KeyImporter(_target, clear);
+        using var clearKey = key.ToClearKey();
+        var importer = new KeyImporter(_target, clearKey);
         var wanted = TokenTarget.TemplateOf(
             options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new(),
             UsesOf(key).Allow(Token).Set(Label, label).Set(Id, id)
         );
-        var found = await importer.FindAsync(wanted);
-        if (found is null && (!_taken.Add(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
+        var existing = await importer.FindAsync(wanted);
+        if (existing is null && (!_usedLabels.Add(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
         {
             return MoveResult.Failed("another private key has this label; migrate this file separately, with --label or --label-prefix");
         }
 
-        var inHsm = report.IsDryRun ? found : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key;
+        var inHsm = report.IsDryRun ? existing : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key;
         if (inHsm is not { } handle)
         {
-            _names[name] = (label, id);
-            return new(MoveOutcome.Moved, string.Join("; ", clear.Notes));
+            _movedKeys[publicKeyHex] = (label, id);
+            return new(MoveOutcome.Moved, string.Join("; ", clearKey.Notes));
         }
 
         // A key that was already stored may not be allowed to sign.
-        var signs = found is null && key.Type is Ckk.Rsa or Ckk.Ec;
-        if (signs ? !SignsLike(handle, key) : await importer.FindAsync(wanted) is null)
+        var canSign = existing is null && key.Type is Ckk.Rsa or Ckk.Ec;
+        var isSameKey = canSign ? SignsLike(handle, key) : await importer.FindAsync(wanted) is not null;
+        if (!isSameKey)
         {
             return MoveResult.Failed("the key in the HSM is not the key in the file");
         }
 
         var stored = TokenObject.Read(token, handle);
         var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TryGiveId(stored, id);
-        _names[name] = (LabelOf(handle), stored.Attributes[Id] is [_, ..] own ? own : id);
-        var missing = (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).ToArray();
+        _movedKeys[publicKeyHex] = (LabelOf(handle), stored.Attributes[Id] is [_, ..] storedId ? storedId : id);
+        var missingUses = (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).ToArray();
         string[] details =
         [
-            $"verified by {(signs ? "a signature" : "its public key")}{OtherLabel(handle, label)}",
-            .. missing.Select(use => $"it does not permit {use}"),
-            .. clear.Notes,
-            $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(_names[name].Id)}",
+            $"verified by {(canSign ? "a signature" : "its public key")}{DescribeOtherLabel(handle, label)}",
+            .. missingUses.Select(use => $"it does not permit {use}"),
+            .. clearKey.Notes,
+            $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(_movedKeys[publicKeyHex].Id)}",
         ];
         return new(
-            found is null ? MoveOutcome.Moved : MoveOutcome.Present,
+            existing is null ? MoveOutcome.Moved : MoveOutcome.Present,
             string.Join("; ", details),
-            NeedsOriginal: !hasId || missing.Any(use => (key.Type, use) != (Ckk.Ec, Derive))
+            NeedsOriginal: !hasId || missingUses.Any(use => (key.Type, use) != (Ckk.Ec, Derive))
         );
     }
 
@@ -142,9 +138,9 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         var stored = TokenObject.Read(token, handle);
         var id = KeyImporter.IdOf(publicKey);
-        if (stored.Attributes[Id] is [_, ..] own)
+        if (stored.Attributes[Id] is [_, ..] storedId)
         {
-            return (LabelOf(handle), own);
+            return (LabelOf(handle), storedId);
         }
 
         return report.IsDryRun || TryGiveId(stored, id) ? (LabelOf(handle), id) : null;
@@ -160,7 +156,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
     private string LabelOf(ulong handle) => Encoding.UTF8.GetString(token.Read(handle, Label)[Label]);
 
-    private string OtherLabel(ulong handle, string expected)
+    private string DescribeOtherLabel(ulong handle, string expected)
     {
         var label = LabelOf(handle);
         return label == expected ? "" : $"; its label is {label}";
@@ -169,11 +165,11 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     private bool SignsLike(ulong handle, FileKey key)
     {
         var challenge = Challenge.Create();
-        using AsymmetricAlgorithm known = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
-        known.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
-        return known is RSA rsa
+        using AsymmetricAlgorithm publicKey = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
+        publicKey.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
+        return publicKey is RSA rsa
             ? rsa.VerifyData(challenge, token.Sign(Ck.Mechanism.Sha256Rsa, handle, challenge), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
-            : ((ECDsa)known).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA512.HashData(challenge)), HashAlgorithmName.SHA512);
+            : ((ECDsa)publicKey).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA512.HashData(challenge)), HashAlgorithmName.SHA512);
     }
 
     private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)
@@ -186,7 +182,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             + (isAmbiguous ? "; a key's other certificate has this label too, so programs can get either. Delete the one that you don't need" : "");
         if (copies is [var stored, ..])
         {
-            return new(MoveOutcome.Present, detail + OtherLabel(stored, label), NeedsOriginal: isAmbiguous);
+            return new(MoveOutcome.Present, detail + DescribeOtherLabel(stored, label), NeedsOriginal: isAmbiguous);
         }
 
         var serial = new AsnWriter(AsnEncodingRules.DER);

@@ -33,17 +33,18 @@ internal sealed class KeyPairs
     public string? ObstacleOf(ObjectAttributes item)
     {
         var name = item[Id] is [] ? Label : Id;
-        if (item.Class is not (Ck.Class.PublicKey or Ck.Class.Certificate) || !_byName.TryGetValue((name, Convert.ToHexString(item[name]), null), out var keys))
+        var nameHex = Convert.ToHexString(item[name]);
+        var followsPrivateKey = item.Class is Ck.Class.PublicKey or Ck.Class.Certificate;
+        if (!followsPrivateKey || !_byName.TryGetValue((name, nameHex, null), out var keys))
         {
             return null;
         }
 
         // The strongest evidence comes first. If it leaves a doubt, the object stays.
-        var value = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
-        return _byName
-            .GetValueOrDefault((name, Convert.ToHexString(item[name]), value), keys)
-            .MaxBy(key => (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null))!
-            .Obstacle;
+        var publicValue = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
+        var candidates = _byName.GetValueOrDefault((name, nameHex, publicValue), keys);
+        var likeliest = candidates.MaxBy(key => (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null));
+        return likeliest!.Obstacle;
     }
 
     private static string? EndOf(byte[] value) => value.Length < ComparedLength ? null : Convert.ToHexString(value.AsSpan(^ComparedLength));

@@ -48,6 +48,7 @@ internal static class KeyReplacement
             Ck.KeyType.Montgomery => Ck.Mechanism.MontgomeryKeyPairGen,
             Ck.KeyType.Aes => Ck.Mechanism.AesKeyGen,
             Ck.KeyType.Des3 => Ck.Mechanism.Des3KeyGen,
-            _ => type == Ck.KeyType.Generic || Ck.IsHmac(type) ? Ck.Mechanism.GenericKeyGen : null,
+            _ when type == Ck.KeyType.Generic || Ck.IsHmac(type) => Ck.Mechanism.GenericKeyGen,
+            _ => null,
         };
 }

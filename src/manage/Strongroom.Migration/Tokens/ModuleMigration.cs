@@ -20,29 +20,29 @@ public sealed class ModuleMigration(string module, Func<string, byte[][]> askPin
     public bool IsOut { get; init; }
 
     public Task RunAsync(OwnToken strongroom, MigrationReport report, IProgress<ProgressReport> progress) =>
-        strongroom.UseAsync(own =>
+        strongroom.UseAsync(ownToken =>
         {
-            using var other = Pkcs11Token.Open(File.Exists(module) ? Path.GetFullPath(module) : module, Token);
+            using var otherToken = Pkcs11Token.Open(File.Exists(module) ? Path.GetFullPath(module) : module, Token);
 
             // The token compares the PIN with the bytes that its owner once typed, so it must not be converted to another Unicode form.
-            var forms = askPin(other.Label);
+            var forms = askPin(otherToken.Label);
             try
             {
-                other.LogIn(forms.Last(form => TypedText.Normalize(form).SequenceEqual(forms[0])));
+                otherToken.LogIn(forms.Last(form => TypedText.Normalize(form).SequenceEqual(forms[0])));
             }
             finally
             {
                 Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
             }
 
-            var (source, target) = IsOut ? (own, other) : (other, own);
+            var (source, target) = IsOut ? (ownToken, otherToken) : (otherToken, ownToken);
             new TokenMigration(source, target, report, Replaces, IsOut).Run(Labels);
             progress.Note(
                 $"""
                 When you switch, change these settings of your applications:
                   module  {(IsOut ? strongroom.Module : module)} -> {(IsOut ? module : strongroom.Module)}
                   token   {source.Label} -> {target.Label}, also after "token=" in PKCS#11 URIs
-                  PIN     {(IsOut ? $"the PIN of {other.Label}" : "user:password of the crypto user")}
+                  PIN     {(IsOut ? $"the PIN of {otherToken.Label}" : "user:password of the crypto user")}
                 """
             );
             return Task.CompletedTask;

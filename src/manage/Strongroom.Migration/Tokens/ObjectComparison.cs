@@ -11,9 +11,9 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     /// <summary>Returns the result and the way in which it was found. Returns null if the keys allow no operation that shows it.</summary>
     public (bool IsSame, string By)? Run()
     {
-        if (!original.IsSecret || !Equal(KeyType) || Differs(Modulus))
+        if (!original.IsSecret || !AreEqual(KeyType) || Differs(Modulus))
         {
-            return (Equal(KeyType) && Equal(Value) && Equal(Modulus) && Equal(EcPoint), "its value");
+            return (AreEqual(KeyType) && AreEqual(Value) && AreEqual(Modulus) && AreEqual(EcPoint), "its value");
         }
 
         // HMAC pads short keys with zeros, so it would not notice a longer copy. SoftHSM gives unwrapped keys the length 0.
@@ -57,15 +57,15 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
             (key.KeyType == Ck.KeyType.Edwards && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Eddsa)),
             // Private keys are left out, because tokens encode them differently.
             (key.Class == Ck.Class.SecretKey && !TokenChannel.NeedsRsa(key), "wrapping", () => channel.Value.WrapsEqually(original.Handle, copy.Handle)),
-            (key[Modulus] is not [] && copy.Attributes[Modulus] is not [], "its public key", () => Equal(Modulus)),
-            (key[EcPoint] is not [] && copy.Attributes[EcPoint] is not [], "its public key", () => Equal(EcPoint)),
+            (key[Modulus] is not [] && copy.Attributes[Modulus] is not [], "its public key", () => AreEqual(Modulus)),
+            (key[EcPoint] is not [] && copy.Attributes[EcPoint] is not [], "its public key", () => AreEqual(EcPoint)),
         ];
         return checks.Where(check => check.Applies).Select(check => (check.By, check.Check));
     }
 
-    private bool Equal(Ck.Attribute name) => original.Attributes[name].SequenceEqual(copy.Attributes[name]);
+    private bool AreEqual(Ck.Attribute name) => original.Attributes[name].SequenceEqual(copy.Attributes[name]);
 
-    private bool Differs(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !Equal(name);
+    private bool Differs(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !AreEqual(name);
 
     private bool Same(Func<TokenObject, byte[]> operation) => CryptographicOperations.FixedTimeEquals(operation(original), operation(copy));
 
@@ -83,16 +83,16 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
 
     private bool BothSign()
     {
-        var known = WithPoint();
+        var pointKey = WithPoint();
 
         // FIPS mode refuses a hash that is shorter than the curve, and some tokens refuse a longer one. The point has two coordinates after its header.
-        var hash = SHA512.HashData(_challenge)[..Math.Clamp((known.Attributes[EcPoint].Length - 3) / 2, 28, 64)];
+        var hash = SHA512.HashData(_challenge)[..Math.Clamp((pointKey.Attributes[EcPoint].Length - 3) / 2, 28, 64)];
         var signatures = new[] { original, copy }.Select(key => key.Owner.Sign(Ck.Mechanism.Ecdsa, key.Handle, hash)).ToList();
-        var publicKey = known.Owner.Create(
-            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).Copy(known.Attributes, EcParameters, EcPoint).Allow(Verify)
+        var publicKey = pointKey.Owner.Create(
+            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).Copy(pointKey.Attributes, EcParameters, EcPoint).Allow(Verify)
         );
-        var isSame = signatures.TrueForAll(signature => known.Owner.Verify(Ck.Mechanism.Ecdsa, publicKey, hash, signature));
-        known.Owner.Destroy(publicKey);
+        var isSame = signatures.TrueForAll(signature => pointKey.Owner.Verify(Ck.Mechanism.Ecdsa, publicKey, hash, signature));
+        pointKey.Owner.Destroy(publicKey);
         return isSame;
     }
 

@@ -79,7 +79,7 @@ internal sealed record ObjectSample(string Method, string[] Results)
             .Curve.DecodePoint((byte[])[2, .. signature[..half]])
             .Multiply(new BigInteger(1, signature, half, half).Multiply(inverse).Mod(curve.N));
         var ofHash = curve.G.Multiply(new BigInteger(1, hash).Multiply(inverse).Mod(curve.N));
-        return new(Point, [.. new[] { ofNonce, ofNonce.Negate() }.Select(one => Convert.ToHexString(one.Subtract(ofHash).GetEncoded(false)))]);
+        return new(Point, [.. new[] { ofNonce, ofNonce.Negate() }.Select(candidate => Convert.ToHexString(candidate.Subtract(ofHash).GetEncoded(false)))]);
     }
 
     private static ObjectSample From(string method, byte[] result) => new(method, [Convert.ToHexString(result)]);

@@ -18,7 +18,7 @@ public sealed class OwnToken(Func<string, string?> variable)
                 "STRONGROOM_PIN is not set.",
                 "Source DIR/env, and set STRONGROOM_PIN to user:password of the crypto user who owns the keys."
             );
-        using var alone = MigrationLock.Take($"{Variable("STRONGROOM_PKCS11_CONFIG")} {pin.Split(':')[0]}");
+        using var heldLock = MigrationLock.Take($"{Variable("STRONGROOM_PKCS11_CONFIG")} {pin.Split(':')[0]}");
         try
         {
             using var token = Pkcs11Token.Open(Module, Variable("STRONGROOM_TOKEN_LABEL"));

@@ -6,8 +6,8 @@ namespace Strongroom.Migration.Tokens;
 /// <param name="hasIndex">False for other vendors' tokens. SoftHSM reads all objects for each search, so such a token is listed once instead.</param>
 internal sealed class TargetObjects(Pkcs11Token target, bool hasIndex)
 {
-    private readonly Dictionary<string, List<TokenObject>> _found = [];
-    private readonly Lazy<ILookup<string, ulong>> _listed = new(() =>
+    private readonly Dictionary<string, List<TokenObject>> _objectsByNames = [];
+    private readonly Lazy<ILookup<string, ulong>> _handlesByNames = new(() =>
         target.Find(new ObjectAttributes().Allow(Token)).ToLookup(handle => NamesOf(target.Read(handle, Class, Label, Id)))
     );
 
@@ -15,11 +15,11 @@ internal sealed class TargetObjects(Pkcs11Token target, bool hasIndex)
     public List<TokenObject> NamedLike(TokenObject item)
     {
         var names = NamesOf(item.Attributes);
-        if (!_found.TryGetValue(names, out var objects))
+        if (!_objectsByNames.TryGetValue(names, out var objects))
         {
-            var handles = hasIndex ? target.Find(item.Names) : _listed.Value[names];
+            var handles = hasIndex ? target.Find(item.Names) : _handlesByNames.Value[names];
             objects = [.. handles.Select(handle => TokenObject.Read(target, handle))];
-            _found[names] = objects;
+            _objectsByNames[names] = objects;
         }
 
         return objects;

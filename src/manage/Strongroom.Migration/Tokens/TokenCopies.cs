@@ -19,20 +19,21 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     public void Compare(TokenObject item)
     {
         _incomparable[item.Handle] = [];
-        foreach (var other in Candidates(item))
+        foreach (var candidate in Candidates(item))
         {
-            var comparison = new ObjectComparison(item, other, channel).Run();
-            if (comparison is (true, var by))
+            var comparison = new ObjectComparison(item, candidate, channel).Run();
+            if (comparison is { IsSame: true } proof)
             {
-                _verified[item.Handle] = (other, by);
-                Claim(other.Handle);
+                _verified[item.Handle] = (candidate, proof.By);
+                Claim(candidate.Handle);
                 return;
             }
 
             // A copy has the uses of its original, and was not generated in its token.
-            if (comparison is null && item.UsesMissingIn(other) is [] && other.UsesMissingIn(item) is [] && !IsGenerated(other.Handle))
+            var isIncomparable = comparison is null;
+            if (isIncomparable && item.UsesMissingIn(candidate) is [] && candidate.UsesMissingIn(item) is [] && !IsGenerated(candidate.Handle))
             {
-                _incomparable[item.Handle].Add(other);
+                _incomparable[item.Handle].Add(candidate);
             }
         }
     }
@@ -45,7 +46,8 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
             return verified;
         }
 
-        return _incomparable[item.Handle].Find(other => Claim(other.Handle)) is { } assumed ? (assumed, null) : null;
+        var assumed = _incomparable[item.Handle].Find(other => Claim(other.Handle));
+        return assumed is null ? null : (assumed, null);
     }
 
     /// <summary>Whether the target has generated a key with the names and the type of this key, as an earlier run with --replace does.</summary>
@@ -63,25 +65,26 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     // Thousands of objects can have the same names. One sample of each rules out most pairs without further calls of the tokens.
     private IEnumerable<TokenObject> Candidates(TokenObject item)
     {
-        var all = objects.NamedLike(item);
-        if (all.Count < 2 || ObjectSample.Of(item, _challenge) is not { Method: not "" } own)
+        var namesakes = objects.NamedLike(item);
+        var itemSample = namesakes.Count < 2 ? null : ObjectSample.Of(item, _challenge);
+        if (itemSample is null or { Method: "" })
         {
             return Namesakes(item);
         }
 
-        if (!_indexes.TryGetValue(all, out var index))
+        if (!_indexes.TryGetValue(namesakes, out var index))
         {
             var samples =
-                from other in all
+                from other in namesakes
                 let sample = ObjectSample.Of(other, _challenge)
                 from result in sample.Results.DefaultIfEmpty()
                 select (sample.Method, result, other);
-            index = samples.GroupBy(one => one.Method).ToDictionary(same => same.Key, same => same.ToLookup(one => (string?)one.result, one => one.other));
-            _indexes[all] = index;
+            index = samples.GroupBy(row => row.Method).ToDictionary(rows => rows.Key, rows => rows.ToLookup(row => (string?)row.result, row => row.other));
+            _indexes[namesakes] = index;
         }
 
-        var alike = own.Results.SelectMany(result => index.GetValueOrDefault(own.Method)?[result] ?? []);
-        var unknown = index.Where(group => group.Key != own.Method).SelectMany(group => group.Value).SelectMany(same => same);
-        return alike.Concat(unknown).Distinct().Where(other => !_claimed.Contains(other.Handle));
+        var withSameResult = itemSample.Results.SelectMany(result => index.GetValueOrDefault(itemSample.Method)?[result] ?? []);
+        var withOtherMethod = index.Where(group => group.Key != itemSample.Method).SelectMany(group => group.Value).SelectMany(rows => rows);
+        return withSameResult.Concat(withOtherMethod).Distinct().Where(other => !_claimed.Contains(other.Handle));
     }
 }

@@ -8,7 +8,7 @@ namespace Strongroom.Migration.Tokens;
 /// </summary>
 internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces, bool isOut)
 {
-    private const string KeyLeft = "its private key was not moved";
+    private const string PrivateKeyNotMoved = "its private key was not moved";
     private readonly Lazy<TokenChannel> _channel = new(() => new TokenChannel(source, target));
     private readonly KeyPairs _pairs = new();
 
@@ -34,8 +34,9 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
                 var obstacle = result.Outcome switch
                 {
                     MoveOutcome.Moved => null,
-                    MoveOutcome.Present => copy is null ? $"the private key in {target.Label} is not verified; delete it there to copy both again" : null,
-                    _ => KeyLeft,
+                    MoveOutcome.Present when copy is not null => null,
+                    MoveOutcome.Present => $"the private key in {target.Label} is not verified; delete it there to copy both again",
+                    _ => PrivateKeyNotMoved,
                 };
                 _pairs.Add(item.Attributes, copy?.Attributes, obstacle);
             }
@@ -78,14 +79,14 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
 
         // Next to a new key with the same id, the old public key or certificate would mislead applications.
         var pairObstacle = _pairs.ObstacleOf(item.Attributes);
-        if (pairObstacle != KeyLeft && Copies.TakeCopy(item) is { } earlier)
+        if (pairObstacle != PrivateKeyNotMoved && Copies.TakeCopy(item) is { } match)
         {
-            copy = earlier.By is null ? null : earlier.Copy;
-            return Describe(MoveOutcome.Present, item, earlier.Copy, earlier.By);
+            copy = match.By is null ? null : match.Copy;
+            return Describe(MoveOutcome.Present, item, match.Copy, match.By);
         }
 
-        var limit = isOut ? null : KeyLimits.ObstacleOf(item.Attributes);
-        if (!item.IsSecret && (pairObstacle ?? limit) is { } reason)
+        var unsupportedReason = isOut ? null : KeyLimits.ObstacleOf(item.Attributes);
+        if (!item.IsSecret && (pairObstacle ?? unsupportedReason) is { } reason)
         {
             return MoveResult.Stays(reason);
         }
@@ -96,7 +97,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
 
         byte[] wrapped = [];
-        var obstacle = item.IsSecret ? limit ?? Wrap(item, out wrapped) : null;
+        var obstacle = item.IsSecret ? unsupportedReason ?? Wrap(item, out wrapped) : null;
         if (obstacle is not null && Copies.TakeReplacement(item))
         {
             return new(
@@ -183,12 +184,12 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
 
     private static MoveResult Describe(MoveOutcome outcome, TokenObject item, TokenObject copy, string? verifiedBy)
     {
-        var lost = item.UsesMissingIn(copy);
+        var lostUses = item.UsesMissingIn(copy);
         var detail =
             (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
-            + (lost is [] ? "" : $"; the copy does not allow: {string.Join(", ", lost)}")
+            + (lostUses is [] ? "" : $"; the copy does not allow: {string.Join(", ", lostUses)}")
             + (copy.Attributes.Is(Sensitive) && !item.Attributes.Is(Sensitive) ? "; the copy is sensitive, so programs can't read its value" : "")
             + (item.Attributes.Is(Trusted) ? "; an admin must mark the copy as trusted" : "");
-        return new(outcome, detail, NeedsOriginal: verifiedBy is null || lost is not []);
+        return new(outcome, detail, NeedsOriginal: verifiedBy is null || lostUses is not []);
     }
 }

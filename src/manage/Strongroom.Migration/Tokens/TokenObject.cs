@@ -73,18 +73,15 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     }
 
     /// <summary>The template for the object's copy. Only a security officer can set CKA_TRUSTED, and a wrapped key contains its own numbers.</summary>
-    public ObjectAttributes Template() =>
-        new ObjectAttributes()
-            .Allow(Token)
-            .Copy(
-                Attributes,
-                Attributes.Values.Keys.Where(name =>
-                    name is not (Trusted or ValueLength)
-                    && !(IsSecret && PublicNumbers.Contains(name))
-                    && !(TrueByDefault.Contains(name) && Attributes.Is(name))
-                    && !(FalseByDefault.Contains(name) && !Attributes.Is(name))
-                )
-            );
+    public ObjectAttributes Template()
+    {
+        var names = Attributes.Values.Keys.Where(name => name is not (Trusted or ValueLength) && !IsInWrappedKey(name) && !HasDefault(name));
+        return new ObjectAttributes().Allow(Token).Copy(Attributes, names);
+
+        bool IsInWrappedKey(Ck.Attribute name) => IsSecret && PublicNumbers.Contains(name);
+
+        bool HasDefault(Ck.Attribute name) => Attributes.Is(name) ? TrueByDefault.Contains(name) : FalseByDefault.Contains(name);
+    }
 
     public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.Is(use) && !other.Attributes.Is(use))];
 }

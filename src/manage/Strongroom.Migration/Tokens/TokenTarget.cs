@@ -36,5 +36,5 @@ internal sealed class TokenTarget(Pkcs11Token token) : IImportTarget
     private static WireAttribute[] ToWire(ObjectAttributes attributes) => [.. attributes.Values.Select(pair => new WireAttribute((ulong)pair.Key, pair.Value))];
 
     private static ObjectAttributes FromWire(WireAttribute[] attributes) =>
-        attributes.Aggregate(new ObjectAttributes(), (all, one) => all.Set((Ck.Attribute)one.Type, one.Value!.Value.ToArray()));
+        attributes.Aggregate(new ObjectAttributes(), (all, attribute) => all.Set((Ck.Attribute)attribute.Type, attribute.Value!.Value.ToArray()));
 }

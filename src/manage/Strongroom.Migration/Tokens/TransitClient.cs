@@ -47,11 +47,14 @@ internal sealed class TransitClient : IDisposable
             var errors = answer["errors"] as JsonArray;
 
             // Vault answers an empty list with 404 and no errors.
-            return
-                response.IsSuccessStatusCode
-                || (response.StatusCode == HttpStatusCode.NotFound && errors is [] && path.EndsWith("list=true", StringComparison.Ordinal))
-                ? answer["data"] as JsonObject ?? []
-                : throw new RefusalException($"Vault refused {method} {path} with status {(int)response.StatusCode}: {string.Join("; ", errors ?? []).Trim()}");
+            var isEmptyList = response.StatusCode == HttpStatusCode.NotFound && errors is [] && path.EndsWith("list=true", StringComparison.Ordinal);
+            if (!response.IsSuccessStatusCode && !isEmptyList)
+            {
+                var causes = string.Join("; ", errors ?? []).Trim();
+                throw new RefusalException($"Vault refused {method} {path} with status {(int)response.StatusCode}: {causes}");
+            }
+
+            return answer["data"] as JsonObject ?? [];
         }
         catch (Exception error) when (error is HttpRequestException or JsonException || (error is TaskCanceledException && !_cancel.IsCancellationRequested))
         {

@@ -9,7 +9,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     // Vault wraps only under its own keys, so the HSM's public key becomes a transit key with this name for a moment.
     private const string RecipientPrefix = "strongroom-migrate-";
     private readonly string _recipient = RecipientPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
-    private ImportKeyPair? _import;
+    private ImportKeyPair? _importKeyPair;
 
     public async Task RunAsync()
     {
@@ -31,7 +31,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         }
         finally
         {
-            if (_import is not null)
+            if (_importKeyPair is not null)
             {
                 await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/config", new() { ["deletion_allowed"] = true });
                 await vault.CallAsync(HttpMethod.Delete, $"keys/{_recipient}");
@@ -126,21 +126,22 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
-        var same = Find(template);
+        var existing = Find(template);
         var use = WritingUseOf(template);
-        if (same is [] && report.IsDryRun)
+        if (existing is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, "");
         }
 
-        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired));
+        var handle = existing is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired));
         var canWrite = token.Read(handle, use).Is(use);
         if (!canWrite && report.IsDryRun)
         {
             return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
         }
 
-        if (!await (canWrite ? IsAcceptedAsync(name, version, template.KeyType, handle) : IsSameAsync(name, version, template, handle)))
+        var isSameKey = canWrite ? await IsAcceptedAsync(name, version, template.KeyType, handle) : await IsSameAsync(name, version, template, handle);
+        if (!isSameKey)
         {
             return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
         }
@@ -156,61 +157,60 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             PublicHalf.Ensure(token, handle, onlyVerifies: !canWrite);
         }
 
-        var by = template.KeyType == Ck.KeyType.Aes ? "encryption" : "a signature";
-        return new(
-            same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
-            canWrite ? $"verified by {by}" : $"verified by {by}; the copy can't {attribute}{(isRetired ? ", as in Vault" : "")}",
-            NeedsOriginal: !canWrite && !isRetired
-        );
+        var verification = template.KeyType == Ck.KeyType.Aes ? "encryption" : "a signature";
+        var asInVault = isRetired ? ", as in Vault" : "";
+        var limit = canWrite ? "" : $"; the copy can't {attribute}{asInVault}";
+        var outcome = existing is [] ? MoveOutcome.Moved : MoveOutcome.Present;
+        return new(outcome, $"verified by {verification}{limit}", NeedsOriginal: !canWrite && !isRetired);
     }
 
     // Vault can't check a key that may not encrypt or sign. So Vault checks a temporary copy, and the HSM compares the two.
     private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
     {
-        var twin = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));
+        var probe = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));
         try
         {
             var challenge = Challenge.Create();
-            bool Equal(Ck.Attribute part) => token.Read(twin, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
-            return await IsAcceptedAsync(name, version, template.KeyType, twin)
+            bool HasSame(Ck.Attribute part) => token.Read(probe, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
+            return await IsAcceptedAsync(name, version, template.KeyType, probe)
                 && template.KeyType switch
                 {
-                    Ck.KeyType.Aes => token.Decrypt(Ck.Mechanism.AesEcb, key, token.Encrypt(Ck.Mechanism.AesEcb, twin, challenge)).SequenceEqual(challenge),
-                    Ck.KeyType.Generic => token.Verify(Ck.Mechanism.Sha256Hmac, key, challenge, token.Sign(Ck.Mechanism.Sha256Hmac, twin, challenge)),
-                    _ => Equal(template.KeyType == Ck.KeyType.Rsa ? Modulus : EcPoint),
+                    Ck.KeyType.Aes => token.Decrypt(Ck.Mechanism.AesEcb, key, token.Encrypt(Ck.Mechanism.AesEcb, probe, challenge)).SequenceEqual(challenge),
+                    Ck.KeyType.Generic => token.Verify(Ck.Mechanism.Sha256Hmac, key, challenge, token.Sign(Ck.Mechanism.Sha256Hmac, probe, challenge)),
+                    _ => HasSame(template.KeyType == Ck.KeyType.Rsa ? Modulus : EcPoint),
                 };
         }
         finally
         {
-            token.Destroy(twin);
+            token.Destroy(probe);
         }
     }
 
     private async Task<ulong> ImportAsync(string name, int version, ObjectAttributes template)
     {
-        if (_import is null)
+        if (_importKeyPair is null)
         {
             var pair = new ImportKeyPair(token);
             using var rsa = ImportKeyPair.ToRsa(pair.PublicKey);
             var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
             await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
-            _import = pair;
+            _importKeyPair = pair;
         }
 
         var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256");
-        return _import.Import(Convert.FromBase64String($"{(exported["keys"] as JsonObject)?[$"{version}"]}"), template);
+        return _importKeyPair.Import(Convert.FromBase64String($"{(exported["keys"] as JsonObject)?[$"{version}"]}"), template);
     }
 
     // The HSM encrypts or signs, and Vault checks the result. The other direction would fail for versions below min_encryption_version.
     private async Task<bool> IsAcceptedAsync(string name, int version, Ck.KeyType type, ulong key)
     {
         var challenge = Challenge.Create();
-        string Marked(byte[] value) => $"vault:v{version}:{(type == Ck.KeyType.Ec ? Base64Url.EncodeToString(value) : Convert.ToBase64String(value))}";
+        string InVaultFormat(byte[] value) => $"vault:v{version}:{(type == Ck.KeyType.Ec ? Base64Url.EncodeToString(value) : Convert.ToBase64String(value))}";
         if (type == Ck.KeyType.Aes)
         {
-            var item = new JsonObject { ["ciphertext"] = Marked(token.Encrypt(Pkcs11Mechanism.GcmWithIvFirst, key, challenge)) };
-            var opened = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) });
-            return opened["batch_results"] is JsonArray and [JsonObject result] && $"{result["plaintext"]}" == Convert.ToBase64String(challenge);
+            var item = new JsonObject { ["ciphertext"] = InVaultFormat(token.Encrypt(Pkcs11Mechanism.GcmWithIvFirst, key, challenge)) };
+            var decrypted = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) });
+            return decrypted["batch_results"] is JsonArray and [JsonObject result] && $"{result["plaintext"]}" == Convert.ToBase64String(challenge);
         }
 
         var signature = type switch
@@ -223,11 +223,12 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var request = new JsonObject
         {
             ["input"] = Convert.ToBase64String(challenge),
-            [type == Ck.KeyType.Generic ? "hmac" : "signature"] = Marked(signature),
+            [type == Ck.KeyType.Generic ? "hmac" : "signature"] = InVaultFormat(signature),
             ["hash_algorithm"] = type == Ck.KeyType.Ec ? "sha2-512" : "sha2-256", // FIPS mode demands a hash that is as strong as the curve.
             ["signature_algorithm"] = "pkcs1v15",
             ["marshaling_algorithm"] = type == Ck.KeyType.Ec ? "jws" : "asn1",
         };
-        return $"{(await vault.CallAsync(HttpMethod.Post, $"verify/{name}", request))["valid"]}" == "true";
+        var verdict = await vault.CallAsync(HttpMethod.Post, $"verify/{name}", request);
+        return $"{verdict["valid"]}" == "true";
     }
 }

@@ -15,18 +15,14 @@ internal static class ApplyCommand
     private static readonly Argument<string> Description = new("FILE") { Description = "describes the deployment; docs/operate/hsms.md has an example" };
     private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
 
-    public static Command Create()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command Create() =>
+        DeploymentCommand.Create(
             "apply",
             "Make the deployment match a file that describes its endpoint, HSMs and zones, backup locations and prices. Shows the plan and asks first. Parts that the file does not name are not changed.",
             "strongroom apply deployment.json",
             RunAsync,
-            [CommandLineOptions.Directory, Yes, .. CommandApprovals.Options]
+            [Yes, .. CommandApprovals.Options, Description]
         );
-        command.Add(Description);
-        return command;
-    }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -34,7 +30,7 @@ internal static class ApplyCommand
         var file = Path.GetFullPath(parsed.GetValue(Description)!);
         using var approvals = new CommandApprovals(parsed);
         var credentials = new List<WireAdminWord>();
-        var hasDone = false;
+        var hasRunStep = false;
         try
         {
             var wanted = WantedDeployment.Read(file);
@@ -53,13 +49,13 @@ internal static class ApplyCommand
                 IsAgreed
             );
             var isApplied = false;
-            await approvals.RunWithRequestsAsync(async () => isApplied = await plan.RunAsync(Tell, cancel), cancel);
+            await approvals.RunWithRequestsAsync(async () => isApplied = await plan.RunAsync(ReportStep, cancel), cancel);
             if (!isApplied)
             {
                 return 1;
             }
 
-            if (!hasDone)
+            if (!hasRunStep)
             {
                 Screen.Done($"{layout.Root} is as {parsed.GetValue(Description)} says");
             }
@@ -71,9 +67,9 @@ internal static class ApplyCommand
             throw new RefusalException($"An admin must approve changes of the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
         }
 
-        void Tell(PlannedStep step)
+        void ReportStep(PlannedStep step)
         {
-            hasDone = true;
+            hasRunStep = true;
             Screen.Done(step.Text);
         }
 

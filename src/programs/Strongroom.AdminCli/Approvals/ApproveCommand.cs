@@ -19,12 +19,11 @@ internal static class ApproveCommand
         Description = "who signs (default: the name of the key's file, without its ending)",
         HelpName = "USER",
     };
-    private static readonly Option<string> Key = new("--key")
-    {
-        Description = "the user's private key (PEM), whose public key is registered with the cluster",
-        HelpName = "FILE",
-        Required = true,
-    };
+    private static readonly Option<string> Key = NewOption.Required(
+        "--key",
+        "the user's private key (PEM), whose public key is registered with the cluster",
+        "FILE"
+    );
     private static readonly Option<string?> PassphraseFile = new("--key-passphrase-file")
     {
         Description = "file whose first line is the key's passphrase (default: ask, or read standard input)",
@@ -37,34 +36,32 @@ internal static class ApproveCommand
     };
     private static readonly Option<bool> Yes = new("--yes") { Description = "sign the file without asking" };
 
-    public static Command Create()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command Create() =>
+        CommandLineOptions.Command(
             "approve",
             "Approve the requests that wait for admins, or sign a token file or a login with a second factor. Shows what the signature is for, and asks.",
             "strongroom approve --key bob.key",
             RunAsync,
-            [User, Key, PassphraseFile, .. WaitingRequests.Options, Text, Yes]
+            [User, Key, PassphraseFile, .. WaitingRequests.Options, Text, Yes, TokenFile]
         );
-        command.Add(TokenFile);
-        return command;
-    }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var path = parsed.GetValue(TokenFile);
         var user = (parsed.GetValue(User) ?? Path.GetFileNameWithoutExtension(parsed.GetValue(Key)!)).ToLowerInvariant();
-        if (Array.Find(path is null ? [Text, Yes] : WaitingRequests.Options, option => parsed.GetResult(option) is { Implicit: false }) is { } misplaced)
-        {
-            throw new RefusalException(
-                path is null ? $"{misplaced.Name} needs a FILE." : $"{misplaced.Name} is for the requests in the cluster, not for a file.",
-                path is null ? "To approve a request without being asked, name it with --request." : null
-            );
-        }
-
         if (path is not null)
         {
+            if (Array.Find(WaitingRequests.Options, parsed.IsGiven) is { } clusterOption)
+            {
+                throw new RefusalException($"{clusterOption.Name} is for the requests in the cluster, not for a file.");
+            }
+
             return Sign(parsed, path, user);
+        }
+
+        if (Array.Find<Option>([Text, Yes], parsed.IsGiven) is { } fileOption)
+        {
+            throw new RefusalException($"{fileOption.Name} needs a FILE.", "To approve a request without being asked, name it with --request.");
         }
 
         using var requests = new WaitingRequests(parsed, user, () => OpenKey(parsed));
@@ -85,9 +82,9 @@ internal static class ApproveCommand
 
         try
         {
-            var shown = SigningRequest.Read(path);
-            shown.Show(user);
-            return SignIfConfirmed(parsed, key => shown.Sign(user, key), $"{user} has signed {path}");
+            var request = SigningRequest.Read(path);
+            request.Show(user);
+            return SignIfConfirmed(parsed, key => request.Sign(user, key), $"{user} has signed {path}");
         }
         catch (InvalidDataException error)
         {

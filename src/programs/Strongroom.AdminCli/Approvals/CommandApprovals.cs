@@ -1,8 +1,6 @@
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -14,9 +12,7 @@ namespace Strongroom.AdminCli.Approvals;
 /// </summary>
 internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 {
-    private const string DefaultFile = "approval.token";
-
-    private static readonly Option<string?> TokenFile = new("--approval")
+    public static readonly Option<string?> TokenFile = new("--approval")
     {
         Description = "instead of a request in the cluster: the token file to write for the approving admins. The command continues when they have signed it",
         HelpName = "FILE",
@@ -26,8 +22,6 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         Description = "wait until admins have approved the request, and then finish. Ctrl-C leaves the request open",
     };
-
-    private readonly List<WireAdminWord> _credentials = [];
 
     /// <summary>For commands whose cluster does not serve, so that only passwords work.</summary>
     public static Option[] PasswordOptions => AdminCredentialsInput.Options;
@@ -54,7 +48,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public bool AreChosen => AdminCredentialsInput.AreGiven(parsed) || TokenPath is not null;
 
     // Whether the only admin of --as has logged in as the requester. One password approves nothing.
-    private bool IsProven { get; set; }
+    private bool HasRequesterLoggedIn { get; set; }
 
     // Whether the command's work begins again after an approval. The work then keeps no lock, draft or check through the wait.
     private bool IsRepeating { get; set; }
@@ -83,24 +77,15 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
     private DeployedCluster Cluster => new ClusterControl(parsed.Layout()).Find(ClusterId);
 
-    private PendingRequests Requests => new(parsed.Layout(), Cluster);
+    private TypedCredentials Credentials => field ??= new(parsed, AskPassword);
+
+    private RequestApprover Approver => new(parsed, Cluster, Credentials);
 
     /// <inheritdoc cref="AdminCredentialsInput.Again"/>
     public static string[] Again(ParseResult parsed) => AdminCredentialsInput.Again(parsed);
 
-    /// <summary>Returns the admins' credentials. Only the first call asks for them.</summary>
-    /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
-    public WireAdminWord[] AskAdmins(string purpose)
-    {
-        if (_credentials is [])
-        {
-            AdminCredentialsInput.Read(parsed, _credentials, (name, file) =>
-                (file is null ? AskPassword(name) : null) ?? SecretInput.Read(file, $"Password of {name}, {purpose}")
-            );
-        }
-
-        return [.. _credentials];
-    }
+    /// <inheritdoc cref="TypedCredentials.Ask"/>
+    public WireAdminWord[] AskAdmins(string purpose) => Credentials.Ask(purpose);
 
     /// <summary>Like <see cref="AskAdmins"/>, for operations that need no admin if the setting auto-join is on.</summary>
     public WireAdminWord[] AskAdminsIfChosen(string purpose) => AreChosen ? AskAdmins(purpose) : [];
@@ -113,10 +98,10 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         if (Waits)
         {
-            return RepeatAsync(action, request => AwaitAsync(request, cancel), cancel);
+            return RepeatAsync(action, request => Approver.AwaitAsync(request, cancel), cancel);
         }
 
-        return TokenPath is { } file ? RepeatAsync(action, request => ApproveByFileAsync(request, file, answer: "", cancel), cancel) : action();
+        return TokenPath is { } file ? RepeatAsync(action, request => Approver.ApproveByFileAsync(request, file, answer: "", cancel), cancel) : action();
     }
 
     /// <summary>Runs an operation after <see cref="LoginAsync"/>, for which the HSM itself opens a request.</summary>
@@ -128,9 +113,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
-            var request = await Requests.ReadAwaitedAsync(refused, cancel);
-            WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
-            throw PendingRequests.Waiting(PendingRequests.WaitOf(request) ?? $"request {request.Number} is approved now");
+            throw Approver.Leave(await Approver.ReadAwaitedAsync(refused, cancel));
         }
     }
 
@@ -141,7 +124,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         if (Waits)
         {
-            return RepeatAsync(() => procedure(true), request => AwaitAsync(request, cancel), cancel);
+            return RepeatAsync(() => procedure(true), request => Approver.AwaitAsync(request, cancel), cancel);
         }
 
         if (!AreChosen)
@@ -151,108 +134,61 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
         if (TokenPath is not { } file)
         {
-            return RepeatAsync(
-                () => procedure(false),
-                request =>
-                    IsProven && request.Missing > 1
-                        ? throw PendingRequests.Waiting(PendingRequests.WaitOf(request)!)
-                        : ApproveByPasswordsAsync(request, purpose, answer, cancel),
-                cancel
-            );
+            return RepeatAsync(() => procedure(false), ApproveByPasswordsAsync, cancel);
         }
 
-        if (AdminCredentialsInput.AreGiven(parsed))
+        RefusePasswordsWithTokenFile();
+        return RepeatAsync(() => procedure(false), request => Approver.ApproveByFileAsync(request, file, answer, cancel), cancel);
+
+        Task ApproveByPasswordsAsync(WirePendingRequest request)
         {
-            throw new RefusalException("This command takes either passwords or a token file.", "Leave out --approval, or --as and its password files.");
-        }
+            if (HasRequesterLoggedIn && request.Missing > 1)
+            {
+                throw PendingRequests.Waiting(PendingRequests.WaitOf(request)!);
+            }
 
-        return RepeatAsync(() => procedure(false), request => ApproveByFileAsync(request, file, answer, cancel), cancel);
+            return Approver.ApproveByPasswordsAsync(request, purpose, answer, cancel);
+        }
     }
 
     /// <summary>Runs a job. It waits for the approvals of a quorum. Without a quorum, it asks for one admin's password.</summary>
     /// <inheritdoc cref="RunProcedureAsync" path="/param[@name='answer']"/>
     public Task RunJobAsync(Func<Task> job, bool hasQuorum, Func<Task<string>> answer, CancellationToken cancel)
     {
-        if (TokenPath is not null && AdminCredentialsInput.AreGiven(parsed))
-        {
-            throw new RefusalException("This command takes either passwords or a token file.", "Leave out --approval, or --as and its password files.");
-        }
-
+        RefusePasswordsWithTokenFile();
         return RepeatAsync(job, ApproveAsync, cancel);
 
         async Task ApproveAsync(WirePendingRequest request)
         {
             if (TokenPath is { } file)
             {
-                await ApproveByFileAsync(request, file, await answer(), cancel);
+                await Approver.ApproveByFileAsync(request, file, await answer(), cancel);
             }
             else if (AreChosen || !hasQuorum)
             {
-                await ApproveByPasswordsAsync(request, "to approve this", await answer(), cancel);
+                await Approver.ApproveByPasswordsAsync(request, "to approve this", await answer(), cancel);
             }
             else if (parsed.GetValue(Machines.MachineOptions.NoWait))
             {
-                WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
-                throw PendingRequests.Waiting(PendingRequests.WaitOf(request) ?? $"request {request.Number} is approved now");
+                throw Approver.Leave(request);
             }
             else
             {
-                await AwaitAsync(request, cancel);
+                await Approver.AwaitAsync(request, cancel);
             }
         }
     }
 
-    /// <summary>Logs in as the first user of <c>--as</c>. Also reads and checks the passwords of the others.</summary>
-    public async Task<HsmClient> LoginAsync(Role role, CancellationToken cancel)
+    /// <inheritdoc cref="TypedCredentials.LoginAsync"/>
+    public Task<HsmClient> LoginAsync(Role role, CancellationToken cancel)
     {
         var cluster = Cluster;
-        var name = Names[0];
         if (Names.Length > 1 && (role != Role.Admin || TokenPath is not null))
         {
             throw new RefusalException("Several --as are only for admins who approve with their passwords.", "Name only the acting user with --as.");
         }
 
-        AdminCredentialsInput.Wipe(_credentials);
-        _credentials.Clear();
-        byte[][]? ownForms = null;
-        AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
-        await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
-        var client = await UserLogin.LoginAsync(
-            new ClusterControl(parsed.Layout()),
-            cluster,
-            role,
-            name,
-            ownForms!,
-            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
-            cancel
-        );
-
-        try
-        {
-            if (role == Role.Admin)
-            {
-                await UserLogin.RequireAdminAsync(client, name, cancel);
-                Requester.OfProcess = $"the admin {name.ToLowerInvariant()}";
-            }
-
-            return client;
-        }
-        catch
-        {
-            await client.DisposeAsync();
-            throw;
-        }
-
-        byte[] ReadPassword(string user, string? file)
-        {
-            if (ownForms is not null)
-            {
-                return SecretInput.Read(file, $"Password of {user}, to approve this");
-            }
-
-            ownForms = SecretInput.ReadExisting(file, $"Password of {user}");
-            return [.. ownForms[0]];
-        }
+        return Credentials.LoginAsync(cluster, role, cancel);
     }
 
     /// <summary>Runs an operation after <see cref="LoginAsync"/>, with the approvals that the cluster's quorum requires.</summary>
@@ -260,40 +196,40 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public async Task RunInLoginAsync(AdminApprovals login, ApprovedChange change, Func<Task> operation, CancellationToken cancel)
     {
         var waits = Waits;
-        var needed = await login.CountAsync(cancel);
-        if (TokenPath is { } file && needed > 1)
+        var approvalsNeeded = await login.CountAsync(cancel);
+        if (TokenPath is { } file && approvalsNeeded > 1)
         {
             // This file has CloudHSM's format. Its signatures are valid only in this login.
             await login.RequestAsync(file, change, cancel);
-            await AwaitSignaturesAsync(needed, file, () => login.ShowAsync(file, cancel));
+            await RequestApprover.AwaitSignaturesAsync(approvalsNeeded, file, () => login.ShowAsync(file, cancel));
         }
 
         try
         {
             await operation();
         }
-        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && TokenPath is null && needed > 1)
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && TokenPath is null && approvalsNeeded > 1)
         {
             if (Names.Length == 1 && !waits)
             {
-                throw await LeaveRequestAsync(needed, login.Service, change, cancel);
+                throw await Approver.LeaveRequestAsync(approvalsNeeded, login.Service, change, cancel);
             }
 
-            var request = await OpenAsync(login.Service, change, cancel);
+            var request = await Approver.OpenAsync(login.Service, change, cancel);
             if (waits && IsRepeating && PendingRequests.WaitOf(request) is { } text)
             {
                 throw PendingRequests.Waiting(text, request);
             }
 
-            await (waits ? AwaitAsync(request, cancel) : SendPasswordsAsync(request, [.. _credentials], answer: "", cancel));
-            await RunApprovedAsync(request, operation);
+            await (waits ? Approver.AwaitAsync(request, cancel) : Approver.SendPasswordsAsync(request, Credentials.Known, answer: "", cancel));
+            await RequestApprover.RunApprovedAsync(request, operation);
         }
     }
 
     /// <summary>Like <see cref="RunAsync"/>, but several passwords also approve the requests of steps that send no credentials, such as a new right.</summary>
     public Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel) =>
         !Waits && Names.Length > 1 && TokenPath is null
-            ? RepeatAsync(work, request => ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
+            ? RepeatAsync(work, request => Approver.ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
             : RunAsync(work, cancel);
 
     /// <summary>If the command line names exactly one admin, logs in, so that requests for new rights name that admin.</summary>
@@ -303,34 +239,17 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         if (AdminCredentialsInput.AreGiven(parsed) && Names.Length == 1 && TokenPath is null && !AdminCredentialsInput.HasSignatures(parsed))
         {
             await using var admin = await LoginAsync(Role.Admin, cancel);
-            IsProven = true;
+            HasRequesterLoggedIn = true;
         }
     }
 
-    public void Dispose() => AdminCredentialsInput.Wipe(_credentials);
+    public void Dispose() => Credentials.Dispose();
 
-    private static Task AwaitSignaturesAsync(int needed, string file, Func<Task> take) =>
-        SignedFile.AwaitAsync(
-            needed > 1 ? $"{needed} admins must approve this" : "An admin must approve this",
-            file,
-            "NAME",
-            "the approvals were complete",
-            take
-        );
-
-    private static async Task RunApprovedAsync(WirePendingRequest request, Func<Task> operation)
+    private void RefusePasswordsWithTokenFile()
     {
-        try
+        if (TokenPath is not null && AdminCredentialsInput.AreGiven(parsed))
         {
-            await operation();
-        }
-        catch (HsmRefusedException refused) when (refused.Reason is RefusalReason.ApprovalNeeded && !PendingRequests.IsWaiting(refused))
-        {
-            throw new RefusalException(
-                $"Request {request.Number} no longer permits this change. Another command has used it, or an admin has rejected it.",
-                "If the change is still needed, repeat the command.",
-                refused
-            );
+            throw new RefusalException("This command takes either passwords or a token file.", "Leave out --approval, or --as and its password files.");
         }
     }
 
@@ -339,7 +258,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         RepeatedInput.Keep();
         IsRepeating = true;
-        HashSet<string> approved = [];
+        HashSet<string> approvedCodes = [];
         while (true)
         {
             try
@@ -348,10 +267,10 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 IsRepeating = false;
                 return;
             }
-            catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && !approved.Contains(code))
+            catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && !approvedCodes.Contains(code))
             {
-                await approve(await Requests.ReadAwaitedAsync(refused, cancel));
-                approved.Add(code);
+                await approve(await Approver.ReadAwaitedAsync(refused, cancel));
+                approvedCodes.Add(code);
             }
             catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && Waits)
             {
@@ -362,68 +281,5 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 );
             }
         }
-    }
-
-    private async Task AwaitAsync(WirePendingRequest request, CancellationToken cancel)
-    {
-        WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
-        await Requests.AwaitAsync(request, new ScreenProgress { HasOnlyNotes = true }, TimeProvider.System, cancel);
-    }
-
-    private Task ApproveByPasswordsAsync(WirePendingRequest request, string purpose, string answer, CancellationToken cancel)
-    {
-        WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
-        return SendPasswordsAsync(request, AskAdmins(purpose), answer, cancel);
-    }
-
-    // A second factor signs one request. For the next one, its signature would count like a wrong password.
-    private async Task SendPasswordsAsync(WirePendingRequest request, WireAdminWord[] credentials, string answer, CancellationToken cancel)
-    {
-        await Requests.ApproveAsync(request, credentials, answer, cancel);
-        _credentials.Clear();
-        _credentials.AddRange(credentials.Select(credential => credential with { Signature = null }));
-    }
-
-    private async Task ApproveByFileAsync(WirePendingRequest request, string path, string answer, CancellationToken cancel)
-    {
-        var file = RequestFile.Of(Cluster.Cluster, request);
-        await File.WriteAllBytesAsync(path, file.Format(), cancel);
-        Screen.Note($"{path} is for request {request.Number}, with the code {OperationTexts.Code(request.Acts)}.");
-        await AwaitSignaturesAsync((int)request.Missing, path, async () =>
-        {
-            var signed = await Requests.AddSignaturesAsync(request, file.SignaturesIn(QuorumTokenFile.Read(path), path), answer, cancel);
-            if (PendingRequests.WaitOf(signed) is { } text)
-            {
-                throw new InvalidDataException($"The {text}.");
-            }
-        });
-    }
-
-    // Opens a request for `strongroom approve`, and returns the refusal that names it.
-    private async Task<RefusalException> LeaveRequestAsync(int needed, QuorumService service, ApprovedChange change, CancellationToken cancel)
-    {
-        var byFile = CalledCommand.Again(parsed, TokenFile.Name, DefaultFile);
-        try
-        {
-            if (PendingRequests.WaitOf(await OpenAsync(service, change, cancel)) is { } text)
-            {
-                return new RefusalException(
-                    $"{needed} admins must approve this: {text}.",
-                    $"{PendingRequests.HowToApprove}\nThen repeat this command. To get a file for them to sign instead, run:\n{byFile}"
-                );
-            }
-        }
-        catch (Exception unable) when (unable is HsmRefusedException or HsmUnreachableException or RefusalException)
-        {
-            // No HSM of this machine can open a request, but a token file still works.
-        }
-
-        return new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
-    }
-
-    private async Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
-    {
-        var adapted = await new EarlierHsms(new ClusterControl(parsed.Layout()), Cluster).AdaptAsync(change, cancel);
-        return await Requests.OpenAsync(adapted.OperationTextOf(Names[0]), "", service, cancel);
     }
 }

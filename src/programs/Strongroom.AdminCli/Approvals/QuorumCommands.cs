@@ -16,12 +16,11 @@ internal static class QuorumCommands
 
     public static Command Create()
     {
-        var show = CommandLineOptions.Command(
+        var show = DeploymentCommand.Create(
             "show",
             "Show how many admins must approve, and who can. Needs no login.",
             "strongroom quorum show",
             ShowAsync,
-            CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             CommandLineOptions.Json
         );
@@ -30,13 +29,12 @@ internal static class QuorumCommands
             "Set how many admins must approve.",
             "strongroom quorum set 2 --as alice",
             SetAsync,
-            [Service, .. CommandApprovals.LoginOptions]
+            [Service, .. CommandApprovals.LoginOptions, Approvals]
         );
-        set.Add(Approvals);
-        return ExampleHelp.Add(new Command("quorum", "Show and change how many admins must approve a change.") { show, set }, "strongroom quorum show");
+        return ExampleHelp.Group("quorum", "Show and change how many admins must approve a change.", show, set);
     }
 
-    private static async Task<int> ShowAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ShowAsync(ParseResult parsed, CancellationToken cancel)
     {
         var clusters = new ClusterControl(parsed.Layout());
         await using var client = await clusters.ConnectAsync(clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
@@ -45,7 +43,7 @@ internal static class QuorumCommands
             .Where(user => user is { Role: (ulong)Role.Admin, Approves: true })
             .Select(user => user.Name)
             .ToArray();
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Results.Print(
                 new JsonObject
@@ -56,7 +54,7 @@ internal static class QuorumCommands
                     ["approvers"] = new JsonArray([.. approvers.Select(name => (JsonNode)name)]),
                 }
             );
-            return 0;
+            return;
         }
 
         Screen.Table(
@@ -68,24 +66,28 @@ internal static class QuorumCommands
             ]
         );
         Screen.Line(approvers is [] ? "No admin has an approval key." : $"These admins can approve: {string.Join(", ", approvers)}");
-        return 0;
     }
 
-    private static async Task<int> SetAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task SetAsync(ParseResult parsed, CancellationToken cancel)
     {
         var value = parsed.GetValue(Approvals);
         var named = parsed.GetValue(Service);
         var service = named is null ? QuorumService.OfAdmins : Enum.Parse<QuorumService>(named, ignoreCase: true);
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
-        var now = await admin.GetQuorumSettingsAsync(cancel);
-        (string Service, ulong Value)[] present = [("user", now.User), ("cluster", now.Cluster), ("quorum", now.Quorum)];
-        if (present.Any(one => (named ?? one.Service) == one.Service && one.Value != value))
+        var quorum = await admin.GetQuorumSettingsAsync(cancel);
+        ulong[] currentValues = named switch
+        {
+            "user" => [quorum.User],
+            "cluster" => [quorum.Cluster],
+            "quorum" => [quorum.Quorum],
+            _ => [quorum.User, quorum.Cluster, quorum.Quorum],
+        };
+        if (currentValues.Any(current => current != value))
         {
             await approvals.RunRequestedAsync(() => admin.SetQuorumValueAsync(service, value, cancel), cancel);
         }
 
         Screen.Done($"{(named is null ? "all changes" : $"changes of the service {named}")} need {(value == 1 ? "no" : $"{value}")} approvals");
-        return 0;
     }
 }

@@ -12,10 +12,11 @@ internal static class RightsCommands
 {
     private static readonly string[] Guarded =
     [
-        "console",
+        "console login",
         "console enable",
-        "console oidc",
-        "endpoint proxies",
+        "console oidc delete",
+        "console oidc set",
+        "endpoint proxies set",
         "iam api enable",
         "iam group add",
         "iam group delete",
@@ -23,17 +24,17 @@ internal static class RightsCommands
         "iam key create",
         "iam key enable",
         "iam policy delete",
-        "iam policy put",
-        "iam provider put",
+        "iam policy create",
+        "iam provider create",
         "iam role create",
         "iam role update",
-        "kmip create-client",
-        "kmip move-scope",
-        "kmip renew-client",
-        "kmip restore",
-        "vault create-token",
-        "xks add-credential",
-        "xks add-store",
+        "kmip client create",
+        "kmip scope move",
+        "kmip client renew",
+        "kmip object restore",
+        "vault token create",
+        "xks credential create",
+        "xks store create",
     ];
 
     public static void AddApprovals(Command root)
@@ -55,14 +56,14 @@ internal static class RightsCommands
             approvals.ClusterId = new KmsFiles(parsed.Layout()).Read()?.Cluster;
         }
 
-        var code = 1;
+        var exitCode = 1;
         if (approvals.AreChosen && NeedsApprovals(parsed.Layout()))
         {
             await approvals.ProveRequesterAsync(cancel);
         }
 
-        await approvals.RunProcedureAsync("to approve this", async _ => code = await action.InvokeAsync(parsed, cancel), answer: "", cancel);
-        return code;
+        await approvals.RunProcedureAsync("to approve this", async _ => exitCode = await action.InvokeAsync(parsed, cancel), answer: "", cancel);
+        return exitCode;
     }
 
     private static bool NeedsApprovals(Layout layout) => new EndpointFiles(layout) is { Exist: true } files && RightsGain.NeedsApproval(files.Records.Read());

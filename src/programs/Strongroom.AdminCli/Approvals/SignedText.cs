@@ -17,13 +17,14 @@ internal sealed class SignedText
     public SignedText(string path, string text)
     {
         _path = OutputFile.Check(path);
-        _text =
-            text.Length > 0 && Printable.Text(text) == text
-                ? text
-                : throw new RefusalException("--text is empty, or contains characters that are not printable ASCII.");
+        if (text.Length == 0 || Printable.Text(text) != text)
+        {
+            throw new RefusalException("--text is empty, or contains characters that are not printable ASCII.");
+        }
+
+        _text = text;
     }
 
-    /// <summary>Shows what the signature is for.</summary>
     public void Show(string user)
     {
         Screen.Line($"{user} approves with a second factor:");

@@ -29,19 +29,21 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
         if (file["tokens"] is not null)
         {
-            return ReadOwn(path, QuorumTokenFile.Only(file, path));
+            return ReadLoginOrRegistration(path, QuorumTokenFile.Only(file, path));
         }
 
         var data = QuorumTokenFile.Bytes(file, "approval_data", path);
-        return SHA256.HashData(data).AsSpan().SequenceEqual(QuorumTokenFile.Bytes(file, "token", path))
-            ? new SigningRequest(path, SHA256.HashData(data), ApprovalRequest.Read(data), isRegistration: false)
-            : throw new InvalidDataException(
+        var digest = SHA256.HashData(data);
+        if (!digest.AsSpan().SequenceEqual(QuorumTokenFile.Bytes(file, "token", path)))
+        {
+            throw new InvalidDataException(
                 $"{path} was changed: its \"token\" does not belong to its \"approval_data\". A signature could approve another operation than the one shown."
             );
+        }
+
+        return new SigningRequest(path, digest, ApprovalRequest.Read(data), isRegistration: false);
     }
 
-    /// <summary>Shows what the signature is for.</summary>
-    /// <param name="user">The user who signs.</param>
     public void Show(string user)
     {
         if (Waiting is not null)
@@ -51,20 +53,18 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
             return;
         }
 
+        if (request is null && isRegistration)
+        {
+            Screen.Line($"This registers a key with which {user} will sign approvals and logins.");
+            return;
+        }
+
         if (request is null)
         {
-            Screen.Line(
-                isRegistration
-                    ? $"This registers a key with which {user} will sign approvals and logins."
-                    : $"This is a login of {user} with a second factor, or the registration of one."
+            Screen.Line($"This is a login of {user} with a second factor, or the registration of one.");
+            Screen.Warning(
+                $"The file does not say who logs in. Sign only if you have just asked for this file yourself. If not, somebody else could log in as {user}, or use your signature as an approval."
             );
-            if (!isRegistration)
-            {
-                Screen.Warning(
-                    $"The file does not say who logs in. Sign only if you have just asked for this file yourself. If not, somebody else could log in as {user}, or use your signature as an approval."
-                );
-            }
-
             return;
         }
 
@@ -85,7 +85,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
         }
     }
 
-    private static SigningRequest ReadOwn(string path, JsonNode token)
+    private static SigningRequest ReadLoginOrRegistration(string path, JsonNode token)
     {
         var unsigned = QuorumTokenFile.Bytes(token, "unsigned", path);
         if (unsigned.Length != ApprovalKey.ValueSize)
@@ -100,7 +100,8 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
         // The approval data of an operation are longer than a challenge, so this signature can't approve an operation.
         var challenge = QuorumTokenFile.Bytes(token, "approval_data", path);
-        return challenge.Length == ChallengeSize && SHA256.HashData(challenge).AsSpan().SequenceEqual(unsigned)
+        var isHashOfChallenge = challenge.Length == ChallengeSize && SHA256.HashData(challenge).AsSpan().SequenceEqual(unsigned);
+        return isHashOfChallenge
             ? new SigningRequest(path, unsigned, request: null, isRegistration: true)
             : throw new InvalidDataException($"{path} was changed: its \"unsigned\" does not belong to its \"approval_data\".");
     }
@@ -115,11 +116,11 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
         // Crypto users approve what is done with a key. Admins approve everything else.
         var role = RoleName.Of(request is null or { Key: 0 } ? Wire.Role.Admin : Wire.Role.CryptoUser);
-        var others = (file["signatures"] as JsonArray ?? []).Where(one =>
-            !string.Equals((string?)one?["username"], user, StringComparison.OrdinalIgnoreCase) || (string?)one?["role"] != role
+        var otherSignatures = (file["signatures"] as JsonArray ?? []).Where(entry =>
+            !string.Equals((string?)entry?["username"], user, StringComparison.OrdinalIgnoreCase) || (string?)entry?["role"] != role
         );
         file["signatures"] = new JsonArray([
-            .. others.Select(one => one?.DeepClone()),
+            .. otherSignatures.Select(entry => entry?.DeepClone()),
             new JsonObject
             {
                 ["username"] = user,
@@ -133,13 +134,13 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     // belong to another user.
     private bool TryChange(Action<JsonObject> change)
     {
-        var before = File.ReadAllBytes(path);
+        var bytesWhenRead = File.ReadAllBytes(path);
         var file = QuorumTokenFile.Read(path);
         change(file);
         using var stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
-        var now = new byte[stream.Length];
-        stream.ReadExactly(now);
-        if (!now.AsSpan().SequenceEqual(before))
+        var bytesUnderLock = new byte[stream.Length];
+        stream.ReadExactly(bytesUnderLock);
+        if (!bytesUnderLock.AsSpan().SequenceEqual(bytesWhenRead))
         {
             return false;
         }

@@ -39,19 +39,16 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
 
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
-        var beside = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins);
+        var bundleBesideKey = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins);
         var isDone = false;
-        if ((parsed.GetValue(BundleFile) ?? (File.Exists(beside) ? beside : null)) is { } file)
+        var file = parsed.GetValue(BundleFile) ?? (File.Exists(bundleBesideKey) ? bundleBesideKey : null);
+        if (file is not null)
         {
             var bundle = Bundle.Read(file);
-            var present = await BundleOptions
-                .ReadConnection(parsed)
-                .UseAsync(
-                    BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle,
-                    async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
-                    cancel
-                );
-            BundleOptions.Update(parsed, file, bundle, _approved.Aggregate(present, RequestApproval.WithMachineOf));
+            var connection = BundleOptions.ReadConnection(parsed);
+            var updated = BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle;
+            var currentBundle = await connection.UseAsync(updated, async client => isDone = await AskAsync(client, bundle.Cluster, cancel), cancel);
+            BundleOptions.Update(parsed, file, bundle, _approved.Aggregate(currentBundle, RequestApproval.WithMachineOf));
             return isDone ? 0 : 1;
         }
 
@@ -59,14 +56,14 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if (!File.Exists(layout.DeploymentFile) || BundleOptions.AreGiven(parsed))
         {
             throw new RefusalException(
-                $"There is no {beside}, which names the cluster.",
+                $"There is no {bundleBesideKey}, which names the cluster.",
                 "Copy it from the folder in which `strongroom init` has created the admins' keys. Or name any bundle of the cluster with --bundle."
             );
         }
 
         var clusters = new ClusterControl(layout);
-        await using var own = await clusters.ConnectAsync(clusters.Find(null), cancel);
-        return await AskAsync(own, clusters.Find(null).Cluster, cancel) ? 0 : 1;
+        await using var localClient = await clusters.ConnectAsync(clusters.Find(null), cancel);
+        return await AskAsync(localClient, clusters.Find(null).Cluster, cancel) ? 0 : 1;
     }
 
     public void Dispose()
@@ -79,20 +76,21 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task<bool> AskAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
         var codes = parsed.GetValue(Code) ?? [];
-        var rejected = parsed.GetValue(Reject) ?? [];
+        var codesToReject = parsed.GetValue(Reject) ?? [];
         var roots = RootsOption.FindNamed(parsed);
         if (roots is null && RootsOption.FindCustomerCa(parsed) is not null)
         {
-            throw new RefusalException("--ca also needs --ceremony, because one admin signs all certificates of a request.");
+            throw new RefusalException("--ca-folder also needs --ceremony, because one admin signs all certificates of a request.");
         }
 
-        if (rejected is not [] && (codes is not [] || roots is not null))
+        if (codesToReject is not [] && (codes is not [] || roots is not null))
         {
             throw new RefusalException($"{Reject.Name} can't be combined with {(codes is [] ? "--ceremony" : Code.Name)}. Run two commands.");
         }
 
         var waiting = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-        if (codes.Concat(rejected).Except(waiting.Select(request => OperationTexts.Code(request.Acts))).FirstOrDefault() is { } unknown)
+        var openCodes = waiting.Select(request => OperationTexts.Code(request.Acts));
+        if (codes.Concat(codesToReject).Except(openCodes).FirstOrDefault() is { } unknown)
         {
             throw new RefusalException(
                 $"{cluster} has no open request with the code {unknown}. Nothing was changed.",
@@ -100,53 +98,39 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             );
         }
 
-        if (rejected is not [])
+        if (codesToReject is not [])
         {
-            List<string> ended = [];
-            foreach (var request in waiting.Where(request => rejected.Contains(OperationTexts.Code(request.Acts))))
-            {
-                // The HSM ends all parts of a long operation together.
-                if (ended.Exists(operations => OperationTexts.ArePartsOfOneOperation(operations, request.Acts)))
-                {
-                    continue;
-                }
-
-                ended.Add(request.Acts);
-                Show(request, cluster);
-                await RequestApproval.RejectAsync(client, cluster, request, admin, _key ??= openKey(), cancel);
-                Screen.Done($"{admin} has rejected request {request.Number}");
-            }
-
+            var toReject = waiting.Where(request => codesToReject.Contains(OperationTexts.Code(request.Acts)));
+            await RejectAsync(client, cluster, toReject, cancel);
             return true;
         }
 
-        var open = Array.FindAll(waiting, request =>
-            codes is []
-                ? (request.Missing > 0 && !request.Approvers.Split(", ").Contains(admin))
-                    || (request is { Question: not "", Answer: "" } && (roots is not null || !request.Approvers.Split(", ").Contains(admin)))
-                : codes.Contains(OperationTexts.Code(request.Acts))
-        );
+        var toApprove = codes is []
+            ? Array.FindAll(waiting, request => WaitsForThisAdmin(request, canCertify: roots is not null))
+            : Array.FindAll(waiting, request => codes.Contains(OperationTexts.Code(request.Acts)));
         foreach (var request in waiting.Where(request => codes is [] && PendingRequests.WaitOf(request) is null))
         {
             Screen.Line($"Request {request.Number} (code {OperationTexts.Code(request.Acts)}) is approved, and not used yet.");
         }
 
-        if (open is [])
+        if (toApprove is [])
         {
             Screen.Line($"No request waits for {admin} in {cluster}.");
         }
 
-        foreach (var request in open)
+        foreach (var request in toApprove)
         {
             Show(request, cluster);
-            if (codes is not [] || (!Console.IsInputRedirected && Question.Confirm("Does the requester see the same code, and do you approve?", "")))
+            const string Prompt = "Does the requester see the same code, and do you approve?";
+            var isNamed = codes is not [];
+            if (isNamed || (!Console.IsInputRedirected && Question.Confirm(Prompt, "")))
             {
                 await ApproveAsync(client, cluster, request, roots, cancel);
                 _approved.Add(request);
             }
         }
 
-        if (open is [] || _approved.Count > 0)
+        if (toApprove is [] || _approved.Count > 0)
         {
             return true;
         }
@@ -157,6 +141,29 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         }
 
         return false;
+    }
+
+    internal bool WaitsForThisAdmin(WirePendingRequest request, bool canCertify)
+    {
+        var lacksCertificates = request is { Question: not "", Answer: "" };
+        var hasApproved = request.Approvers.Split(", ").Contains(admin);
+        return hasApproved ? lacksCertificates && canCertify : lacksCertificates || request.Missing > 0;
+    }
+
+    private async Task RejectAsync(HsmClient client, string cluster, IEnumerable<WirePendingRequest> requests, CancellationToken cancel)
+    {
+        List<string> rejectedActs = [];
+        foreach (var request in requests)
+        {
+            // The HSM ends all parts of a long operation together.
+            if (!rejectedActs.Exists(operations => OperationTexts.ArePartsOfOneOperation(operations, request.Acts)))
+            {
+                rejectedActs.Add(request.Acts);
+                Show(request, cluster);
+                await RequestApproval.RejectAsync(client, cluster, request, admin, _key ??= openKey(), cancel);
+                Screen.Done($"{admin} has rejected request {request.Number}");
+            }
+        }
     }
 
     /// <summary>Returns the lines that admins read before they approve a request.</summary>
@@ -171,17 +178,17 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
     {
         _key ??= openKey();
-        var (answer, result) = roots is not null && request.Question is not "" ? await CertifyAsync(client, request, cluster, roots, cancel) : ("", "");
-        var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
-        Screen.Done($"{admin} has approved request {request.Number}{result}");
-        if (PendingRequests.WaitOf(after) is { } text)
+        var (answer, certifiedNote) = roots is not null && request.Question is not "" ? await CertifyAsync(client, request, cluster, roots, cancel) : ("", "");
+        var updatedRequest = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
+        Screen.Done($"{admin} has approved request {request.Number}{certifiedNote}");
+        if (PendingRequests.WaitOf(updatedRequest) is { } text)
         {
-            Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? HowToCertify(request) : "")}");
+            Screen.Line($"The {text}.{(updatedRequest is { Question: not "", Answer: "" } ? HowToCertify(request) : "")}");
         }
     }
 
     private static string HowToCertify(WirePendingRequest request) =>
-        $" The admin who has the identity CAs adds --ceremony FOLDER{(RenewalRequest.Find(request) is { WithCluster: true } ? " and --ca FOLDER" : "")}.";
+        $" The admin who has the identity CAs adds --ceremony FOLDER{(RenewalRequest.Find(request) is { WithCluster: true } ? " and --ca-folder FOLDER" : "")}.";
 
     private async Task<(string Answer, string Result)> CertifyAsync(
         HsmClient client,

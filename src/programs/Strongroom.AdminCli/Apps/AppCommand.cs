@@ -12,13 +12,13 @@ namespace Strongroom.AdminCli.Apps;
 internal static partial class AppCommand
 {
     private static readonly Option<bool> KmsOnly = new("--kms-only") { Description = "create no crypto-user. A name with a hyphen implies this" };
-    private static readonly Option<string> Out = new("--out")
-    {
-        Description = "the new file for `strongroom connect`",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Overlap = DurationOption.Of("--overlap", "how long the present password and access key stay valid", "24h");
+    private static readonly Option<string> Out = NewOption.Required("--out", "the new file for `strongroom connect`", "FILE");
+    private static readonly Option<string> Overlap = NewOption.WithDefault(
+        "--overlap",
+        "how long the present password and access key stay valid",
+        "TIME",
+        "24h"
+    );
 
     public static Command Create()
     {
@@ -26,55 +26,50 @@ internal static partial class AppCommand
             "create",
             "Create an application's crypto-user, and an IAM user that may use the KMS keys alias/NAME and alias/NAME/*. A crypto-user needs an admin.",
             "strongroom app create web --out web.bundle --as alice",
-            (parsed, cancel) => RunAsync(parsed, overlap: null, cancel),
-            [.. CommandApprovals.LoginOptions, Out, KmsOnly]
+            (parsed, cancel) => CreateOrRotateAsync(parsed, overlap: null, cancel),
+            [.. CommandApprovals.LoginOptions, Out, KmsOnly, AppOptions.Name]
         );
         var rotate = CommandLineOptions.Command(
             "rotate",
             "Replace an application's password and access key. The present ones stay valid during the overlap. A crypto-user needs an admin.",
             "strongroom app rotate web --overlap 24h --out web-new.bundle --as alice",
-            (parsed, cancel) => RunAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
-            [.. CommandApprovals.LoginOptions, Out, Overlap]
+            (parsed, cancel) => CreateOrRotateAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
+            [.. CommandApprovals.LoginOptions, Out, Overlap, AppOptions.Name]
         );
-        var bundle = CommandLineOptions.Command(
+        var bundle = DeploymentCommand.Create(
             "bundle",
             "Write a bundle without credentials, with the cluster's present key, CAs and addresses. It repairs the stale bundles of all clients and admins.",
             "strongroom app bundle --out new.bundle",
             WriteBundleAsync,
-            CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             Out
         );
-        create.Add(AppOptions.Name);
-        rotate.Add(AppOptions.Name);
-        return ExampleHelp.Add(
-            new Command("app", "Manage applications: their credentials, and the file that connects them.")
-            {
-                create,
-                AppListCommands.CreateList(),
-                AppListCommands.CreateShow(),
-                rotate,
-                AppEndCommands.CreateRevoke(),
-                AppEndCommands.CreateDelete(),
-                bundle,
-            },
-            "strongroom app create web --out web.bundle"
+        return ExampleHelp.Group(
+            "app",
+            "Manage applications: their credentials, and the file that connects them.",
+            "strongroom app create web --out web.bundle",
+            create,
+            AppListCommands.CreateList(),
+            AppListCommands.CreateShow(),
+            rotate,
+            AppEndCommands.CreateRevoke(),
+            AppEndCommands.CreateDelete(),
+            bundle
         );
     }
 
-    private static async Task<int> WriteBundleAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task WriteBundleAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var file = OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!));
-        var bundle = await Bundle.OfAsync(layout, new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
+        var bundle = await Bundle.OfAsync(layout, parsed.FindCluster(), cancel);
         bundle.Write(file);
         Screen.Done($"{file} describes {bundle.Cluster}. It has no secret");
         Screen.Line("Copy it over a channel that you trust. Admins use the same option with `approve`. On each client, run:");
         Screen.Command($"strongroom connect NAME.bundle --update-from {ShellWord.Quote(Path.GetFileName(file))}");
-        return 0;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)
+    private static async Task CreateOrRotateAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var name = parsed.GetValue(AppOptions.Name)!;
@@ -84,16 +79,16 @@ internal static partial class AppCommand
             RequireName(name);
         }
 
-        var cluster = AppOptions.ClusterOf(parsed);
+        var cluster = parsed.FindCluster();
         var hasPassword = !parsed.GetValue(KmsOnly) && !name.Contains('-', StringComparison.Ordinal);
-        var list = new ApplicationList(layout, cluster);
+        var applications = new ApplicationList(layout, cluster);
         if (overlap is not null)
         {
-            var application = await list.RequireAsync(name, cancel);
+            var application = await applications.RequireAsync(name, cancel);
             name = application.Name;
             hasPassword = application.CryptoUser is not null;
         }
-        else if (await list.HasPersonAsync(name, cancel))
+        else if (await applications.HasPersonAsync(name, cancel))
         {
             Screen.Warning($"An admin or an auditor is also named {name}. When that person leaves, don't delete this application's IAM user.");
         }
@@ -101,10 +96,10 @@ internal static partial class AppCommand
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await AppOptions.LoginIfAsync(hasPassword, approvals, cancel);
         var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
-        var former = "";
+        var overlapNote = "";
         try
         {
-            await approvals.RunWithRequestsAsync(async () => former = await IssueAsync(credentials, name, file, overlap, cancel), cancel);
+            await approvals.RunWithRequestsAsync(async () => overlapNote = await IssueAsync(credentials, name, file, overlap, cancel), cancel);
         }
         catch (Exception failed) when (failed.InnerException is not IdentityException && credentials.IsHalfDone(file))
         {
@@ -112,7 +107,7 @@ internal static partial class AppCommand
             throw;
         }
 
-        Screen.Done($"{file} has the credentials of {name}{former}");
+        Screen.Done($"{file} has the credentials of {name}{overlapNote}");
         if (!hasPassword)
         {
             Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");
@@ -123,15 +118,14 @@ internal static partial class AppCommand
             Screen.Warning($"{name} can use KMS keys that exist already: {keys}.");
         }
 
-        var old = new Applications(layout).EnvironmentOf(name);
-        if (overlap is not null && File.Exists(old))
+        var oldEnvironmentFile = new Applications(layout).EnvironmentOf(name);
+        if (overlap is not null && File.Exists(oldEnvironmentFile))
         {
-            Screen.Warning($"{old} and {name}.bundle beside it have the former credentials. Programs that use them need the new file too.");
+            Screen.Warning($"{oldEnvironmentFile} and {name}.bundle beside it have the former credentials. Programs that use them need the new file too.");
         }
 
         Screen.Line("Move that file to the application's machine, and run there:");
         Screen.Command($"strongroom connect {ShellWord.Quote(Path.GetFileName(file))}");
-        return 0;
     }
 
     // Returns the end of the message of success.
@@ -147,7 +141,7 @@ internal static partial class AppCommand
         return last - first < TimeSpan.FromMinutes(1) ? $". The former ones end at {first:u}" : $". The former ones end between {first:u} and {last:u}";
     }
 
-    private static void RequireName(string name)
+    internal static void RequireName(string name)
     {
         // An application gets the keys with its name as their alias, and the KMS has such keys of its own.
         if (ApplicationList.IsReserved(name) || name is "aws" or "kmip")

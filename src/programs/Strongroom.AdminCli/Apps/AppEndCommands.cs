@@ -14,38 +14,30 @@ internal static class AppEndCommands
     };
     private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask if KMS keys, KMIP scopes or roles lose their only user" };
 
-    public static Command CreateRevoke()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command CreateRevoke() =>
+        CommandLineOptions.Command(
             "revoke",
             "End all credentials and logins of an application, on all machines. Its keys and permissions stay. A crypto-user needs an admin.",
             "strongroom app revoke web --as alice",
             RevokeAsync,
-            CommandApprovals.LoginOptions
+            [.. CommandApprovals.LoginOptions, AppOptions.Name]
         );
-        command.Add(AppOptions.Name);
-        return command;
-    }
 
-    public static Command CreateDelete()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command CreateDelete() =>
+        CommandLineOptions.Command(
             "delete",
             "Delete an application with all its credentials. No key is deleted. A crypto-user needs an admin.",
             "strongroom app delete web --new-owner archive --as alice",
             DeleteAsync,
-            [.. CommandApprovals.LoginOptions, NewOwner, Yes]
+            [.. CommandApprovals.LoginOptions, NewOwner, Yes, AppOptions.Name]
         );
-        command.Add(AppOptions.Name);
-        return command;
-    }
 
-    private static async Task<int> RevokeAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RevokeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var name = parsed.GetValue(AppOptions.Name)!;
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
-        var revocation = new AppRevocation(layout, AppOptions.ClusterOf(parsed), Screen.Progress, TimeProvider.System)
+        var revocation = new AppRevocation(layout, parsed.FindCluster(), Screen.Progress, TimeProvider.System)
         {
             Found = found => Trail.CommandLog.Current?.Concern(found),
         };
@@ -53,13 +45,12 @@ internal static class AppEndCommands
         Screen.Done($"no credential of {name} works any more");
         Screen.Line("To give it new credentials, run:");
         Screen.Command(OwnCommand.In(layout, "app rotate", [name, "--overlap", "1s", "--out", $"{name}-new.bundle", .. CommandApprovals.Again(parsed)]));
-        return 0;
     }
 
-    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var cluster = AppOptions.ClusterOf(parsed);
+        var cluster = parsed.FindCluster();
         var application = await new ApplicationList(layout, cluster).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
         Trail.CommandLog.Current?.Concern(application.Name);
         if (application.CryptoUser is null && parsed.GetValue(NewOwner) is not null)
@@ -75,10 +66,9 @@ internal static class AppEndCommands
             Confirm = (keys, others) => Confirm(application.Name, keys, others, parsed.GetValue(Yes)),
         };
         await deletion.RunAsync(application, admin, cancel);
-        return 0;
     }
 
-    private static void Confirm(string name, UsableKey[] keys, string[] others, bool isConfirmed)
+    internal static void Confirm(string name, UsableKey[] keys, string[] others, bool isConfirmed)
     {
         if (keys is not [])
         {

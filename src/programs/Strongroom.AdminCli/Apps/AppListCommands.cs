@@ -18,54 +18,34 @@ internal static class AppListCommands
     private static readonly string[] KmsHeadings = ["KMS key", "aliases", "state", "through", "operations", "conditions"];
 
     public static Command CreateList() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "list",
             "List the applications. Needs no login.",
             "strongroom app list",
             ListAsync,
-            CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             CommandLineOptions.Json
         );
 
-    public static Command CreateShow()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command CreateShow() =>
+        DeploymentCommand.Create(
             "show",
             "List an application's credentials with their last use, and the keys that it can use. A crypto-user needs an admin.",
             "strongroom app show web --as alice",
             ShowAsync,
-            [CommandLineOptions.Directory, ClusterCommand.Cluster, .. CommandApprovals.PasswordOptions, SecondFactorLogin.Token, CommandLineOptions.Json]
+            [ClusterCommand.Cluster, .. CommandApprovals.PasswordOptions, SecondFactorLogin.Token, CommandLineOptions.Json, AppOptions.Name]
         );
-        command.Add(AppOptions.Name);
-        return command;
+
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var applications = await new ApplicationList(parsed.Layout(), parsed.FindCluster()).ListAsync(cancel);
+        Results.Print(parsed, ["application", "crypto user", "IAM user", "access keys"], applications, RowOf);
     }
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ShowAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var applications = await new ApplicationList(parsed.Layout(), AppOptions.ClusterOf(parsed)).ListAsync(cancel);
-        Results.Print(
-            parsed,
-            ["application", "crypto user", "IAM user", "access keys"],
-            [
-                .. applications.Select(one =>
-                    new Cell[]
-                    {
-                        one.Name,
-                        Flag(one.CryptoUser is not null),
-                        Flag(one.IamUser is not null),
-                        Cell.Number((ulong)(one.IamUser?.Keys.Length ?? 0)),
-                    }
-                ),
-            ]
-        );
-        return 0;
-    }
-
-    private static async Task<int> ShowAsync(ParseResult parsed, CancellationToken cancel)
-    {
-        var list = new ApplicationList(parsed.Layout(), AppOptions.ClusterOf(parsed));
-        var application = await list.RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
+        var applications = new ApplicationList(parsed.Layout(), parsed.FindCluster());
+        var application = await applications.RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await AppOptions.LoginIfAsync(application.CryptoUser is not null, approvals, cancel);
         List<Credential> credentials = [];
@@ -74,7 +54,7 @@ internal static class AppListCommands
         if (application.CryptoUser is { } cryptoUser)
         {
             var details = await AppDescription.AskHsmAsync(admin!.Client, cryptoUser.Name, cancel);
-            credentials.AddRange(AppDescription.OfCryptoUser(cryptoUser, details, list.FindRevocation(application.Name)?.PasswordEnded));
+            credentials.AddRange(AppDescription.OfCryptoUser(cryptoUser, details, applications.FindRevocation(application.Name)?.PasswordEnded));
             hsmKeys = details.Keys;
         }
 
@@ -82,28 +62,26 @@ internal static class AppListCommands
         {
             var description = new AppDescription(parsed.Layout());
             var report = await description.AskKmsAsync(new(iamUser.Id) { ListsKeys = true }, cancel);
-            credentials.AddRange([.. description.OfIamUser(iamUser, list.ReadRecords()!), .. AppDescription.OfClients(report.Clients)]);
+            credentials.AddRange([.. description.OfIamUser(iamUser, applications.ReadRecords()!), .. AppDescription.OfClients(report.Clients)]);
             kmsKeys = report.Keys;
         }
 
         Print(parsed, application, [.. credentials.Select(RowOf)], [.. hsmKeys.Select(RowOf)], [.. kmsKeys.Select(RowOf)]);
-        if (credentials.Exists(one => one.Kind == Credential.FormerPassword))
+        if (credentials.Exists(credential => credential.Kind == Credential.FormerPassword))
         {
             Screen.Note("The HSMs record only the last login, and not which of the two passwords it has used.");
         }
 
-        if (list.FindRevocation(application.Name) is { IsInForce: true } mark)
+        if (applications.FindRevocation(application.Name) is { IsInForce: true } revocation)
         {
-            var state = mark.Stage == RevocationMark.Finished ? "ended all credentials of that time" : "did not finish, so repeat it";
-            Screen.Note($"At {mark.Time:u}, `app revoke` {state}. `app rotate` creates new credentials.");
+            var state = revocation.Stage == RevocationMark.Finished ? "ended all credentials of that time" : "did not finish, so repeat it";
+            Screen.Note($"At {revocation.Time:u}, `app revoke` {state}. `app rotate` creates new credentials.");
         }
-
-        return 0;
     }
 
-    private static void Print(ParseResult parsed, Application application, Cell[][] credentials, Cell[][] hsmKeys, Cell[][] kmsKeys)
+    internal static void Print(ParseResult parsed, Application application, Cell[][] credentials, Cell[][] hsmKeys, Cell[][] kmsKeys)
     {
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Results.Print(
                 new JsonObject
@@ -143,7 +121,15 @@ internal static class AppListCommands
         Screen.Table(headings, rows);
     }
 
-    private static Cell[] RowOf(Credential credential) =>
+    internal static Cell[] RowOf(Application application) =>
+        [
+            application.Name,
+            Cell.Flag(application.CryptoUser is not null),
+            Cell.Flag(application.IamUser is not null),
+            Cell.Number((ulong)(application.IamUser?.Keys.Length ?? 0)),
+        ];
+
+    internal static Cell[] RowOf(Credential credential) =>
         [
             credential.Kind,
             credential.Name,
@@ -152,10 +138,10 @@ internal static class AppListCommands
             credential.Ends is { } end ? Cell.Time(end) : "",
         ];
 
-    private static Cell[] RowOf(WireUserKey key) => [$"0x{key.Key:x16}", Encoding.UTF8.GetString(key.Label.Span), key.Owner, Cell.Number(key.OtherUsers)];
+    internal static Cell[] RowOf(WireUserKey key) => [$"0x{key.Key:x16}", Encoding.UTF8.GetString(key.Label.Span), key.Owner, Cell.Number(key.OtherUsers)];
 
     // A table with whole ARNs would not fit on a screen.
-    private static Cell[] RowOf(UsableKey key) =>
+    internal static Cell[] RowOf(UsableKey key) =>
         [
             new($"{key.Arn.Split(':')[3]} {key.Arn.Split('/')[^1]}", Data: key.Arn),
             Cell.List(key.Aliases),
@@ -172,6 +158,4 @@ internal static class AppListCommands
             {
                 Text = $"{string.Join(", ", operations[..MaxOperations])} and {operations.Length - MaxOperations} more",
             };
-
-    private static Cell Flag(bool value) => new(value ? "yes" : "no", Data: value);
 }

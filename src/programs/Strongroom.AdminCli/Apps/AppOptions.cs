@@ -1,5 +1,4 @@
 using Strongroom.AdminCli.Approvals;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Wire;
@@ -10,8 +9,6 @@ namespace Strongroom.AdminCli.Apps;
 internal static class AppOptions
 {
     public static Argument<string> Name { get; } = new("NAME") { Description = "the name of its crypto-user and of its IAM user" };
-
-    public static DeployedCluster ClusterOf(ParseResult parsed) => new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
 
     public static async Task<AppAdmin> LoginAsync(CommandApprovals approvals, CancellationToken cancel)
     {

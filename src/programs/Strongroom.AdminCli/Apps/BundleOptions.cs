@@ -35,7 +35,7 @@ internal static class BundleOptions
         if (file is not null)
         {
             var bundle = Bundle.Read(file);
-            if (parsed.GetValue(Clusters.ClusterCommand.Cluster) is { } named && named != bundle.Cluster)
+            if (parsed.GetValue(ClusterCommand.Cluster) is { } named && named != bundle.Cluster)
             {
                 throw new RefusalException($"{file} is for {bundle.Cluster}, not for {named}.");
             }
@@ -49,13 +49,12 @@ internal static class BundleOptions
             throw new RefusalException("No bundle names the cluster.", $"Get {Bundle.OfAdmins} from an admin, and name it with --bundle.");
         }
 
-        var clusters = new ClusterControl(parsed.Layout());
-        var cluster = clusters.Find(parsed.GetValue(Clusters.ClusterCommand.Cluster));
-        await using var own = await clusters.ConnectAsync(cluster, cancel);
-        await use(own, cluster.Cluster);
+        var cluster = parsed.FindCluster();
+        await using var localClient = await new ClusterControl(parsed.Layout()).ConnectAsync(cluster, cancel);
+        await use(localClient, cluster.Cluster);
     }
 
-    public static bool AreGiven(ParseResult parsed) => All.Any(option => parsed.GetResult(option) is { Implicit: false });
+    public static bool AreGiven(ParseResult parsed) => All.Any(parsed.IsGiven);
 
     /// <summary>Whether the cluster is reached at an address that the bundle's endpoint may not belong to.</summary>
     public static bool HasOtherAddress(ParseResult parsed) => parsed.GetValue(Address) is not null;
@@ -77,12 +76,12 @@ internal static class BundleOptions
     }
 
     /// <summary>Stores the cluster's changes in a bundle's file, so that it outlives the key and the machines that it named first.</summary>
-    public static void Update(ParseResult parsed, string file, Bundle given, Bundle present)
+    public static void Update(ParseResult parsed, string file, Bundle original, Bundle updated)
     {
         // The address may be that of a drill, which a client can't distinguish from a restored site.
-        if (parsed.GetValue(Address) is not null)
+        if (HasOtherAddress(parsed))
         {
-            if (!given.Hsms.Intersect(present.Hsms).Any())
+            if (!original.Hsms.Intersect(updated.Hsms).Any())
             {
                 Screen.Note($"{file} is unchanged. If the cluster has moved for good, use {UpdateFrom.Name} instead of {Address.Name}.");
             }
@@ -92,9 +91,9 @@ internal static class BundleOptions
 
         try
         {
-            if (!given.IsSame(present))
+            if (!original.IsSame(updated))
             {
-                present.Rewrite(file, given);
+                updated.Rewrite(file, original);
             }
         }
         catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)

@@ -21,34 +21,36 @@ internal static class ConnectCommand
             $"also use this cluster in programs that don't get the variables of DIR/env, such as daemons: write links into {MachineDefault.UsualFolder}",
     };
 
-    public static Command Create()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command Create() =>
+        CommandLineOptions.Command(
             "connect",
             "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Programs in use then follow planned changes of the cluster. After a theft, or if the bundle is stale, repeat it with --update-from.",
             "strongroom connect web.bundle --dir /etc/strongroom/web",
             RunAsync,
-            [Folder, SetDefault, .. BundleOptions.All]
+            [Folder, SetDefault, .. BundleOptions.All, File]
         );
-        command.Add(File);
-        return command;
-    }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false));
         var file = parsed.GetValue(File)!;
-        var given = Bundle.Read(file);
-        if (given.Application is not null && BundleOptions.ReadConnection(parsed) is not (null, null, null))
+        var original = Bundle.Read(file);
+        if (original.Application is not null && BundleOptions.ReadConnection(parsed) is not (null, null, null))
         {
             throw new RefusalException(
-                $"{given.Application} uses only the KMS, and never connects to an HSM.",
+                $"{original.Application} uses only the KMS, and never connects to an HSM.",
                 "Leave out --address, --client-cert and --client-key."
             );
         }
 
-        var (bundle, failure) = await BundleInstallation.RunAsync(layout, given, BundleOptions.ReadNewer(parsed), BundleOptions.ReadConnection(parsed), cancel);
-        BundleOptions.Update(parsed, file, given, bundle);
+        var (bundle, endpointFailure) = await BundleInstallation.RunAsync(
+            layout,
+            original,
+            BundleOptions.ReadNewer(parsed),
+            BundleOptions.ReadConnection(parsed),
+            cancel
+        );
+        BundleOptions.Update(parsed, file, original, bundle);
         if (BundleInstallation.DescribeAddedCas(layout, bundle) is { } added)
         {
             Screen.Note(added);
@@ -58,18 +60,18 @@ internal static class ConnectCommand
         {
             Screen.Done($"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.User}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}");
         }
-        else if (failure is not null)
+        else if (endpointFailure is not null)
         {
             throw new RefusalException(
-                $"{layout.EnvironmentFile} is written, but a call to {bundle.Endpoint} has failed: {failure.TrimEnd('.')}.",
+                $"{layout.EnvironmentFile} is written, but a call to {bundle.Endpoint} has failed: {endpointFailure.TrimEnd('.')}.",
                 "Remove the cause, and repeat this command."
             );
         }
 
-        if (failure is not null)
+        if (endpointFailure is not null)
         {
             Screen.Warning(
-                $"AWS's clients will use {bundle.Endpoint}, but a call with the access key has failed: {failure.TrimEnd('.')}. To test it again, repeat this command."
+                $"AWS's clients will use {bundle.Endpoint}, but a call with the access key has failed: {endpointFailure.TrimEnd('.')}. To test it again, repeat this command."
             );
         }
         else if (bundle.Endpoint is not null)
@@ -88,6 +90,5 @@ internal static class ConnectCommand
         }
 
         Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
-        return 0;
     }
 }

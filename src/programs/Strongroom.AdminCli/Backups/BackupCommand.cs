@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Contents;
@@ -10,7 +9,7 @@ using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom backup</c> writes a backup into one encrypted file. Only the root of trust of the HSM that made the backup can open it.</summary>
+/// <summary><c>strongroom backup create</c> writes a backup into one encrypted file. Only the root of trust of the HSM that made the backup can open it.</summary>
 internal static class BackupCommand
 {
     private static readonly Option<string?> Region = new("--region")
@@ -22,33 +21,28 @@ internal static class BackupCommand
 
     private static readonly Option<bool> WithoutKms = new("--without-kms") { Description = "leave out the KMS that stores its keys in the cluster" };
 
-    public static Command Create()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command Create() =>
+        ExampleHelp.Group(
             "backup",
-            "Back up a running cluster. One file contains users, keys, certificates and the KMS. It is encrypted under the HSM's root of trust, and verified by reading it back.",
-            "strongroom backup --out /media/vault/cluster.backup",
-            RunAsync,
-            CommandLineOptions.Directory,
-            ClusterCommand.Cluster,
-            OutputFile.Option,
-            Region,
-            WithoutKms,
-            CommandLineOptions.Json
+            "Create, list and test backups, and choose where they are stored.",
+            [
+                DeploymentCommand.Create(
+                    "create",
+                    "Back up a running cluster. One file contains users, keys, certificates and the KMS. It is encrypted under the HSM's root of trust, and verified by reading it back.",
+                    "strongroom backup create --out /media/vault/cluster.backup",
+                    RunAsync,
+                    ClusterCommand.Cluster,
+                    OutputFile.Option,
+                    Region,
+                    WithoutKms,
+                    CommandLineOptions.Json
+                ),
+                BackupTestCommand.Create(),
+                .. StoredBackupCommands.Create(),
+                Jobs.MoveBackupsCommand.Create(),
+                RegionCommand.Create(),
+            ]
         );
-        foreach (
-            var inner in StoredBackupCommands
-                .Create()
-                .Prepend(BackupTestCommand.Create())
-                .Append(Jobs.MoveBackupsCommand.Create())
-                .Append(RegionCommand.Create())
-        )
-        {
-            command.Add(inner);
-        }
-
-        return command;
-    }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -62,20 +56,20 @@ internal static class BackupCommand
             Region = region,
             WithoutKms = parsed.GetValue(WithoutKms),
         };
-        var isJson = parsed.GetValue(CommandLineOptions.Json);
-        var (made, maker) = await new ManualBackups(layout).MakeAsync(cluster, options, isJson ? null : Screen.Progress, TimeProvider.System, cancel);
+        var isJson = parsed.WantsJson();
+        var (backup, hsmId) = await new ManualBackups(layout).MakeAsync(cluster, options, isJson ? null : Screen.Progress, TimeProvider.System, cancel);
 
         // A script must not delete an earlier backup that can still restore these keys.
-        var code = made.UnusableKeys > 0 ? 1 : 0;
+        var exitCode = backup.UnusableKeys > 0 ? 1 : 0;
         if (isJson)
         {
-            Screen.Line(JsonSerializer.Serialize(made, PrintedJson.Default.BackupDescription));
-            return code;
+            Results.Print(backup, PrintedJson.Default.BackupDescription);
+            return exitCode;
         }
 
         if (region is null)
         {
-            ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File, parsed.GetValue(WithoutKms));
+            ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == hsmId), backup.File, parsed.GetValue(WithoutKms));
             BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
         }
         else if (new EndpointFiles(layout).Exist)
@@ -84,7 +78,7 @@ internal static class BackupCommand
             Screen.Command($"aws cloudhsmv2 describe-backups --region {region}");
         }
 
-        return code;
+        return exitCode;
     }
 
     // Shows how to try a restore on this machine.
@@ -102,21 +96,23 @@ internal static class BackupCommand
         }
 
         Screen.Line("To try it, restore it into a folder of its own. On another machine, name your copies of the files:");
-        string[] key = hsm.RootOfTrust == "file" ? ["--root-key", rootKey] : [];
-        string[] trial = [];
+        string[] keyOptions = hsm.RootOfTrust == "file" ? ["--root-key", rootKey] : [];
+        string[] trialOptions = [];
         if (isWithoutKms)
         {
-            trial = ["--without-kms"];
+            trialOptions = ["--without-kms"];
         }
         else if (new RegionFiles(layout).Stored.Count > 0 || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved)
         {
-            trial = ["--drill"];
+            trialOptions = ["--drill"];
         }
 
         // A machine that has joined never had the identity CAs, so it does not know their folder.
         var identityCas = hsm.Ceremony ?? (new CeremonyRoots(layout.Ceremony).Exist ? layout.Ceremony : "FOLDER-OF-IDENTITY-CAS");
-        Screen.Command(OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", identityCas, .. trial]));
-        foreach (var option in trial)
+        Screen.Command(
+            OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. keyOptions, "--ceremony", identityCas, .. trialOptions])
+        );
+        foreach (var option in trialOptions)
         {
             Screen.Line($"For a real restore, leave out {option}.");
         }

@@ -7,22 +7,25 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary>The options that name a backup repository.</summary>
 internal static class BackupRepositoryOptions
 {
-    public static readonly Option<string?> From = new("--from")
+    // Journals keep this name, so that release 0.10.0 can continue them.
+    private const string StoredName = "--from";
+
+    public static readonly Option<string?> From = new("--repository")
     {
         Description = "the backup repository: a folder, or an S3 location",
         HelpName = "FOLDER|s3://BUCKET/PREFIX",
     };
 
     private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "URL of an S3 server other than Amazon's", HelpName = "URL" };
-    private static readonly Option<string> SignedFor = new("--s3-region")
-    {
-        Description = "the region that requests to the S3 server are signed for",
-        HelpName = "NAME",
-        DefaultValueFactory = _ => "us-east-1",
-    };
+    private static readonly Option<string> SignedFor = NewOption.WithDefault(
+        "--s3-region",
+        "the region that requests to the S3 server are signed for",
+        "NAME",
+        "us-east-1"
+    );
     private static readonly Option<string?> Credentials = new("--s3-credentials")
     {
-        Description = "the access key for S3, in a file in the format of ~/.aws/credentials. `backup region store` reads it again at each use",
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials. `backup region set` reads it again at each use",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Authorities = new("--s3-ca")
@@ -52,13 +55,13 @@ internal static class BackupRepositoryOptions
             .Parse(region, store, parsed.GetValue(Endpoint), parsed.GetValue(SignedFor)!, parsed.GetValue(Credentials), Environment.CurrentDirectory)
             .WithS3Options(parsed.GetValue(Authorities), parsed.GetValue(Encryption), parsed.GetValue(KmsKey));
 
-    /// <summary>Returns --from and its options for a command that continues this one, possibly in another folder.</summary>
+    /// <summary>Returns --repository and its options for a command that continues this one, possibly in another folder.</summary>
     public static IEnumerable<string> Again(ParseResult parsed) =>
         Find(parsed) is not { } store
             ? []
             :
             [
-                From.Name,
+                StoredName,
                 store.Store,
                 .. RootOfTrustOptions.Pair(Endpoint, store.S3Endpoint),
                 .. RootOfTrustOptions.Pair(SignedFor, store.Bucket is null ? null : store.S3Region),
@@ -66,32 +69,27 @@ internal static class BackupRepositoryOptions
                 .. RootOfTrustOptions.Pair(Authorities, parsed.GetValue(Authorities) is { } file ? Path.GetFullPath(file) : null),
             ];
 
-    /// <summary>Returns the store of --from. Without that option, it refuses the options that only it uses, and returns null.</summary>
+    /// <summary>Returns the store of --repository. Without that option, it refuses the options that only it uses, and returns null.</summary>
     public static RegionRecord? Find(ParseResult parsed, params Option[] dependent)
     {
-        if (parsed.GetValue(From) is { } store)
+        if (parsed.GetValue(From) is not { } store)
         {
-            if (
-                !store.Contains("://", StringComparison.Ordinal)
-                && !Directory.Exists(store)
-                && parsed.GetValue(Endpoint) is null
-                && parsed.GetValue(Credentials) is null
-            )
+            if (S3.Concat(dependent).FirstOrDefault(parsed.IsGiven) is { } given)
             {
-                throw new RefusalException(
-                    $"There is no folder {Path.GetFullPath(store, Environment.CurrentDirectory)}.",
-                    "Check its name, and that its medium is mounted."
-                );
+                throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.");
             }
 
-            return Parse(parsed, store);
+            return null;
         }
 
-        if (S3.Concat(dependent).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+        var isFolder = !string.IsNullOrWhiteSpace(store) && !store.Contains("://", StringComparison.Ordinal);
+        var hasS3Options = parsed.GetValue(Endpoint) is not null || parsed.GetValue(Credentials) is not null;
+        if (isFolder && !hasS3Options && !Directory.Exists(store))
         {
-            throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.");
+            var folder = Path.GetFullPath(store, Environment.CurrentDirectory);
+            throw new RefusalException($"There is no folder {folder}.", "Check its name, and that its medium is mounted.");
         }
 
-        return null;
+        return Parse(parsed, store);
     }
 }

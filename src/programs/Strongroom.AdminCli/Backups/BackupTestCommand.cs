@@ -1,4 +1,3 @@
-using System.CommandLine.Parsing;
 using System.Net.Security;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
@@ -32,29 +31,24 @@ internal static class BackupTestCommand
     private static readonly Option<string?> ClientKey = new("--client-key") { Description = "its private key, if that is in another file", HelpName = "FILE" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "test",
-            "Restore the newest backup from the backup repository into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
+            "Restore the newest backup from the backup repository into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence create`.",
             "strongroom backup test --as alice --as bob --user web",
             RunAsync,
-            [
-                CommandLineOptions.Directory,
-                ClusterCommand.Cluster,
-                .. RootsOption.All,
-                .. CommandApprovals.PasswordOptions,
-                User,
-                PasswordFile,
-                ClientCertificate,
-                ClientKey,
-            ]
+            [ClusterCommand.Cluster, .. RootsOption.All, .. CommandApprovals.PasswordOptions, User, PasswordFile, ClientCertificate, ClientKey]
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        RefuseUnusedOptions(parsed);
-        var layout = parsed.Layout();
         var user = parsed.GetValue(User);
-        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        if (user is null && parsed.GetValue(PasswordFile) is not null)
+        {
+            throw new RefusalException("--password-file is for a crypto user.", "Name the user with --user.");
+        }
+
+        var layout = parsed.Layout();
+        var cluster = parsed.FindCluster();
         var ceremony = RootsOption.Find(parsed, cluster.Cluster);
         var test = new BackupTest(layout, cluster, ceremony, user, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         await test.CheckAsync(cancel);
@@ -73,7 +67,6 @@ internal static class BackupTestCommand
         try
         {
             await test.RunAsync(secrets, stop.Token);
-            return 0;
         }
         catch (Exception cause) when (stop.IsCancellationRequested)
         {
@@ -104,20 +97,6 @@ internal static class BackupTestCommand
         catch (Exception wrong) when (wrong is CryptographicException or ArgumentException)
         {
             throw new RefusalException($"Cannot read the client certificate {certificate} with its key: {wrong.Message}", "Both must be PEM files.", wrong);
-        }
-    }
-
-    private static void RefuseUnusedOptions(ParseResult parsed)
-    {
-        var before = ((CommandResult)parsed.CommandResult.Parent!).Children.OfType<OptionResult>();
-        if (before.FirstOrDefault(given => !given.Implicit && !parsed.CommandResult.Command.Options.Contains(given.Option)) is { } unused)
-        {
-            throw new RefusalException($"backup test takes no {unused.Option.Name}.", $"See: {OwnCommand.Of("backup test --help")}");
-        }
-
-        if (parsed.GetValue(User) is null && parsed.GetValue(PasswordFile) is not null)
-        {
-            throw new RefusalException("--password-file is for a crypto user.", "Name the user with --user.");
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.CommandLine.Parsing;
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Approvals;
@@ -18,25 +17,26 @@ namespace Strongroom.AdminCli.Backups;
 /// </summary>
 internal static class RestoreCommand
 {
-    // Journals keep this name, so that release 0.10.0 can continue them.
+    // Journals keep these names, so that release 0.10.0 can continue them.
     private const string ReleasedDrillOption = "--without-region-store";
+    private const string ReleasedKeyOption = "--key";
 
     private static readonly Option<string?> Backup = new("--backup")
     {
-        Description = "the backup's file. With --from, the id of a backup in the repository (default: the newest that is whole)",
+        Description = "the backup's file. With --repository, the id of a backup in the repository (default: the newest that is whole)",
         HelpName = "FILE|ID",
     };
-    private static readonly Option<string?> Key = new("--key")
+    private static readonly Option<string?> Key = new("--region-key")
     {
-        Description = "with --from: the region key. Needed if the lost HSM's root of trust was a file, or if the key was changed after the backup",
+        Description = "with --repository: the region key. Needed if the lost HSM's root of trust was a file, or if the key was changed after the backup",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Cluster = new("--cluster")
     {
-        Description = "with --from: the cluster, if the repository has backups of several",
+        Description = "with --repository: the cluster, if the repository has backups of several",
         HelpName = "CLUSTER",
     };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "with --from: only show the plan" };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "with --repository: only show the plan" };
     private static readonly Option<string?> RootKey = new("--root-key")
     {
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
@@ -45,12 +45,7 @@ internal static class RestoreCommand
     private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind(
         "the one that opens the backup, which is shares if the lost HSM had a TPM or an external key"
     );
-    private static readonly Option<string> Zone = new("--zone")
-    {
-        Description = "availability zone of the new HSM",
-        HelpName = "ZONE",
-        DefaultValueFactory = _ => "a",
-    };
+    private static readonly Option<string> Zone = NewOption.WithDefault("--zone", "availability zone of the new HSM", "ZONE", "a");
 
     private static readonly Option<IPAddress?> Address = AddressOption.Of(
         "IP address of this machine for the new HSM. The AWS endpoint also uses it in a trial, or if this machine does not have the endpoint's old address (default: a loopback address, which only this machine reaches)"
@@ -60,7 +55,7 @@ internal static class RestoreCommand
     {
         Description = "restore only the cluster, without the KMS and the backup repository, for example to copy keys from it",
     };
-    private static readonly Option<bool> WithoutRegionStore = new("--drill", ReleasedDrillOption)
+    private static readonly Option<bool> Drill = new("--drill")
     {
         Description =
             "isolate the copy from production: it gets neither the backup repository, nor the receivers of logs, nor the endpoint's address. A terminal asks if this is left out",
@@ -71,13 +66,12 @@ internal static class RestoreCommand
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "restore",
             "Restore a cluster and its KMS into a new HSM, from a file or from the newest whole backup in a backup repository. With --as, the admins also accept it. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
             (parsed, cancel) => RunAsync(parsed, pod: null, cancel),
             [
-                CommandLineOptions.Directory,
                 Backup,
                 BackupRepositoryOptions.From,
                 .. BackupRepositoryOptions.S3,
@@ -89,7 +83,7 @@ internal static class RestoreCommand
                 .. NewHsmOptions.All,
                 Zone,
                 WithoutKms,
-                WithoutRegionStore,
+                Drill,
                 ReplaceEndpoint,
                 StoreCommand.WaiveFipsProvider,
                 Address,
@@ -104,7 +98,7 @@ internal static class RestoreCommand
     public static async Task<int> RunAsync(ParseResult parsed, PodContext? pod, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { AskPassword = admin => pod?.Typed.ReadPassword(admin) };
-        var isDrill = parsed.GetValue(WithoutRegionStore) || (pod is null && AskIfDrill(parsed));
+        var isDrill = parsed.GetValue(Drill) || (pod is null && AskIfDrill(parsed));
         var options = new RestoreOptions(
             parsed.GetValue(RootKey),
             parsed.GetValue(Address),
@@ -118,14 +112,14 @@ internal static class RestoreCommand
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
         var layout = parsed.Layout();
-        var from = BackupRepositoryOptions.Find(parsed, Key, Cluster, DryRun);
-        var given = parsed.GetValue(Backup);
-        if (from is null && given is null)
+        var repository = BackupRepositoryOptions.Find(parsed, Key, Cluster, DryRun);
+        var backupName = parsed.GetValue(Backup);
+        if (repository is null && backupName is null)
         {
             RequireOnlyEndpointOptions(parsed);
-            var missing = await new WaitingKms(layout, Screen.Progress, TimeProvider.System, options).ReplaceEndpointAsync(cancel);
-            missing.ToList().ForEach(ShowMissing);
-            return missing.Count == 0 ? 0 : 1;
+            var missingParts = await new WaitingKms(layout, Screen.Progress, TimeProvider.System, options).ReplaceEndpointAsync(cancel);
+            missingParts.ToList().ForEach(ShowMissing);
+            return missingParts.Count == 0 ? 0 : 1;
         }
 
         if (parsed.GetValue(StoreCommand.WaiveFipsProvider) && !options.IsAcceptedNext)
@@ -145,7 +139,8 @@ internal static class RestoreCommand
         byte[]? passphrase = null;
         try
         {
-            return (await ChooseAndRestoreAsync()).Count == 0 ? 0 : 1;
+            var missingParts = await ChooseAndRestoreAsync();
+            return missingParts.Count == 0 ? 0 : 1;
         }
         finally
         {
@@ -154,33 +149,34 @@ internal static class RestoreCommand
 
         Task<IReadOnlyList<RefusalException>> ChooseAndRestoreAsync()
         {
-            if (from is null)
+            if (repository is null)
             {
-                return RestoreAsync(Path.GetFullPath(given!), BackupFile.Read(Path.GetFullPath(given!)), options);
+                var backupPath = Path.GetFullPath(backupName!);
+                return RestoreAsync(backupPath, BackupFile.Read(backupPath), options);
             }
 
-            var stored = new RepositoryRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
+            var fromRepository = new RepositoryRestore(layout, repository, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
             {
                 Cluster = parsed.GetValue(Cluster),
-                Backup = given,
+                Backup = backupName,
                 PlannedCeremony = parsed.GetValue(DryRun) ? RootsOption.FindNamed(parsed) : null,
             };
-            return stored.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel);
+            return fromRepository.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel);
         }
 
-        async Task<IReadOnlyList<RefusalException>> RestoreAsync(string path, BackupFile backup, RestoreOptions chosen)
+        async Task<IReadOnlyList<RefusalException>> RestoreAsync(string path, BackupFile backup, RestoreOptions backupOptions)
         {
             var ceremony = RootsOption.Find(parsed);
-            chosen.Check(path, backup);
+            backupOptions.Check(path, backup);
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
             passphrase ??=
                 pod is null || RootsOption.HasPassphraseFile(parsed) ? RootsOption.ReadPassphrase(parsed, ceremony) : pod.Typed.ReadRootsPassphrase();
-            var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
+            var newHsm = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, backupOptions.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
                 Given = NewHsmOptions.ListTyped(parsed),
             };
-            var input = new RestoreInput(path, backup, wanted, chosen)
+            var input = new RestoreInput(path, backup, newHsm, backupOptions)
             {
                 RootsPassphrase = [.. passphrase],
                 OptionsToContinue = [.. OptionsToContinue(parsed, path), .. isDrill ? [ReleasedDrillOption] : Array.Empty<string>()],
@@ -206,18 +202,17 @@ internal static class RestoreCommand
         }
     }
 
-    private static string[] OptionsToContinue(ParseResult parsed, string path) =>
+    internal static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
             .. BackupRepositoryOptions.Again(parsed),
             .. RootOfTrustOptions.Pair(Backup, parsed.GetValue(BackupRepositoryOptions.From) is null ? path : parsed.GetValue(Backup)),
             .. RootOfTrustOptions.Pair(Cluster, parsed.GetValue(Cluster)),
-            .. new[] { Key, RootKey }.SelectMany(option =>
-                RootOfTrustOptions.Pair(option, parsed.GetValue(option) is { } file ? Path.GetFullPath(file) : null)
-            ),
+            .. parsed.GetValue(Key) is { } key ? [ReleasedKeyOption, Path.GetFullPath(key)] : Array.Empty<string>(),
+            .. RootOfTrustOptions.Pair(RootKey, parsed.GetValue(RootKey) is { } file ? Path.GetFullPath(file) : null),
             .. RootOfTrustOptions.Pair(Address, parsed.GetValue(Address)?.ToString()),
             .. new[] { WithoutKms, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
             .. RootOfTrustOptions.Pair(RootOfTrust, parsed.GetValue(RootOfTrust)),
-            .. RootOfTrustOptions.Pair(Zone, parsed.GetResult(Zone) is { Implicit: false } ? parsed.GetValue(Zone) : null),
+            .. RootOfTrustOptions.Pair(Zone, parsed.IsGiven(Zone) ? parsed.GetValue(Zone) : null),
             .. StoreOption.ArgumentsToResume(parsed),
             .. NewHsmOptions.Given(parsed),
             .. RootsOption.Again(parsed),
@@ -227,31 +222,36 @@ internal static class RestoreCommand
 
     private static void RequireOnlyEndpointOptions(ParseResult parsed)
     {
-        Option[] usable = [CommandLineOptions.Directory, ReplaceEndpoint, Address, WithoutRegionStore];
-        if (
-            !parsed.GetValue(ReplaceEndpoint)
-            || parsed.CommandResult.Children.OfType<OptionResult>().Any(given => !given.Implicit && !usable.Contains(given.Option))
-        )
+        Option[] usable = [CommandLineOptions.Directory, ReplaceEndpoint, Address, Drill];
+        var hasOtherOptions = parsed.CommandResult.Command.Options.Except(usable).Any(parsed.IsGiven);
+        if (!parsed.GetValue(ReplaceEndpoint) || hasOtherOptions)
         {
-            throw new RefusalException("Option '--backup' is required, unless '--from' names a backup repository.", $"See: {OwnCommand.Of("restore --help")}");
+            throw new RefusalException(
+                "Option '--backup' is required, unless '--repository' names a backup repository.",
+                $"See: {OwnCommand.Of("restore --help")}"
+            );
         }
     }
 
     // A copy that writes into production's repository would later be taken for the cluster itself. A repeated command keeps its first answer.
-    private static bool AskIfDrill(ParseResult parsed)
+    internal static bool AskIfDrill(ParseResult parsed)
     {
-        var restores = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.From) is not null;
-        var isFirstRun = !DeploymentFile.Exists(parsed.Layout()) || DeploymentFile.Read(parsed.Layout()).Clusters is [];
-        return restores
-            && isFirstRun
+        var namesBackup = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.From) is not null;
+        return namesBackup
             && !Console.IsInputRedirected
             && !parsed.GetValue(DryRun)
             && !parsed.GetValue(WithoutKms)
-            && Question.Confirm("Is this a drill, so that the original cluster keeps running?", noTerminal: "");
+            && !ClusterRestore.HasBegun(parsed.Layout())
+            && Question.Decide(
+                "Is this a drill, so that the original cluster keeps running?",
+                "Nothing was restored: the question got no answer. Repeat the command, and type yes or no.",
+                Console.In,
+                Console.Error
+            );
     }
 
     private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);
 
     // Scripts may use other CAs, for example so that a drill does not need the offline ones.
-    private static bool ConfirmOtherCas() => Console.IsInputRedirected || Question.Confirm("Restore with these other identity CAs?", noTerminal: "");
+    internal static bool ConfirmOtherCas() => Console.IsInputRedirected || Question.Confirm("Restore with these other identity CAs?", noTerminal: "");
 }

@@ -17,35 +17,32 @@ internal static class StoreCommand
     };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("store", "Accept a store that an HSM refuses to serve, or move it to etcd.")
-            {
-                CommandLineOptions.Command(
-                    "move",
-                    "Move a cluster's records from SQLite to an etcd that Strongroom runs, so that other machines can join. Makes a backup first. The HSMs restart. After an interruption, repeat the command.",
-                    "strongroom store move",
-                    MoveAsync,
-                    CommandLineOptions.Directory,
-                    ClusterCommand.Cluster,
-                    MachineOptions.Name
-                ),
-                CommandLineOptions.Command(
-                    "accept",
-                    "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
-                    "strongroom store accept --as admin --as-password-file admin-password",
-                    AcceptAsync,
-                    [CommandLineOptions.Directory, ClusterCommand.Cluster, WaiveFipsProvider, .. CommandApprovals.PasswordOptions]
-                ),
-            },
-            "strongroom store accept"
+        ExampleHelp.Group(
+            "store",
+            "Accept a store that an HSM refuses to serve, or move it to etcd.",
+            "strongroom store accept",
+            DeploymentCommand.Create(
+                "move",
+                "Move a cluster's records from SQLite to an etcd that Strongroom runs, so that other machines can join. Makes a backup first. The HSMs restart. After an interruption, repeat the command.",
+                "strongroom store move",
+                MoveAsync,
+                ClusterCommand.Cluster,
+                MachineOptions.Name
+            ),
+            DeploymentCommand.Create(
+                "accept",
+                "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
+                "strongroom store accept --as admin --as-password-file admin-password",
+                AcceptAsync,
+                [ClusterCommand.Cluster, WaiveFipsProvider, .. CommandApprovals.PasswordOptions]
+            )
         );
 
-    private static async Task<int> MoveAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task MoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var cluster = parsed.GetValue(ClusterCommand.Cluster);
         var machine = MachineOptions.NameOf(parsed);
         await new StoreMove(parsed.Layout(), cluster, machine, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System).RunAsync(cancel);
-        return 0;
     }
 
     public static async Task ShowAcceptedAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
@@ -54,10 +51,10 @@ internal static class StoreCommand
         BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
     }
 
-    private static async Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task AcceptAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var cluster = parsed.FindCluster();
         using var approvals = new CommandApprovals(parsed);
         await new StoreAcceptance(layout, cluster, () => approvals.AskAdmins("to accept this"), Screen.Progress, TimeProvider.System)
         {
@@ -65,6 +62,5 @@ internal static class StoreCommand
         }.RunAsync(cancel);
 
         await ShowAcceptedAsync(layout, cluster, cancel);
-        return 0;
     }
 }

@@ -12,21 +12,20 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary><c>strongroom backup list</c> and <c>expire</c> use only the repository, so they also work on an empty machine.</summary>
 internal static class StoredBackupCommands
 {
-    private static readonly Option<int> KeepDays = new("--keep-days")
-    {
-        Description =
-            "delete no regular backup that is younger, whatever the deployment has announced. Set it to the cluster's retention. Below 7, it also shortens the time in which a deletion can be cancelled",
-        HelpName = "DAYS",
-        DefaultValueFactory = _ => ClusterEntry.DefaultRetentionDays,
-    };
-    private static readonly Option<int> KeepLogDays = new("--keep-log-days")
-    {
-        Description = "delete no part of a trail or audit log that is younger, whatever the deployment has announced. Set it to trail_days",
-        HelpName = "DAYS",
-        DefaultValueFactory = _ => TrailKeeping.DefaultDays,
-    };
+    private static readonly Option<int> KeepDays = NewOption.WithDefault(
+        "--keep-days",
+        "delete no regular backup that is younger, whatever the deployment has announced. Set it to the cluster's retention. Below 7, it also shortens the time in which a deletion can be cancelled",
+        "DAYS",
+        ClusterEntry.DefaultRetentionDays
+    );
+    private static readonly Option<int> KeepLogDays = NewOption.WithDefault(
+        "--keep-log-days",
+        "delete no part of a trail or audit log that is younger, whatever the deployment has announced. Set it to trail_days",
+        "DAYS",
+        TrailKeeping.DefaultDays
+    );
 
-    private static readonly Option<string?> IncludingLast = new("--including-last")
+    private static readonly Option<string?> IncludingLast = new("--including-last-of")
     {
         Description = "also delete the last backups of this cluster, if their deletion is announced",
         HelpName = "CLUSTER",
@@ -35,45 +34,50 @@ internal static class StoredBackupCommands
 
     public static IEnumerable<Command> Create() =>
         [
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "list",
-                "List the backups in a backup repository, the newest of each cluster first. Without --from, it lists the deployment's repositories. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
-                "strongroom backup list --from s3://vault/site --s3-credentials credentials",
+                "List the backups in a backup repository, the newest of each cluster first. Without --repository, it lists the deployment's repositories. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
+                "strongroom backup list --repository s3://vault/site --s3-credentials credentials",
                 ListAsync,
-                [CommandLineOptions.Directory, BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, CommandLineOptions.Json]
+                [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, CommandLineOptions.Json]
             ),
             CommandLineOptions.Command(
                 "expire",
                 "Delete the backups and old logs whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup or log that is due.",
-                "strongroom backup expire --from s3://vault/site --s3-credentials expiry.credentials",
+                "strongroom backup expire --repository s3://vault/site --s3-credentials expiry.credentials",
                 ExpireAsync,
                 [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
             ),
         ];
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var regions = new RegionFiles(parsed.Layout());
-        RegionRecord[] repositories = BackupRepositoryOptions.Find(parsed) is { } given
-            ? [given]
+        RegionRecord[] repositories = BackupRepositoryOptions.Find(parsed) is { } namedRepository
+            ? [namedRepository]
             : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
         if (repositories is [])
         {
-            throw new RefusalException($"{parsed.Layout().Root} has no backup repository.", "Name one with --from.");
+            throw new RefusalException($"{parsed.Layout().Root} has no backup repository.", "Name one with --repository.");
         }
 
         var listed = new List<ListedBackup>();
         foreach (var repository in repositories)
         {
-            listed.AddRange(await ListedBackup.ListAsync(repository, cancel));
+            var backups = await ListedBackup.ListAsync(repository, cancel);
+            await MoveNotice.WarnAsync(repository, backups, Screen.Progress, cancel);
+            listed.AddRange(backups);
         }
 
-        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "deletion", "fault"], [.. listed.Select(RowOf)]);
+        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "deletion", "fault"], listed, RowOf);
         ListedBackup.RequireComplete(listed, repositories[0].Store);
-        return listed.Exists(backup => backup.Fault is null) ? 0 : throw new RefusalException("No backup is whole.");
+        if (!listed.Exists(backup => backup.Fault is null))
+        {
+            throw new RefusalException("No backup is whole.");
+        }
     }
 
-    private static Cell[] RowOf(ListedBackup backup) =>
+    internal static Cell[] RowOf(ListedBackup backup) =>
         [
             backup.Id,
             backup.Entry?.Content ?? "",
@@ -86,24 +90,24 @@ internal static class StoredBackupCommands
             backup.Fault ?? "",
         ];
 
-    private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ExpireAsync(ParseResult parsed, CancellationToken cancel)
     {
         var repository = BackupRepositoryOptions.Find(parsed)
-            ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
+            ?? throw new RefusalException("Option '--repository' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
         var logs = new AnnouncedLogExpiry(repository, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
-        var kept = await new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
+        var keptBackups = await new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
         {
             IncludingLastOf = parsed.GetValue(IncludingLast),
         }.RunAsync(parsed.GetValue(DryRun), cancel);
         var keptLogs = await logs.RunAsync(parsed.GetValue(DryRun), cancel);
-        if (kept + keptLogs > 0)
+        if (keptBackups + keptLogs > 0)
         {
             throw new RefusalException(
-                kept > 0 ? $"The repository keeps {kept} of the backups that are due." : $"The repository keeps expired files of {keptLogs} of the logs.",
+                keptBackups > 0
+                    ? $"The repository keeps {keptBackups} of the backups that are due."
+                    : $"The repository keeps expired files of {keptLogs} of the logs.",
                 "Use credentials that allow s3:DeleteObject and s3:DeleteObjectVersion."
             );
         }
-
-        return 0;
     }
 }

@@ -9,43 +9,28 @@ namespace Strongroom.AdminCli.Ceremony;
 /// <summary><c>strongroom ceremony</c> creates the two roots and certifies HSMs. For AWS CloudHSM, the factory does this.</summary>
 internal static class CeremonyCommand
 {
-    private static readonly Option<string> Out = new("--out")
-    {
-        Description = "folder for the two identity CAs",
-        HelpName = "FOLDER",
-        Required = true,
-    };
-    private static readonly Option<string> Organisation = new("--organisation")
-    {
-        Description = "O= of the identity CAs' names",
-        HelpName = "NAME",
-        DefaultValueFactory = _ => "Strongroom",
-    };
+    private static readonly Option<string> Out = NewOption.Required("--out", "folder for the two identity CAs", "FOLDER");
+    private static readonly Option<string> Organisation = NewOption.WithDefault("--organisation", "O= of the identity CAs' names", "NAME", "Strongroom");
     private static readonly Option<bool> NoPassphrase = new("--no-passphrase") { Description = "leave the identity CAs' keys unencrypted (development)" };
     private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
     {
         Description = "file whose first line is the passphrase of the identity CAs (default: ask, or read standard input)",
         HelpName = "FILE",
     };
-    private static readonly Option<string> Folder = new("--ceremony")
+    private static readonly Option<string> Folder = NewOption.Required("--ceremony", "folder of the two identity CAs", "FOLDER");
+    private static readonly Option<string?> Hsm = new("--hsm-dir") { Description = "state directory of the running HSM to certify", HelpName = "STATE" };
+    private static readonly Option<string?> Request = new("--csr")
     {
-        Description = "folder of the two identity CAs",
-        HelpName = "FOLDER",
-        Required = true,
-    };
-    private static readonly Option<string?> Hsm = new("--hsm") { Description = "state directory of the running HSM to certify", HelpName = "STATE" };
-    private static readonly Option<string?> Request = new("--request")
-    {
-        Description = "instead of --hsm: a file with the HSM's identity request (PEM)",
+        Description = "instead of --hsm-dir: a file with the HSM's identity request (PEM)",
         HelpName = "FILE",
     };
     private static readonly Option<string?> IdentityOut = new("--out")
     {
-        Description = "with --request: folder for owner.crt and manufacturer.crt",
+        Description = "with --csr: folder for owner.crt and manufacturer.crt",
         HelpName = "FOLDER",
     };
 
-    private static readonly Option<string?> CustomerCa = new("--ca")
+    private static readonly Option<string?> CustomerCa = new("--ca-folder")
     {
         Description = "folder of your own CA, if `init` has created it with the same passphrase",
         HelpName = "FOLDER",
@@ -57,55 +42,34 @@ internal static class CeremonyCommand
     };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("ceremony", "Make the two identity CAs, certify HSMs under them, and create key shares.")
-            {
+        ExampleHelp.Group(
+            "ceremony",
+            "Make the two identity CAs, and certify HSMs under them.",
+            "strongroom ceremony create --out /media/vault/roots",
+            CommandLineOptions.Command(
+                "create",
+                "Create the two identity CAs: the owner's and the manufacturer's. Keep their keys on an offline medium.",
+                "strongroom ceremony create --out /media/vault/roots --organisation 'Example Ltd'",
                 MakeRoots,
-                Certify,
+                [Out, Organisation, NoPassphrase, PassphraseFile]
+            ),
+            CommandLineOptions.Command(
+                "certify",
+                "Certify an HSM's identity key under both identity CAs.",
+                "strongroom ceremony certify --ceremony /media/vault/roots --hsm-dir .strongroom/hsms/hsm-abcdefghijk",
+                CertifyAsync,
+                [Folder, Hsm, Request, IdentityOut, PassphraseFile]
+            ),
+            CommandLineOptions.Command(
+                "change-passphrase",
+                "Change the passphrase of the identity CAs and of your CA. After an interruption, repeat the command with the same two passphrases.",
+                "strongroom ceremony change-passphrase --ceremony /media/vault/roots --ca-folder /media/vault/ca",
                 ChangePassphrase,
-                SharesCommand.Create(),
-            },
-            "strongroom ceremony create --out /media/vault/roots"
+                [Folder, CustomerCa, PassphraseFile, NewPassphraseFile]
+            )
         );
 
-    private static Command MakeRoots =>
-        CommandLineOptions.Command(
-            "create",
-            "Create the two identity CAs: the owner's and the manufacturer's. Keep their keys on an offline medium.",
-            "strongroom ceremony create --out /media/vault/roots --organisation 'Example Ltd'",
-            MakeRootsAsync,
-            Out,
-            Organisation,
-            NoPassphrase,
-            PassphraseFile
-        );
-
-    private static Command Certify =>
-        CommandLineOptions.Command(
-            "certify",
-            "Certify an HSM's identity key under both identity CAs.",
-            "strongroom ceremony certify --ceremony /media/vault/roots --hsm .strongroom/hsms/hsm-abcdefghijk",
-            CertifyAsync,
-            Folder,
-            Hsm,
-            Request,
-            IdentityOut,
-            PassphraseFile
-        );
-
-    private static Command ChangePassphrase =>
-        CommandLineOptions.Command(
-            "change-passphrase",
-            "Change the passphrase of the identity CAs and of your CA. After an interruption, repeat the command with the same two passphrases.",
-            "strongroom ceremony change-passphrase --ceremony /media/vault/roots --ca /media/vault/ca",
-            ChangePassphraseAsync,
-            Folder,
-            CustomerCa,
-            PassphraseFile,
-            NewPassphraseFile
-        );
-
-    private static Task<int> MakeRootsAsync(ParseResult parsed, CancellationToken cancel)
+    private static void MakeRoots(ParseResult parsed)
     {
         var folder = Path.GetFullPath(parsed.GetValue(Out)!);
         var passphrase = parsed.GetValue(NoPassphrase)
@@ -116,66 +80,75 @@ internal static class CeremonyCommand
         Screen.Done($"created the two identity CAs in {folder}");
         Screen.Line("Next, create a cluster whose HSM is certified under them:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", "passphrase", "--ceremony", folder));
-        return Task.FromResult(0);
     }
 
-    private static async Task<int> CertifyAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CertifyAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var folder = Path.GetFullPath(parsed.GetValue(Folder)!);
-        var roots = new CeremonyRoots(folder);
-        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs")) : [];
+        var roots = new CeremonyRoots(Path.GetFullPath(parsed.GetValue(Folder)!));
+        var forms = roots.AreEncrypted
+            ? SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs")
+            :
+            [
+                [],
+            ];
+        try
+        {
+            await CertifyWithAsync(parsed, roots, roots.Choose(forms), cancel);
+        }
+        finally
+        {
+            Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
+        }
+    }
+
+    private static async Task CertifyWithAsync(ParseResult parsed, CeremonyRoots roots, byte[] passphrase, CancellationToken cancel)
+    {
         switch (parsed.GetValue(Hsm), parsed.GetValue(Request), parsed.GetValue(IdentityOut))
         {
-            case ({ } state, null, null):
-                var fresh = await HsmCertification.RunAsync(
-                    Path.Combine(Path.GetFullPath(state), "control.sock"),
-                    roots,
-                    passphrase,
-                    TimeProvider.System,
-                    cancel
-                );
-                Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
-                return 0;
+            case ({ } stateFolder, null, null):
+                var socket = Path.Combine(Path.GetFullPath(stateFolder), "control.sock");
+                var isNew = await HsmCertification.RunAsync(socket, roots, passphrase, TimeProvider.System, cancel);
+                Screen.Done(isNew ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
+                return;
             case (null, { } request, { } target):
                 var issued = roots.Certify(await SavedText.ReadPemFileAsync(request, cancel), passphrase, TimeProvider.System.GetUtcNow());
                 Directory.CreateDirectory(target);
                 PrivateFile.Write(Path.Combine(target, "owner.crt"), issued.Owner, PrivateFile.Everyone);
                 PrivateFile.Write(Path.Combine(target, "manufacturer.crt"), issued.Manufacturer, PrivateFile.Everyone);
                 Screen.Done($"wrote owner.crt and manufacturer.crt to {target}");
-                return 0;
+                return;
             default:
-                throw new RefusalException("ceremony certify takes either --hsm STATE, or --request FILE with --out FOLDER.");
+                throw new RefusalException("ceremony certify takes either --hsm-dir STATE, or --csr FILE with --out FOLDER.");
         }
     }
 
-    private static Task<int> ChangePassphraseAsync(ParseResult parsed, CancellationToken cancel)
+    private static void ChangePassphrase(ParseResult parsed)
     {
         if (parsed.GetValue(Folder) is "" || parsed.GetValue(CustomerCa) is "")
         {
             throw new RefusalException("The name of a folder is empty.");
         }
 
-        var customer = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
-        var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customer);
+        var customerCa = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
+        var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customerCa);
         passphrase.RequireKeys();
-        var present = SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs");
-        byte[] next = [];
+        var oldForms = SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs");
+        byte[] newPassphrase = [];
         try
         {
-            next = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the identity CAs", confirm: true);
-            passphrase.Change(present, next, Screen.Progress);
+            newPassphrase = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the identity CAs", confirm: true);
+            passphrase.Change(oldForms, newPassphrase, Screen.Progress);
         }
         finally
         {
-            Array.ForEach([next, .. present], secret => CryptographicOperations.ZeroMemory(secret));
+            Array.ForEach([newPassphrase, .. oldForms], secret => CryptographicOperations.ZeroMemory(secret));
         }
 
-        if (customer is null)
+        if (customerCa is null)
         {
-            Screen.Note("If `init` has created your own CA, its key has the old passphrase too. Repeat this command with --ca FOLDER.");
+            Screen.Note("If `init` has created your own CA, its key has the old passphrase too. Repeat this command with --ca-folder FOLDER.");
         }
 
         Screen.Note("The old passphrase still opens earlier copies of these files. Replace your own copies.");
-        return Task.FromResult(0);
     }
 }

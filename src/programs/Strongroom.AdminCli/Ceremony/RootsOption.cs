@@ -21,7 +21,7 @@ internal static class RootsOption
     public static Option[] All => [Folder, PassphraseFile];
 
     public static Option<string?> CustomerCa { get; } =
-        new("--ca")
+        new("--ca-folder")
         {
             Description = "to renew the cluster's certificate: the folder of your CA. Its key has the passphrase of the identity CAs, or none",
             HelpName = "FOLDER",
@@ -39,12 +39,12 @@ internal static class RootsOption
             return null;
         }
 
-        if (new CeremonyRoots(folder).Exist)
+        if (!new CeremonyRoots(folder).Exist)
         {
-            return Path.GetFullPath(folder);
+            throw new RefusalException($"There are no identity CAs in {folder}.");
         }
 
-        throw new RefusalException($"There are no identity CAs in {folder}.");
+        return Path.GetFullPath(folder);
     }
 
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
@@ -94,18 +94,15 @@ internal static class RootsOption
     internal static string? Remembered(Layout layout, string? cluster)
     {
         var hsms = DeploymentFile.Read(layout).Hsms;
-        var own = hsms.Where(hsm => hsm.Cluster == cluster).Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
-        if (own is not null && new CeremonyRoots(own).Exist)
+        var ofCluster = FirstFolderOf(hsms.Where(hsm => hsm.Cluster == cluster));
+        if (ofCluster is not null && new CeremonyRoots(ofCluster).Exist)
         {
-            return own;
+            return ofCluster;
         }
 
-        if (new CeremonyRoots(layout.Ceremony).Exist)
-        {
-            return null;
-        }
+        return new CeremonyRoots(layout.Ceremony).Exist ? null : ofCluster ?? FirstFolderOf(hsms);
 
-        return own ?? hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
+        static string? FirstFolderOf(IEnumerable<HsmRecord> records) => records.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null);
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
@@ -15,13 +14,8 @@ namespace Strongroom.AdminCli.Certificates;
 /// <summary><c>strongroom certificate</c> lists the certificates of a deployment, and renews them before or after they expire.</summary>
 internal static class CertificateCommand
 {
-    private static readonly Option<string> Out = new("--out")
-    {
-        Description = "file to write",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<ulong> Replace = new("--replace")
+    private static readonly Option<string> Out = NewOption.Required("--out", "file to write", "FILE");
+    private static readonly Option<ulong> Replace = new("--replace-anchor")
     {
         Description = "reference of the trust anchor to replace, as `certificate list` shows it; if not given, the CA is added",
         HelpName = "NUMBER",
@@ -31,14 +25,15 @@ internal static class CertificateCommand
     public static Command Create()
     {
         Option[] common = [CommandLineOptions.Directory, ClusterCommand.Cluster];
-        var command = new Command("certificate", "List the certificates of a deployment, and renew them before or after they expire.")
-        {
-            CommandLineOptions.Command(
+        return ExampleHelp.Group(
+            "certificate",
+            "List the certificates of a deployment, and renew them before or after they expire.",
+            "strongroom certificate list",
+            DeploymentCommand.Create(
                 "list",
                 "List every certificate that the deployment depends on, and when it expires. For those that expire within 90 days, show how to renew them.",
                 "strongroom certificate list --json",
                 ListAsync,
-                CommandLineOptions.Directory,
                 CommandLineOptions.Json
             ),
             Jobs.RenewCertificatesCommand.Create(),
@@ -59,7 +54,7 @@ internal static class CertificateCommand
             CommandLineOptions.Command(
                 "renew-client-ca",
                 "Replace or add a CA for client certificates (mTLS), even if no client can connect. Needs an admin, or the cluster's quorum of admins.",
-                "strongroom certificate renew-client-ca --trust-anchor clients.crt --replace 1 --as admin",
+                "strongroom certificate renew-client-ca --trust-anchor clients.crt --replace-anchor 1 --as admin",
                 RenewClientAuthorityAsync,
                 [.. common, ClusterCommand.TrustAnchor, Replace, .. CommandApprovals.Options]
             ),
@@ -74,7 +69,7 @@ internal static class CertificateCommand
                 "renew-roots",
                 "Extend the two identity CAs by 20 years from today. Their keys stay the same.",
                 "strongroom certificate renew-roots --ceremony /media/vault/roots",
-                RenewRootsAsync,
+                RenewRoots,
                 [.. common, .. RootsOption.All]
             ),
             CommandLineOptions.Command(
@@ -83,56 +78,53 @@ internal static class CertificateCommand
                 "strongroom certificate renew-etcd",
                 RenewEtcdAsync,
                 common
-            ),
-        };
-        return ExampleHelp.Add(command, "strongroom certificate list");
+            )
+        );
     }
 
     /// <summary>Prints a warning for each certificate that needs attention, and how to renew it.</summary>
     public static void Warn(Layout layout, IEnumerable<DatedCertificate> certificates) =>
         Status.FindingText.Show(CertificateRules.Find(layout, certificates, DateTimeOffset.UtcNow), Screen.Warning);
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var now = DateTimeOffset.UtcNow;
         var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
         var certificates = await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel);
-        var isJson = parsed.GetValue(CommandLineOptions.Json);
-        Results.Print(
-            parsed,
-            ["certificate", "of", "expires", "days left", .. isJson ? ["source", "renewal"] : Array.Empty<string>()],
-            [
-                .. certificates.Select(one =>
-                    (Cell[])[one.Kind.Name, one.Of, .. End(one), .. isJson ? [one.Source, one.Renewal(layout, now)] : Array.Empty<Cell>()]
-                ),
-            ]
-        );
-        if (!isJson)
+        string[] headings = ["certificate", "of", "expires", "days left"];
+        if (parsed.WantsJson())
         {
-            Warn(layout, certificates);
+            Results.Print(parsed, [.. headings, "source", "renewal"], certificates, JsonRowOf);
+            return;
         }
 
-        return 0;
+        Screen.Table(headings, certificates, RowOf);
+        Warn(layout, certificates);
 
-        Cell[] End(DatedCertificate one)
+        Cell[] JsonRowOf(DatedCertificate certificate) => [.. RowOf(certificate), certificate.Source, certificate.Renewal(layout, now)];
+
+        Cell[] RowOf(DatedCertificate certificate)
         {
-            if (one.Expires is not { } end)
+            if (certificate.Expires is not { } end)
             {
-                return ["unknown", "unknown"];
+                return [certificate.Kind.Name, certificate.Of, "unknown", "unknown"];
             }
 
             var days = (long)Math.Floor((end - now).TotalDays);
-            return [Cell.Time(end), new($"{days}", one.NeedsAttention(now) ? Tone.Bad : Tone.Good, JsonValue.Create(days))];
+            var tone = certificate.NeedsAttention(now) ? Tone.Bad : Tone.Good;
+            return [certificate.Kind.Name, certificate.Of, Cell.Time(end), new($"{days}", tone, JsonValue.Create(days))];
         }
     }
 
-    private static async Task<int> RequestAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RequestAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var cluster = Find(parsed);
+        var cluster = parsed.FindCluster();
         var file = parsed.GetValue(Out)!;
-        PrivateFile.Write(Path.GetFullPath(file), await new ClusterRenewal(layout, cluster).RequestAsync(cancel), PrivateFile.Everyone);
+        var path = Path.GetFullPath(file);
+        var request = await new ClusterRenewal(layout, cluster).RequestAsync(cancel);
+        PrivateFile.Write(path, request, PrivateFile.Everyone);
         Screen.Done($"wrote {file}");
         Screen.Line("Next, have your CA sign it, and install the certificate. With openssl, the first command extends the CA itself, with the same key:");
         Screen.Command("openssl x509 -in customerCA.crt -key customerCA.key -days 3652 -out renewedCA.crt");
@@ -140,10 +132,9 @@ internal static class CertificateCommand
         Screen.Command(
             OwnCommand.In(layout, "certificate renew-cluster", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "renewedCA.crt")
         );
-        return 0;
     }
 
-    private static Task<int> RenewClusterAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task RenewClusterAsync(ParseResult parsed, CancellationToken cancel)
     {
         var certificate = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.SignedCert)!);
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
@@ -162,7 +153,7 @@ internal static class CertificateCommand
         );
     }
 
-    private static Task<int> RenewClientAuthorityAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task RenewClientAuthorityAsync(ParseResult parsed, CancellationToken cancel)
     {
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
         return AsAdminsAsync(
@@ -174,79 +165,49 @@ internal static class CertificateCommand
         );
     }
 
-    private static async Task<int> RenewHsmsAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RenewHsmsAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var named = parsed.GetValue(Hsm) is { } id ? HsmId.Parse(id).Value : null;
+        var hsmId = parsed.GetValue(Hsm) is { } id ? HsmId.Parse(id).Value : null;
         var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(
-            parsed.GetValue(ClusterCommand.Cluster) ?? DeploymentFile.Read(layout).Hsms.FirstOrDefault(hsm => hsm.Hsm == named)?.Cluster
-        );
+        var clusterId = parsed.GetValue(ClusterCommand.Cluster) ?? DeploymentFile.Read(layout).Hsms.FirstOrDefault(hsm => hsm.Hsm == hsmId)?.Cluster;
+        var cluster = clusters.Find(clusterId);
         var renewal = new ClusterRenewal(layout, cluster);
-        var hsms = renewal.FindHsms(named);
+        var hsms = renewal.FindHsms(hsmId);
         var ceremony = RootsOption.Find(parsed, cluster.Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        try
+        using var clearedOnExit = new ClearedBytes(passphrase);
+        foreach (var hsm in hsms)
         {
-            foreach (var hsm in hsms)
-            {
-                await renewal.RenewIdentityAsync(hsm, new CeremonyRoots(ceremony), passphrase, DateTimeOffset.UtcNow, cancel);
-                Screen.Done($"{hsm.Hsm} has new hardware certificates");
-            }
-
-            return 0;
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
+            await renewal.RenewIdentityAsync(hsm, new CeremonyRoots(ceremony), passphrase, DateTimeOffset.UtcNow, cancel);
+            Screen.Done($"{hsm.Hsm} has new hardware certificates");
         }
     }
 
     // This also works on a machine without a deployment, such as the one that keeps the roots, or a new one before a restore.
-    private static Task<int> RenewRootsAsync(ParseResult parsed, CancellationToken cancel)
+    private static void RenewRoots(ParseResult parsed)
     {
         var layout = parsed.Layout();
-        var ceremony = RootsOption.Find(parsed, parsed.GetValue(ClusterCommand.Cluster) is null ? null : Find(parsed).Cluster);
+        var ceremony = RootsOption.Find(parsed, parsed.GetValue(ClusterCommand.Cluster) is null ? null : parsed.FindCluster().Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        try
+        using (new ClearedBytes(passphrase))
         {
             new CeremonyRoots(ceremony).Renew(passphrase, DateTimeOffset.UtcNow);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
         }
 
         Screen.Done($"the identity CAs in {ceremony} are renewed");
         Screen.Line("Next, on each machine with HSMs:");
-        Screen.Command(
-            OwnCommand.In(
-                layout,
-                "certificate renew-hsms",
-                [.. parsed.GetValue(ClusterCommand.Cluster) is { } id ? ["--cluster", id] : Array.Empty<string>(), "--ceremony", ceremony]
-            )
-        );
-        return Task.FromResult(0);
+        var clusterOption = RootOfTrustOptions.Pair(ClusterCommand.Cluster, parsed.GetValue(ClusterCommand.Cluster));
+        Screen.Command(OwnCommand.In(layout, "certificate renew-hsms", [.. clusterOption, "--ceremony", ceremony]));
     }
 
-    private static async Task<int> RenewEtcdAsync(ParseResult parsed, CancellationToken cancel)
-    {
-        await new ClusterRenewal(parsed.Layout(), Find(parsed)).RenewEtcdAsync(Screen.Progress, TimeProvider.System, cancel);
-        return 0;
-    }
+    private static Task RenewEtcdAsync(ParseResult parsed, CancellationToken cancel) =>
+        new ClusterRenewal(parsed.Layout(), parsed.FindCluster()).RenewEtcdAsync(Screen.Progress, TimeProvider.System, cancel);
 
-    private static async Task<int> AsAdminsAsync(
-        ParseResult parsed,
-        string purpose,
-        Func<ClusterRenewal, WireAdminWord[], Task> renew,
-        CancellationToken cancel
-    )
+    private static async Task AsAdminsAsync(ParseResult parsed, string purpose, Func<ClusterRenewal, WireAdminWord[], Task> renew, CancellationToken cancel)
     {
-        var renewal = new ClusterRenewal(parsed.Layout(), Find(parsed));
+        var renewal = new ClusterRenewal(parsed.Layout(), parsed.FindCluster());
         using var approvals = new CommandApprovals(parsed);
         await approvals.RunAsync(() => renew(renewal, approvals.AskAdmins(purpose)), cancel);
-        return 0;
     }
-
-    private static DeployedCluster Find(ParseResult parsed) => new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
 }

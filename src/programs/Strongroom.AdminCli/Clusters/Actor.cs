@@ -7,12 +7,7 @@ namespace Strongroom.AdminCli.Clusters;
 /// <summary>The admin with which a command logs in, if it needs no approvals.</summary>
 internal static class Actor
 {
-    private static readonly Option<string> Name = new("--as")
-    {
-        Description = "who does it",
-        HelpName = "USER",
-        DefaultValueFactory = _ => "admin",
-    };
+    private static readonly Option<string> Name = NewOption.WithDefault("--as", "who does it", "USER", "admin");
     private static readonly Option<string?> PasswordFile = new("--as-password-file")
     {
         Description = "file whose first line is the password of the acting user",
@@ -25,8 +20,8 @@ internal static class Actor
     /// <summary>Logs in as an admin to the cluster that the command line names.</summary>
     public static async Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var clusters = new ClusterControl(parsed.Layout());
-        return await LoginAsync(parsed, await clusters.ConnectAsync(clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel), cancel);
+        var client = await new ClusterControl(parsed.Layout()).ConnectAsync(parsed.FindCluster(), cancel);
+        return await LoginAsync(parsed, client, cancel);
     }
 
     /// <summary>Logs a client in as an admin, or as an auditor with that name.</summary>

@@ -10,7 +10,7 @@ internal static class AddressOption
 
     /// <summary>Returns the same option with another description.</summary>
     public static Option<IPAddress?> Of(string description, bool isRequired = false) =>
-        new("--address", "--listen")
+        new("--address")
         {
             Description = description,
             Required = isRequired,

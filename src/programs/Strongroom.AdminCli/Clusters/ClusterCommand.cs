@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.AdminCli.Users;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
@@ -14,24 +13,9 @@ internal static class ClusterCommand
     public static Option<string?> Cluster { get; } = new("--cluster") { Description = "cluster id; not needed if DIR has one cluster", HelpName = "CLUSTER" };
 
     private static readonly Option<string?> OutFile = new("--out") { Description = "file to write (default: standard output)", HelpName = "FILE" };
-    private static readonly Option<string> OutFolder = new("--out")
-    {
-        Description = "folder to write to",
-        HelpName = "FOLDER",
-        DefaultValueFactory = _ => ".",
-    };
-    public static readonly Option<string> SignedCert = new("--signed-cert")
-    {
-        Description = "the cluster's certificate, signed by your CA (PEM)",
-        HelpName = "FILE",
-        Required = true,
-    };
-    public static readonly Option<string> TrustAnchor = new("--trust-anchor")
-    {
-        Description = "your CA's certificates, issuing CA first (PEM)",
-        HelpName = "FILE",
-        Required = true,
-    };
+    private static readonly Option<string> OutFolder = NewOption.WithDefault("--out", "folder to write to", "FOLDER", ".");
+    public static readonly Option<string> SignedCert = NewOption.Required("--signed-cert", "the cluster's certificate, signed by your CA (PEM)", "FILE");
+    public static readonly Option<string> TrustAnchor = NewOption.Required("--trust-anchor", "your CA's certificates, issuing CA first (PEM)", "FILE");
     private static readonly Option<string?> CodeFile = new("--code-file") { Description = "file whose first line is the one-time code", HelpName = "FILE" };
     private static readonly Option<string?> PasswordFile = new("--password-file")
     {
@@ -39,75 +23,73 @@ internal static class ClusterCommand
         HelpName = "FILE",
     };
 
-    public static Command Create()
-    {
-        var describe = CommandLineOptions.Command(
-            "describe",
-            "Show the clusters of DIR and their HSMs.",
-            "strongroom cluster describe --json",
-            DescribeAsync,
-            CommandLineOptions.Directory,
-            Cluster,
-            CommandLineOptions.Json
-        );
-        describe.Aliases.Add("list");
-        var command = new Command("cluster", "Create, initialize and activate a cluster.")
-        {
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "cluster",
+            "Create, initialize and activate a cluster.",
+            "strongroom cluster list --json",
             CreateClusterCommand.Create(),
-            CommandLineOptions.Command(
+            ExampleHelp.Group(
                 "csr",
-                "Print the cluster's certificate request, which your CA signs.",
-                "strongroom cluster csr --out cluster.csr",
-                CsrAsync,
-                CommandLineOptions.Directory,
-                Cluster,
-                OutFile,
-                CommandLineOptions.Json
+                "Get the cluster's certificate request.",
+                DeploymentCommand.Create(
+                    "show",
+                    "Print the cluster's certificate request, which your CA signs.",
+                    "strongroom cluster csr show --out cluster.csr",
+                    CsrAsync,
+                    Cluster,
+                    OutFile,
+                    CommandLineOptions.Json
+                )
             ),
-            CommandLineOptions.Command(
-                "certificates",
-                "Write the cluster's request and the certificates that prove its hardware.",
-                "strongroom cluster certificates --out certificates",
-                CertificatesAsync,
-                CommandLineOptions.Directory,
-                Cluster,
-                OutFolder,
-                CommandLineOptions.Json
+            ExampleHelp.Group(
+                "certificate",
+                "Get the certificates that prove the cluster's hardware.",
+                DeploymentCommand.Create(
+                    "export",
+                    "Write the cluster's request and the certificates that prove its hardware.",
+                    "strongroom cluster certificate export --out certificates",
+                    CertificatesAsync,
+                    Cluster,
+                    OutFolder,
+                    CommandLineOptions.Json
+                )
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "initialize",
                 "Claim the cluster with a certificate signed by your CA.",
                 "strongroom cluster initialize --signed-cert cluster.crt --trust-anchor customerCA.crt",
                 InitializeAsync,
-                CommandLineOptions.Directory,
                 Cluster,
                 SignedCert,
                 TrustAnchor
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "activate",
                 "Set the first admin's password with the one-time code. The command asks for both. In scripts, pass files, or two lines on standard input: code, then password.",
                 "strongroom cluster activate --code-file activation-code",
                 ActivateAsync,
-                CommandLineOptions.Directory,
                 Cluster,
                 CodeFile,
                 PasswordFile
             ),
             DeleteClusterCommand.Create(),
-            describe,
-            RotateKeyCommand.Create(),
-        };
+            DeploymentCommand.Create(
+                "list",
+                "List the clusters of DIR and their HSMs.",
+                "strongroom cluster list --json",
+                DescribeAsync,
+                Cluster,
+                CommandLineOptions.Json
+            ),
+            RotateKeyCommand.Create()
+        );
 
-        return ExampleHelp.Add(command, "strongroom cluster describe --json");
-    }
-
-    private static async Task<int> CsrAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CsrAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(parsed.GetValue(Cluster));
-        var csr = (await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr;
+        var cluster = parsed.FindCluster();
+        var csr = (await new ClusterControl(layout).GetCertificatesAsync(cluster, cancel)).ClusterCsr;
         if (csr.Length == 0)
         {
             throw new RefusalException(
@@ -122,48 +104,36 @@ internal static class ClusterCommand
             PrivateFile.Write(Path.GetFullPath(file), csr, PrivateFile.Everyone);
         }
 
-        if (file is not null && !parsed.GetValue(CommandLineOptions.Json))
-        {
-            Screen.Done($"wrote {file}");
-            Screen.Line(
-                "Next, have your CA sign it (with openssl, if the CA is customerCA.crt and its key customerCA.key), and give the cluster the certificate:"
-            );
-            Screen.Command(
-                $"openssl x509 -req -days 3652 -in {ShellWord.Quote(file)} -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out cluster.crt"
-            );
-            Screen.Command(
-                OwnCommand.In(layout, "cluster initialize", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "customerCA.crt")
-            );
-        }
-        else
+        if (file is null || parsed.WantsJson())
         {
             Results.Print(parsed, "csr", csr.TrimEnd());
+            return;
         }
 
-        return 0;
+        Screen.Done($"wrote {file}");
+        Screen.Line("Next, have your CA sign it (with openssl, if the CA is customerCA.crt and its key customerCA.key), and give the cluster the certificate:");
+        Screen.Command($"openssl x509 -req -days 3652 -in {ShellWord.Quote(file)} -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out cluster.crt");
+        Screen.Command(
+            OwnCommand.In(layout, "cluster initialize", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "customerCA.crt")
+        );
     }
 
-    private static async Task<int> CertificatesAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CertificatesAsync(ParseResult parsed, CancellationToken cancel)
     {
         var clusters = new ClusterControl(parsed.Layout());
         var cluster = clusters.Find(parsed.GetValue(Cluster));
         var certificates = await clusters.GetCertificatesAsync(cluster, cancel);
         string[] paths = [.. ClusterFiles.Write(Path.GetFullPath(parsed.GetValue(OutFolder)!), cluster.Cluster, certificates)];
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize(paths, PrintedJson.Default.StringArray));
-            return 0;
+            Results.Print(paths, PrintedJson.Default.StringArray);
+            return;
         }
 
-        foreach (var path in paths)
-        {
-            Screen.Line(path);
-        }
-
-        return 0;
+        Array.ForEach(paths, Screen.Line);
     }
 
-    private static async Task<int> InitializeAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task InitializeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
@@ -172,10 +142,9 @@ internal static class ClusterCommand
         Screen.Done($"{cluster.Cluster} is initialised");
         Screen.Line("Next, with the activation code, set the first admin's password:");
         Screen.Command(OwnCommand.In(layout, "cluster activate", "--cluster", cluster.Cluster));
-        return 0;
     }
 
-    private static async Task<int> ActivateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ActivateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
@@ -185,59 +154,47 @@ internal static class ClusterCommand
         await clusters.ActivateAsync(cluster, code, password, cancel);
         Screen.Done($"{cluster.Cluster} is active; its admin is called admin");
         Screen.Line("Next, create a user for your applications, and give them the cluster's configuration:");
-        Screen.Command(OwnCommand.In(layout, "user create", "--cluster", cluster.Cluster, "--name", "app", "--role", "crypto-user"));
+        Screen.Command(OwnCommand.In(layout, "user create", "--cluster", cluster.Cluster, "app", "--role", "crypto-user"));
         await ShellHint.ShowAsync(layout, cluster, cancel);
-        Screen.Line(
-            "The cluster has only one admin. If the password is lost, nobody can manage users. Create a second admin: user create --name NAME --role admin"
-        );
-        return 0;
+        Screen.Line("The cluster has only one admin. If the password is lost, nobody can manage users. Create a second admin: user create NAME --role admin");
     }
 
-    private static async Task<int> DescribeAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DescribeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
-        DeployedCluster[] asked = parsed.GetValue(Cluster) is { } id ? [clusters.Find(id)] : DeploymentFile.Read(layout).Clusters;
-        var descriptions = await Task.WhenAll(asked.Select(cluster => clusters.DescribeAsync(cluster, cancel)));
-        if (parsed.GetValue(CommandLineOptions.Json))
+        DeployedCluster[] selected = parsed.GetValue(Cluster) is { } id ? [clusters.Find(id)] : DeploymentFile.Read(layout).Clusters;
+        var descriptions = await Task.WhenAll(selected.Select(cluster => clusters.DescribeAsync(cluster, cancel)));
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize(descriptions, PrintedJson.Default.ClusterDescriptionArray));
-            return 0;
+            Results.Print(descriptions, PrintedJson.Default.ClusterDescriptionArray);
+            return;
         }
 
-        Screen.Table(["cluster", "state", "mode", "created"], [.. descriptions.Select(Row)]);
+        Screen.Table(["cluster", "state", "mode", "created"], descriptions, Row);
         Screen.Line();
-        Screen.Table(
-            ["HSM", "cluster", "state", "address", "zone"],
-            [
-                .. descriptions.SelectMany(cluster =>
-                    cluster.Hsms.Select(hsm => new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State.ToText(), hsm.Address, hsm.Zone })
-                ),
-            ]
-        );
+        var hsmRows =
+            from cluster in descriptions
+            from hsm in cluster.Hsms
+            select new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State.ToText(), hsm.Address, hsm.Zone };
+        Screen.Table(["HSM", "cluster", "state", "address", "zone"], [.. hsmRows]);
         foreach (var hsm in descriptions.SelectMany(cluster => cluster.Hsms).Where(hsm => hsm.Cause.Length > 0))
         {
             Screen.Line($"{hsm.Hsm}: {hsm.Cause}");
         }
-
-        return 0;
     }
 
-    private static Cell[] Row(ClusterDescription cluster) =>
-        [
-            cluster.Cluster,
-            new Cell(
-                cluster.State.ToText(),
-                cluster.State switch
-                {
-                    CloudHsmState.Active => Tone.Good,
-                    CloudHsmState.Degraded => Tone.Bad,
-                    _ => Tone.Waiting,
-                }
-            ),
-            cluster.Mode,
-            cluster.Created.ToString("u", System.Globalization.CultureInfo.InvariantCulture),
-        ];
+    private static Cell[] Row(ClusterDescription cluster)
+    {
+        var tone = cluster.State switch
+        {
+            CloudHsmState.Active => Tone.Good,
+            CloudHsmState.Degraded => Tone.Bad,
+            _ => Tone.Waiting,
+        };
+        var created = cluster.Created.ToString("u", System.Globalization.CultureInfo.InvariantCulture);
+        return [cluster.Cluster, new Cell(cluster.State.ToText(), tone), cluster.Mode, created];
+    }
 
     public static string ReadPem(string file)
     {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
@@ -11,23 +10,19 @@ namespace Strongroom.AdminCli.Clusters;
 /// <summary><c>strongroom cluster create</c> creates a cluster and its first HSM, and shows the one-time activation code.</summary>
 internal static class CreateClusterCommand
 {
-    private static readonly Option<string> Mode = OneOf("--mode", "the cluster's mode, which can't be changed later", "NON_FIPS", "FIPS");
+    private static readonly Option<string> Mode = NewOption
+        .WithDefault("--mode", "the cluster's mode, which can't be changed later", "NON_FIPS|FIPS", "NON_FIPS")
+        .AcceptOnlyFromAmong("NON_FIPS", "FIPS");
     private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("file, which is only for development");
-    private static readonly Option<string> Zone = new("--zone")
-    {
-        Description = "availability zone of the HSM",
-        HelpName = "ZONE",
-        DefaultValueFactory = _ => "a",
-    };
+    private static readonly Option<string> Zone = NewOption.WithDefault("--zone", "availability zone of the HSM", "ZONE", "a");
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "create",
             "Create a cluster and its first HSM, certify the HSM, and show the one-time activation code. With --cluster, continue an interrupted creation.",
             "strongroom cluster create --root-of-trust passphrase --ceremony /media/vault/roots",
             RunAsync,
             [
-                CommandLineOptions.Directory,
                 ClusterCommand.Cluster,
                 Mode,
                 RootOfTrust,
@@ -40,7 +35,7 @@ internal static class CreateClusterCommand
             ]
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
@@ -49,7 +44,7 @@ internal static class CreateClusterCommand
         var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
         var etcd = StoreOption.Find(parsed);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var wanted = new NewHsm(
+        var firstHsm = new NewHsm(
             parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile,
             parsed.GetValue(Zone)!,
             ceremony,
@@ -60,32 +55,26 @@ internal static class CreateClusterCommand
             Options = NewHsmOptions.Given(parsed),
             Given = NewHsmOptions.ListTyped(parsed),
         };
-        var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
+        var commandToContinue = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var setup = new ClusterSetup(layout, new UnclaimedCluster(cluster, wanted, again, passphrase), provisioner, Screen.Progress, TimeProvider.System);
+        var setup = new ClusterSetup(
+            layout,
+            new UnclaimedCluster(cluster, firstHsm, commandToContinue, passphrase),
+            provisioner,
+            Screen.Progress,
+            TimeProvider.System
+        );
         await setup.RunAsync(cancel);
         var created = setup.Created!;
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize(created, PrintedJson.Default.CreatedCluster));
-            return 0;
+            Results.Print(created, PrintedJson.Default.CreatedCluster);
+            return;
         }
 
         Screen.Done($"{created.Cluster} is created in {created.Hsm}");
         Screen.Line($"Activation code, shown this once: {created.ActivationCode}");
         Screen.Line("Next, have your CA sign the cluster's request:");
-        Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", created.Cluster, "--out", "cluster.csr"));
-        return 0;
-    }
-
-    private static Option<string> OneOf(string name, string description, string usual, string other)
-    {
-        var option = new Option<string>(name)
-        {
-            Description = description,
-            HelpName = $"{usual}|{other}",
-            DefaultValueFactory = _ => usual,
-        };
-        return option.AcceptOnlyFromAmong(usual, other);
+        Screen.Command(OwnCommand.In(layout, "cluster csr show", "--cluster", created.Cluster, "--out", "cluster.csr"));
     }
 }

@@ -5,29 +5,33 @@ namespace Strongroom.AdminCli.Clusters;
 /// <summary><c>strongroom cluster delete</c> deletes a cluster's HSMs, store and audit logs. Its backups are kept.</summary>
 internal static class DeleteClusterCommand
 {
+    private static readonly Argument<string?> Cluster = new("CLUSTER")
+    {
+        Description = "cluster id; not needed if DIR has one cluster",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     private static readonly Option<bool> Yes = new("--yes") { Description = "delete without asking" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "delete",
             "Delete a cluster with its HSMs, users, keys and audit logs, after you have confirmed it. Its backups stay.",
-            "strongroom cluster delete --cluster cluster-abcdefghijk",
+            "strongroom cluster delete cluster-abcdefghijk",
             RunAsync,
-            CommandLineOptions.Directory,
-            ClusterCommand.Cluster,
+            Cluster,
             Yes
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var cluster = new ClusterControl(layout).Find(parsed.GetValue(Cluster));
         await new ConfirmedClusterDeletion(layout, Screen.Progress, TimeProvider.System).RunAsync(
             cluster,
             parsed.GetValue(Yes) ? null : () => Confirm(cluster),
             cancel
         );
-        return 0;
     }
 
     private static void Confirm(DeployedCluster cluster)

@@ -5,41 +5,26 @@ namespace Strongroom.AdminCli.Clusters;
 /// <summary><c>strongroom fips use</c> names this machine's FIPS provider.</summary>
 internal static class FipsCommand
 {
-    private const string Example = "strongroom fips use --fips-module /opt/fips/fips.so --fips-config /opt/fips/fipsmodule.cnf";
-
-    private static readonly Option<string> Module = new("--fips-module")
-    {
-        Description = "fips.so of OpenSSL",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Config = new("--fips-config")
-    {
-        Description = "the file that `openssl fipsinstall` wrote for it",
-        HelpName = "FILE",
-        Required = true,
-    };
+    private static readonly Option<string> Module = NewOption.Required("--fips-module", "fips.so of OpenSSL", "FILE");
+    private static readonly Option<string> Config = NewOption.Required("--fips-config", "the file that `openssl fipsinstall` wrote for it", "FILE");
     private static readonly Option<int?> Certificate = new("--fips-certificate") { Description = "number of its CMVP certificate", HelpName = "NUMBER" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("fips", "Choose this machine's FIPS provider.")
-            {
-                CommandLineOptions.Command(
-                    "use",
-                    "Try a FIPS provider, and name it for this machine's HSMs in FIPS mode. They use it from their next start. The servers restart with it. New clusters in FIPS mode then require a FIPS provider, also those of the CloudHSM API.",
-                    Example,
-                    UseAsync,
-                    CommandLineOptions.Directory,
-                    Module,
-                    Config,
-                    Certificate
-                ),
-            },
-            Example
+        ExampleHelp.Group(
+            "fips",
+            "Choose this machine's FIPS provider.",
+            DeploymentCommand.Create(
+                "use",
+                "Try a FIPS provider, and name it for this machine's HSMs in FIPS mode. They use it from their next start. The servers restart with it. New clusters in FIPS mode then require a FIPS provider, also those of the CloudHSM API.",
+                "strongroom fips use --fips-module /opt/fips/fips.so --fips-config /opt/fips/fipsmodule.cnf",
+                UseAsync,
+                Module,
+                Config,
+                Certificate
+            )
         );
 
-    private static async Task<int> UseAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task UseAsync(ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(Module) is not { Length: > 0 } module || parsed.GetValue(Config) is not { Length: > 0 } config)
         {
@@ -52,10 +37,7 @@ internal static class FipsCommand
             throw new RefusalException("--fips-certificate is a number from 1 to 99999.");
         }
 
-        await new FipsChoice(parsed.Layout(), Screen.Progress, TimeProvider.System).RunAsync(
-            new(Path.GetFullPath(module), Path.GetFullPath(config), certificate),
-            cancel
-        );
-        return 0;
+        var choice = new FipsChoice(parsed.Layout(), Screen.Progress, TimeProvider.System);
+        await choice.RunAsync(new(Path.GetFullPath(module), Path.GetFullPath(config), certificate), cancel);
     }
 }

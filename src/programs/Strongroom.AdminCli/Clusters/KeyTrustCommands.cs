@@ -10,37 +10,27 @@ internal static class KeyTrustCommands
 {
     private static readonly Argument<string> Key = new("KEY") { Description = "label or reference (0x…) of a secret or public key" };
 
-    public static Command Create()
-    {
-        Command[] commands =
-        [
-            Define(
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "key",
+            "Decide which keys of a cluster are trusted. For all else about keys, see cloudhsm-cli.",
+            CommandLineOptions.Command(
                 "trust",
                 "Let a key wrap sensitive keys under the setting wrap-with-trusted. Approvers see its owner, users and fingerprint.",
-                isTrusted: true
+                "strongroom key trust escrow --as alice",
+                (parsed, cancel) => MarkAsync(parsed, isTrusted: true, cancel),
+                [.. CommandApprovals.LoginOptions, Key]
             ),
-            Define("distrust", "Remove a key's mark as trusted. Its owner may then be able to decrypt the keys that it has wrapped.", isTrusted: false),
-        ];
-        return ExampleHelp.Add(
-            new Command("key", "Decide which keys of a cluster are trusted. For all else about keys, see cloudhsm-cli.") { commands[0], commands[1] },
-            "strongroom key trust escrow --as alice"
+            CommandLineOptions.Command(
+                "distrust",
+                "Remove a key's mark as trusted. Its owner may then be able to decrypt the keys that it has wrapped.",
+                "strongroom key distrust escrow --as alice",
+                (parsed, cancel) => MarkAsync(parsed, isTrusted: false, cancel),
+                [.. CommandApprovals.LoginOptions, Key]
+            )
         );
-    }
 
-    private static Command Define(string name, string purpose, bool isTrusted)
-    {
-        var command = CommandLineOptions.Command(
-            name,
-            purpose,
-            $"strongroom key {name} escrow --as alice",
-            (parsed, cancel) => MarkAsync(parsed, isTrusted, cancel),
-            CommandApprovals.LoginOptions
-        );
-        command.Add(Key);
-        return command;
-    }
-
-    private static async Task<int> MarkAsync(ParseResult parsed, bool isTrusted, CancellationToken cancel)
+    private static async Task MarkAsync(ParseResult parsed, bool isTrusted, CancellationToken cancel)
     {
         var name = parsed.GetValue(Key)!;
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
@@ -48,6 +38,5 @@ internal static class KeyTrustCommands
         var key = FilterText.TryNumber(name, out var reference) ? reference : await TrustedKeys.FindAsync(admin, name, cancel);
         await approvals.RunRequestedAsync(() => TrustedKeys.MarkAsync(admin, key, isTrusted, cancel), cancel);
         Screen.Done($"the key {ClusterKeyList.Reference(key)} is {(isTrusted ? "trusted" : "not trusted")}");
-        return 0;
     }
 }

@@ -7,7 +7,7 @@ internal static class RootOfTrustOptions
 {
     private static readonly Option<string?> ShareSet = new("--share-set")
     {
-        Description = "for shares, tpm2, pkcs11 and kms: the folder that `ceremony shares` wrote, or its share-set.json; if not given, the set that is in use",
+        Description = "for shares, tpm2, pkcs11 and kms: the folder that `shares create` wrote, or its share-set.json; if not given, the set that is in use",
         HelpName = "FOLDER",
     };
     private static readonly Option<string?> Tpm = new("--tpm")

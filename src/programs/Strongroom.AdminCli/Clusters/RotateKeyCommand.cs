@@ -22,7 +22,7 @@ internal static class RotateKeyCommand
             [.. CommandApprovals.LoginOptions, RotationInterval.Every, EndLogins]
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var isSchedule = RotationInterval.TryRead(parsed, out var days);
         if (isSchedule && parsed.GetValue(EndLogins))
@@ -30,7 +30,7 @@ internal static class RotateKeyCommand
             throw new RefusalException("--end-logins can't be used with --every: scheduled rotations log nobody out.");
         }
 
-        var cluster = new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var cluster = parsed.FindCluster();
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var rotation = new ClusterKeyRotation(
@@ -45,6 +45,5 @@ internal static class RotateKeyCommand
             EndsLogins = parsed.GetValue(EndLogins),
         };
         await (isSchedule ? rotation.ScheduleAsync(days, cancel) : rotation.RunAsync(cancel));
-        return 0;
     }
 }

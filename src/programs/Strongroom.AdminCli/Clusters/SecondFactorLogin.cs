@@ -11,15 +11,12 @@ internal static class SecondFactorLogin
     private const string DefaultFile = "login.token";
 
     public static Option<string?> Token { get; } =
-        new("--token")
+        new("--token-file")
         {
             Description = "if the acting user has a second factor: the token file to write. The command continues when it is signed",
             HelpName = "FILE",
         };
 
-    /// <summary>Asks the user to sign a challenge.</summary>
-    /// <param name="user">The user who signs.</param>
-    /// <param name="challenge">The bytes to sign.</param>
     public static async Task<ReadOnlyMemory<byte>> SignAsync(ParseResult parsed, string user, ReadOnlyMemory<byte> challenge, CancellationToken cancel)
     {
         if (parsed.GetValue(Token) is not { } file)

@@ -10,20 +10,19 @@ namespace Strongroom.AdminCli.Clusters;
 /// </summary>
 internal static class SetAddressCommand
 {
-    private static readonly Option<string?> Hsm = new("--hsm")
+    private static readonly Argument<string?> Hsm = new("HSM")
     {
         Description = "HSM id; not needed if the cluster has one HSM on this machine",
-        HelpName = "HSM",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<IPAddress?> Address = AddressOption.Of("the HSM's new IP address on this machine", isRequired: true);
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "set-address",
             "Change the address of an HSM of this machine. A running HSM is restarted. If it has a passphrase, strongroom-hsm asks for it. The clients of this machine and the CloudHSM API then use the new address. After an interruption, repeat the command.",
-            "strongroom hsm set-address --hsm hsm-abcdefghijk --address 192.0.2.10",
+            "strongroom hsm set-address hsm-abcdefghijk --address 192.0.2.10",
             RunAsync,
-            CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             Hsm,
             Address

@@ -25,30 +25,26 @@ internal static class SettingCommands
             "Change a setting on all HSMs.",
             "strongroom setting set wrap-with-trusted on --as alice",
             SetAsync,
-            CommandApprovals.LoginOptions
+            [.. CommandApprovals.LoginOptions, Name, Value]
         );
-        set.Add(Name);
-        set.Add(Value);
-        return ExampleHelp.Add(new Command("setting", "List and change the settings of a cluster.") { list, set }, "strongroom setting list --as alice");
+        return ExampleHelp.Group("setting", "List and change the settings of a cluster.", list, set);
     }
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var settings = await admin.ListSettingsAsync(cancel);
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Results.Print(new JsonObject(settings.Select(setting => KeyValuePair.Create(setting.Name, (JsonNode?)setting.Value))));
         }
         else
         {
-            Screen.Table(["setting", "value"], [.. settings.Select(setting => new Cell[] { setting.Name, setting.Value })]);
+            Screen.Table(["setting", "value"], settings, setting => [setting.Name, setting.Value]);
         }
-
-        return 0;
     }
 
-    private static async Task<int> SetAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task SetAsync(ParseResult parsed, CancellationToken cancel)
     {
         var wanted = new WireSetting(parsed.GetValue(Name)!, parsed.GetValue(Value)!);
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
@@ -59,6 +55,5 @@ internal static class SettingCommands
         }
 
         Screen.Done($"the setting {wanted.Name} is {wanted.Value}");
-        return 0;
     }
 }

@@ -26,15 +26,20 @@ internal static class StoreOption
             },
         }.AcceptOnlyFromAmong("sqlite", InEtcd);
 
-    private static readonly Option<string?> Endpoints = Of(
+    private static readonly Option<string?> Endpoints = OptionWithVariable(
         "--etcd-endpoints",
         "HOST:PORT of each member of etcd, separated by commas, the nearest one first",
         "HOST:PORT,…",
         "ETCDCTL_ENDPOINTS"
     );
-    private static readonly Option<string?> Ca = Of("--etcd-ca", "the CA of the members (PEM)", "FILE", "ETCDCTL_CACERT");
-    private static readonly Option<string?> Certificate = Of("--etcd-cert", "this machine's certificate for etcd (PEM)", "FILE", "ETCDCTL_CERT");
-    private static readonly Option<string?> Key = Of("--etcd-key", "the certificate's private key (PEM)", "FILE", "ETCDCTL_KEY");
+    private static readonly Option<string?> Ca = OptionWithVariable("--etcd-ca", "the CA of the members (PEM)", "FILE", "ETCDCTL_CACERT");
+    private static readonly Option<string?> Certificate = OptionWithVariable(
+        "--etcd-cert",
+        "this machine's certificate for etcd (PEM)",
+        "FILE",
+        "ETCDCTL_CERT"
+    );
+    private static readonly Option<string?> Key = OptionWithVariable("--etcd-key", "the certificate's private key (PEM)", "FILE", "ETCDCTL_KEY");
 
     /// <summary>The options that name an etcd.</summary>
     public static Option[] Etcd => [Endpoints, Ca, Certificate, Key];
@@ -44,7 +49,7 @@ internal static class StoreOption
     private static string? FromEnvironment => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } store ? store : null;
 
     /// <summary>Whether the option or its variable names a store.</summary>
-    public static bool IsChosen(ParseResult parsed) => parsed.GetResult(Store) is { Implicit: false } || FromEnvironment is not null;
+    public static bool IsChosen(ParseResult parsed) => parsed.IsGiven(Store) || FromEnvironment is not null;
 
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
@@ -52,14 +57,15 @@ internal static class StoreOption
     /// <param name="earlier">The name from an earlier run with such an etcd. It is the default, and --machine then needs no --store.</param>
     public static string? FindMachine(ParseResult parsed, string? earlier)
     {
-        var typed = parsed.GetValue(Machines.MachineOptions.Name);
-        var continues = earlier is not null && typed is not null && !IsChosen(parsed);
-        if ((IsEtcd(parsed) || continues) && parsed.GetValue(Endpoints) is null or "" && !Etcd.Any(option => parsed.GetResult(option) is { Implicit: false }))
+        var typedName = parsed.GetValue(Machines.MachineOptions.Name);
+        var continuesEarlierRun = earlier is not null && typedName is not null && !IsChosen(parsed);
+        var namesEtcd = parsed.GetValue(Endpoints) is not (null or "") || Etcd.Any(parsed.IsGiven);
+        if ((IsEtcd(parsed) || continuesEarlierRun) && !namesEtcd)
         {
-            return typed is null && earlier is not null ? earlier : Machines.MachineOptions.NameOf(parsed);
+            return typedName ?? earlier ?? Machines.MachineOptions.NameOf(parsed);
         }
 
-        if (typed is not null)
+        if (typedName is not null)
         {
             throw new RefusalException(
                 "--machine is for an etcd that Strongroom runs.",
@@ -78,7 +84,7 @@ internal static class StoreOption
             return FindEtcd(parsed);
         }
 
-        if (Etcd.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+        if (Etcd.FirstOrDefault(parsed.IsGiven) is { } given)
         {
             throw new RefusalException($"{given.Name} is for a cluster whose records are in etcd.", "Add --store etcd, or leave it out.");
         }
@@ -88,7 +94,7 @@ internal static class StoreOption
 
     /// <summary>Returns the etcd that the options name, for commands that support only etcd.</summary>
     public static EtcdAccess FindEtcd(ParseResult parsed) =>
-        new(EtcdAccess.ParseEndpoints(Required(parsed, Endpoints)), FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
+        new(EtcdAccess.ParseEndpoints(RequireValue(parsed, Endpoints)), RequireFile(parsed, Ca), RequireFile(parsed, Certificate), RequireFile(parsed, Key));
 
     /// <summary>Returns the options for the store that were typed, for a command that continues in any working directory.</summary>
     public static IEnumerable<string> ArgumentsToResume(ParseResult parsed)
@@ -104,9 +110,9 @@ internal static class StoreOption
         }
     }
 
-    private static string FileOf(ParseResult parsed, Option<string?> option)
+    private static string RequireFile(ParseResult parsed, Option<string?> option)
     {
-        var file = Path.GetFullPath(Required(parsed, option));
+        var file = Path.GetFullPath(RequireValue(parsed, option));
         return File.Exists(file)
             ? file
             : throw new RefusalException(
@@ -115,7 +121,7 @@ internal static class StoreOption
             );
     }
 
-    private static string Required(ParseResult parsed, Option<string?> option) =>
+    private static string RequireValue(ParseResult parsed, Option<string?> option) =>
         parsed.GetValue(option) is { Length: > 0 } value
             ? value
             : throw new RefusalException(
@@ -123,7 +129,7 @@ internal static class StoreOption
                 "docs/operate/etcd.md shows how to set up etcd with everything that this command needs."
             );
 
-    private static Option<string?> Of(string name, string description, string value, string variable) =>
+    private static Option<string?> OptionWithVariable(string name, string description, string value, string variable) =>
         new(name)
         {
             Description = $"{description}; ${variable} if not given",

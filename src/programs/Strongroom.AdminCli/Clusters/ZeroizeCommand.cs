@@ -10,35 +10,29 @@ namespace Strongroom.AdminCli.Clusters;
 /// </summary>
 internal static class ZeroizeCommand
 {
-    private static readonly Option<string> Hsm = new("--hsm")
-    {
-        Description = "HSM id",
-        HelpName = "HSM",
-        Required = true,
-    };
+    private static readonly Argument<string> Hsm = new("HSM") { Description = "HSM id" };
     private static readonly Option<string?> Reason = new("--reason") { Description = "a few words for the logs", HelpName = "TEXT" };
     private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "zeroize",
-            "Destroy an HSM's root key at once, also if the HSM is sealed, stopped or the last one of its cluster. This is for emergencies. To retire an HSM, use `hsm remove`.",
-            "strongroom hsm zeroize --hsm hsm-abcdefghijk",
+            "Destroy an HSM's root key at once, also if the HSM is sealed, stopped or the last one of its cluster. This is for emergencies. To retire an HSM, use `hsm delete`.",
+            "strongroom hsm zeroize hsm-abcdefghijk",
             RunAsync,
-            CommandLineOptions.Directory,
             Hsm,
             Reason,
             Yes
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var id = HsmId.Parse(parsed.GetValue(Hsm)!);
-        var all = DeploymentFile.Read(layout).Hsms;
-        var hsm = all.FirstOrDefault(known => known.Hsm == id.Value)
+        var hsms = DeploymentFile.Read(layout).Hsms;
+        var hsm = hsms.FirstOrDefault(candidate => candidate.Hsm == id.Value)
             ?? throw new RefusalException($"{layout.Root} has no HSM {id}. Nothing was zeroized.", OwnCommand.In(layout, "status"));
-        var isLastHere = all.Count(other => other.Cluster == hsm.Cluster) == 1;
+        var isLastHere = hsms.Count(other => other.Cluster == hsm.Cluster) == 1;
         var loss = isLastHere ? $" Unless {hsm.Cluster} has HSMs on other machines, only a backup brings its keys back." : "";
         var warning = $"This destroys the keys of {id} for good.{loss}{await DescribeKmsLossAsync(layout, hsm, cancel)}";
         if (parsed.GetValue(Yes))
@@ -63,8 +57,7 @@ internal static class ZeroizeCommand
 
         var place = isLastHere ? ". Run this on one of their machines, with that machine's --dir" : "";
         Screen.Line($"Backups were not touched. If the cluster has other HSMs, remove this one from it{place}:");
-        Screen.Command(OwnCommand.In(layout, "hsm remove", "--cluster", hsm.Cluster, "--hsm", id.Value));
-        return 0;
+        Screen.Command(OwnCommand.In(layout, "hsm delete", "--cluster", hsm.Cluster, id.Value));
     }
 
     // No fault of another process or file may prevent a zeroization, or delay it for long.
@@ -77,7 +70,8 @@ internal static class ZeroizeCommand
             return " It is not known whether another HSM has the KMS's keys.";
         }
 
-        return await asking is [_, ..] lacking
+        var lacking = await asking;
+        return lacking is [_, ..]
             ? $" The KMS's domain keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
             : "";
     }

@@ -46,7 +46,7 @@ internal static class DevCommand
         $"the crypto user of the HSM; its admin has the same password (default: {DevelopmentRecord.Default.Pin})"
     );
 
-    private static readonly Option<string?> Label = Text("--label", "TEXT", "the label of the PKCS#11 token (default: hsm1)");
+    private static readonly Option<string?> Label = Text("--token-label", "TEXT", "the label of the PKCS#11 token (default: hsm1)");
     private static readonly Option<string?> Endpoints = Text(
         "--endpoints",
         "all|own|kms",
@@ -60,9 +60,8 @@ internal static class DevCommand
         Description = "after --: run this with the variables for AWS clients and PKCS#11, then end with its exit code",
     };
 
-    public static Command Create()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command Create() =>
+        CommandLineOptions.Command(
             "dev",
             "Run a KMS and an HSM for tests, until Ctrl-C. Its port serves HTTP and HTTPS, and every unknown access key is the admin. Each option with a value has a variable, such as STRONGROOM_DEV_PORT.",
             "strongroom dev -- pytest",
@@ -76,15 +75,13 @@ internal static class DevCommand
             Region,
             Pin,
             Label,
-            Endpoints
+            Endpoints,
+            Words
         );
-        command.Add(Words);
-        return command;
-    }
 
     private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value };
 
-    // Some options also take the variable of local-kms.
+    // Some options also take the variable of local-kms, or that of their earlier name.
     private static string? Value(this ParseResult parsed, Option<string?> option, params string[] variables)
     {
         var given = parsed.GetValue(option);
@@ -93,23 +90,24 @@ internal static class DevCommand
             throw new RefusalException($"{option.Name} is empty.");
         }
 
-        return given ?? variables.Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant()).Select(Variable).FirstOrDefault(value => value is not null);
+        var ownVariable = "STRONGROOM_DEV_" + option.Name[2..].Replace('-', '_').ToUpperInvariant();
+        return given ?? variables.Prepend(ownVariable).Select(Variable).FirstOrDefault(value => value is not null);
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     // The folder of local-kms may contain its database.
-    private static DevelopmentFolder OpenFolder(ParseResult parsed) =>
+    internal static DevelopmentFolder OpenFolder(ParseResult parsed) =>
         DevelopmentFolder.Open(
             parsed.Value(Directory) ?? (Variable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null),
             parsed.GetValue(Reset),
-            usual =>
-                usual with
+            defaults =>
+                defaults with
                 {
-                    Account = parsed.Value(Account) ?? Variable("KMS_ACCOUNT_ID")?.PadLeft(usual.Account.Length, '0') ?? usual.Account,
-                    Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
-                    Pin = ChoosePin(parsed, usual),
-                    Label = parsed.Value(Label) ?? usual.Label,
+                    Account = parsed.Value(Account) ?? Variable("KMS_ACCOUNT_ID")?.PadLeft(defaults.Account.Length, '0') ?? defaults.Account,
+                    Region = parsed.Value(Region, "KMS_REGION") ?? defaults.Region,
+                    Pin = ChoosePin(parsed, defaults),
+                    Label = parsed.Value(Label, "STRONGROOM_DEV_LABEL") ?? defaults.Label,
                     SetsOnlyKmsEndpoint = parsed.Value(Endpoints) == "kms",
                     SetsOnlyOwnEndpoints = parsed.Value(Endpoints) switch
                     {
@@ -123,8 +121,9 @@ internal static class DevCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var words = parsed.GetValue(Words) ?? [];
-        var afterDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Count() - 1;
-        if (afterDashes == 0 || words.Length > Math.Max(0, afterDashes))
+        var wordsAfterDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Count() - 1;
+        var hasStrayWords = words.Length > Math.Max(0, wordsAfterDashes); // The count is -1 if there is no --.
+        if (wordsAfterDashes == 0 || hasStrayWords)
         {
             throw new RefusalException(
                 words is [var unknown, ..] ? $"unknown option or word {unknown}" : "no command follows --",
@@ -161,8 +160,8 @@ internal static class DevCommand
     {
         var wasInterrupted = false;
 
-        using CancellationTokenSource signalled = new();
-        using CancellationTokenSource stop = new();
+        using CancellationTokenSource stopCommand = new();
+        using CancellationTokenSource stopServers = new();
         Task<int>? command = null;
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
@@ -175,15 +174,15 @@ internal static class DevCommand
 
         try
         {
-            await new DevelopmentServer(folder, seed).RunAsync(address, ports, OnReady, stop.Token);
+            await new DevelopmentServer(folder, seed).RunAsync(address, ports, OnReady, stopServers.Token);
         }
-        catch (Exception) when (stop.IsCancellationRequested)
+        catch (Exception) when (stopServers.IsCancellationRequested)
         {
             // A signal can interrupt any step of the start.
         }
         finally
         {
-            await signalled.CancelAsync();
+            await stopCommand.CancelAsync();
             await (command ?? Task.CompletedTask);
         }
 
@@ -193,13 +192,13 @@ internal static class DevCommand
 
         void OnReady(IPEndPoint local)
         {
-            var values = DevelopmentRecord.Read(folder.Layout);
-            var reach = IPAddress.IsLoopback(address) ? "" : ", open to the network";
+            var settings = DevelopmentRecord.Read(folder.Layout);
+            var exposure = IPAddress.IsLoopback(address) ? "" : ", open to the network";
             (words.Length > 0 ? Console.Error : Console.Out).WriteLine(
-                $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{reach} (account {values.Account}, {values.Region}). Variables: {folder.Layout.EnvironmentFile}"
+                $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{exposure} (account {settings.Account}, {settings.Region}). Variables: {folder.Layout.EnvironmentFile}"
             );
-            command = words.Length > 0 ? UserCommand.RunAsync(folder.Layout, words, signalled.Token) : null;
-            _ = command?.ContinueWith(_ => stop.Cancel(), TaskScheduler.Default);
+            command = words.Length > 0 ? UserCommand.RunAsync(folder.Layout, words, stopCommand.Token) : null;
+            _ = command?.ContinueWith(_ => stopServers.Cancel(), TaskScheduler.Default);
         }
 
         // A terminal sends Ctrl-C to the command too. The servers continue until the command has cleaned up.
@@ -209,27 +208,22 @@ internal static class DevCommand
             wasInterrupted |= context.Signal == PosixSignal.SIGINT;
             if (command is null || context.Signal != PosixSignal.SIGINT || !TerminalSession.IsInForeground)
             {
-                (command is null ? stop : signalled).Cancel();
+                (command is null ? stopServers : stopCommand).Cancel();
             }
         }
     }
 
-    private static string ChoosePin(ParseResult parsed, DevelopmentRecord usual)
+    private static string ChoosePin(ParseResult parsed, DevelopmentRecord defaults)
     {
         if (parsed.Value(Pin) is not { } pin)
         {
-            return usual.Pin;
+            return defaults.Pin;
         }
 
-        if (pin.Contains(':', StringComparison.Ordinal))
-        {
-            return pin;
-        }
-
-        return $"{Files.DevelopmentCluster.User}:{pin}";
+        return pin.Contains(':', StringComparison.Ordinal) ? pin : $"{Files.DevelopmentCluster.User}:{pin}";
     }
 
-    private static int[] ChoosePorts(string? named, bool runsCommand)
+    internal static int[] ChoosePorts(string? named, bool runsCommand)
     {
         if (named is null)
         {

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
@@ -22,21 +21,11 @@ namespace Strongroom.AdminCli.Hsms;
 /// </summary>
 internal static class HostCommand
 {
-    private static readonly Option<string> Cluster = new("--cluster")
-    {
-        Description = "the cluster that the new HSM will join",
-        HelpName = "CLUSTER",
-        Required = true,
-    };
+    private static readonly Option<string> Cluster = NewOption.Required("--cluster", "the cluster that the new HSM will join", "CLUSTER");
     private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id; a new HSM gets a random one by default", HelpName = "HSM" };
-    private static readonly Option<string> Application = FileOf("--application", "what `host enroll` wrote on the new machine");
-    private static readonly Option<string> Admission = FileOf("--admission", "what `host admit` wrote on a machine of the cluster");
-    private static readonly Option<string> Sha256 = new("--sha256")
-    {
-        Description = "SHA-256 of that file, as shown on the machine that wrote it",
-        HelpName = "HEX",
-        Required = true,
-    };
+    private static readonly Option<string> Application = NewOption.Required("--application", "what `hsm host enroll` wrote on the new machine", "FILE");
+    private static readonly Option<string> Admission = NewOption.Required("--admission", "what `hsm host admit` wrote on a machine of the cluster", "FILE");
+    private static readonly Option<string> Sha256 = NewOption.Required("--sha256", "SHA-256 of that file, as shown on the machine that wrote it", "HEX");
     private static readonly Option<bool> MachinesFips = new("--machine-fips-module")
     {
         Description = "use the FIPS provider that `strongroom fips use` has named",
@@ -47,20 +36,17 @@ internal static class HostCommand
     };
     private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
 
-    public static Command Create()
-    {
-        var command = new Command(
+    public static Command Create() =>
+        ExampleHelp.Group(
             "host",
-            "Offer machines to the CloudHSM API, and let an HSM leave. To add a machine, use `strongroom join`; with an etcd of your own, see docs/operate/etcd.md."
-        )
-        {
-            CommandLineOptions.Command(
+            "Add and remove HSMs on other machines with an etcd of your own (docs/operate/etcd.md), and offer machines to the CloudHSM API. Otherwise, use `strongroom join`.",
+            "strongroom hsm host leave hsm-abcdefghijk --out receipt",
+            DeploymentCommand.Create(
                 "enroll",
                 "On the new machine: create an HSM for a cluster that is stored in etcd, and write its request to join.",
                 "strongroom hsm host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
                 EnrollAsync,
                 [
-                    CommandLineOptions.Directory,
                     Cluster,
                     Hsm,
                     HsmMembersCommand.Zone,
@@ -73,64 +59,55 @@ internal static class HostCommand
                     Out,
                 ]
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "admit",
                 "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
                 "strongroom hsm host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
-                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. CommandApprovals.Options, MachineOptions.NoWait, Out]
+                [Application, Sha256, .. RootsOption.All, .. CommandApprovals.Options, MachineOptions.NoWait, Out]
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "join",
                 "On the new machine: give the HSM its admission. The HSM then starts serving.",
                 "strongroom hsm host join --admission hsm-abcdefghijk.admission --sha256 HEX",
                 JoinAsync,
-                CommandLineOptions.Directory,
                 Admission,
                 Sha256
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "leave",
-                "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm remove` on another machine of the cluster.",
-                "strongroom hsm host leave --hsm hsm-abcdefghijk --out receipt",
+                "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm delete` on another machine of the cluster.",
+                "strongroom hsm host leave hsm-abcdefghijk --out receipt",
                 LeaveAsync,
-                CommandLineOptions.Directory,
-                Hsm,
+                HsmMembersCommand.Hsm,
                 Out
             ),
             PoolCommands.Add(),
-            PoolCommands.Remove(),
-        };
-        foreach (var older in command.Subcommands.Where(one => one.Name is "enroll" or "admit" or "join"))
-        {
-            older.Hidden = true;
-        }
+            PoolCommands.Remove()
+        );
 
-        return ExampleHelp.Add(command, "strongroom hsm host leave --hsm hsm-abcdefghijk --out receipt");
-    }
-
-    private static async Task<int> EnrollAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnrollAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
-        var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
-        var usesMachines = parsed.GetValue(MachinesFips);
-        if (usesMachines && NewHsmOptions.Given(parsed).Contains("--fips-module"))
+        var clusterId = ClusterId.Parse(parsed.GetValue(Cluster)!);
+        var rootOfTrust = parsed.GetValue(HsmMembersCommand.RootOfTrust);
+        var usesMachineFips = parsed.GetValue(MachinesFips);
+        if (usesMachineFips && NewHsmOptions.Given(parsed).Contains("--fips-module"))
         {
             throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.");
         }
 
-        var ofMachine = usesMachines ? FipsFiles.OfMachine(layout) : null;
-        if (usesMachines && ofMachine is null)
+        var machineFips = usesMachineFips ? FipsFiles.OfMachine(layout) : null;
+        if (usesMachineFips && machineFips is null)
         {
             throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
         }
 
-        string[] options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []];
+        string[] options = [.. NewHsmOptions.Given(parsed), .. machineFips?.Options ?? []];
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         var (hsm, file, sha256) = await addition.EnrollAsync(
-            id,
-            root,
+            clusterId,
+            rootOfTrust,
             ReadOptions,
             parsed.GetValue(Out),
             cancel,
@@ -138,11 +115,10 @@ internal static class HostCommand
             parsed.GetValue(WithServers),
             NewHsmOptions.ListTyped(parsed)
         );
-        Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
+        Screen.Done($"{hsm.Hsm} runs and applies to {clusterId}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         string[] admin = parsed.GetValue(WithServers) ? [] : ["--as", "admin"];
-        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", ["--application", Path.GetFileName(file), "--sha256", sha256, .. admin]));
-        return 0;
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm host admit", ["--application", Path.GetFileName(file), "--sha256", sha256, .. admin]));
 
         NewHsm ReadOptions()
         {
@@ -151,7 +127,7 @@ internal static class HostCommand
                     "--address is missing: the IP address of this machine at which the cluster's applications reach the HSM.",
                     "`ip -brief address` shows those of this machine."
                 );
-            return new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
+            return new NewHsm(rootOfTrust, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(clusterId))
             {
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
                 Options = options,
@@ -159,29 +135,28 @@ internal static class HostCommand
         }
     }
 
-    private static async Task<int> AdmitAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task AdmitAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var application = HostAdmission.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
         var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
-        var sha256 = await (
-            application.KmsServer is null ? AdmitHsmAsync(parsed, application, file, cancel) : AdmitWithServersAsync(parsed, application, file, cancel)
-        );
+        var sha256 = application.KmsServer is null
+            ? await AdmitHsmAsync(parsed, application, file, cancel)
+            : await AdmitWithServersAsync(parsed, application, file, cancel);
         Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
         Screen.Line("Next, copy that file to the HSM's machine, and there:");
-        string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
+        string[] joinOptions = ["--admission", Path.GetFileName(file), "--sha256", sha256];
         Screen.Command(
-            application.Directory is { } there
-                ? string.Join(' ', ["strongroom", "host join", "--dir", ShellWord.Quote(there), .. given.Select(ShellWord.Quote)])
-                : OwnCommand.Elsewhere(layout.Root, "host join", given)
+            application.Directory is { } remoteDirectory
+                ? string.Join(' ', ["strongroom", "hsm host join", "--dir", ShellWord.Quote(remoteDirectory), .. joinOptions.Select(ShellWord.Quote)])
+                : OwnCommand.Elsewhere(layout.Root, "hsm host join", joinOptions)
         );
-        return 0;
     }
 
     private static async Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = application.Cluster };
-        var given = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
+        var given = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(parsed.IsGiven);
         if (given is not null && !approvals.AreChosen)
         {
             throw new RefusalException($"{given.Name} is not for a machine that joins with its servers.", "Leave it out. The admins use `strongroom approve`.");
@@ -207,14 +182,8 @@ internal static class HostCommand
         var cluster = new ClusterControl(parsed.Layout()).Find(application.Cluster);
         var ceremony = RootsOption.Find(parsed, cluster.Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        try
-        {
-            return RequestApproval.Certify(parsed.Layout(), cluster, application, new CeremonyRoots(ceremony), passphrase).Text;
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
-        }
+        using var clearedOnExit = new ClearedBytes(passphrase);
+        return RequestApproval.Certify(parsed.Layout(), cluster, application, new CeremonyRoots(ceremony), passphrase).Text;
     }
 
     private static async Task<string> AdmitHsmAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
@@ -228,6 +197,7 @@ internal static class HostCommand
         var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(application.Cluster).Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         using var approvals = new CommandApprovals(parsed) { ClusterId = application.Cluster };
+        using var clearedOnExit = new ClearedBytes(passphrase);
         try
         {
             var credentials = approvals.AskAdminsIfChosen($"to admit {application.Hsm}");
@@ -243,13 +213,9 @@ internal static class HostCommand
         {
             throw new RefusalException($"{application.Hsm} is not admitted: {refusal.Message}", "Repeat the command with --as admin.");
         }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
-        }
     }
 
-    private static async Task<int> JoinAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task JoinAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
@@ -260,35 +226,26 @@ internal static class HostCommand
         );
         Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
         await ShellHint.ShowAsync(layout, cluster, cancel);
-        return 0;
     }
 
-    private static async Task<int> LeaveAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task LeaveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
-        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
-            ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(candidate => candidate.Hsm == parsed.GetValue(HsmMembersCommand.Hsm))
+            ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(HsmMembersCommand.Hsm)}.", OwnCommand.In(layout, "status"));
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";
         if (!Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(file))))
         {
             throw new RefusalException($"The folder of {file} does not exist, so {hsm.Hsm} keeps its keys.", "Name another file with --out.");
         }
 
-        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout, TimeProvider.System).LeaveAsync(hsm, cancel)).Span);
+        var receipt = await new HsmMembership(layout, TimeProvider.System).LeaveAsync(hsm, cancel);
+        DurableFile.WriteOutput(Path.GetFullPath(file), receipt.Span);
         Screen.Done($"{hsm.Hsm} has destroyed its keys: {file}");
         Screen.Line("Next, copy that file to another machine of the cluster, and there:");
-        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", hsm.Hsm, "--receipt", Path.GetFileName(file)));
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm delete", hsm.Hsm, "--receipt", Path.GetFileName(file)));
         Screen.Line("Then delete what is left here:");
-        Screen.Command(OwnCommand.In(layout, "cluster delete", "--cluster", hsm.Cluster));
-        return 0;
+        Screen.Command(OwnCommand.In(layout, "cluster delete", hsm.Cluster));
     }
-
-    private static Option<string> FileOf(string name, string description) =>
-        new(name)
-        {
-            Description = description,
-            HelpName = "FILE",
-            Required = true,
-        };
 }

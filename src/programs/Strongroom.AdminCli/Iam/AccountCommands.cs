@@ -1,64 +1,46 @@
-using System.Text.Json;
-
 namespace Strongroom.AdminCli.Iam;
 
 /// <summary><c>strongroom iam account</c> manages accounts. The users of an account can't see the resources of other accounts.</summary>
 internal static class AccountCommands
 {
-    private static readonly Option<string?> Number = new("--number")
+    private static readonly Argument<string?> Number = new("NUMBER")
     {
         Description = "12 digits. Use the number of your AWS account to keep its ARNs valid. Default: a random number",
-        HelpName = "NUMBER",
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("account", "Manage accounts. Each account has its own users and keys.")
-            {
-                CommandLineOptions.Command(
-                    "create",
-                    "Create an account and print its number.",
-                    "strongroom iam account create",
-                    CreateAsync,
-                    CommandLineOptions.Directory,
-                    Number,
-                    CommandLineOptions.Json
-                ),
-                CommandLineOptions.Command(
-                    "list",
-                    "List the accounts.",
-                    "strongroom iam account list",
-                    ListAsync,
-                    CommandLineOptions.Directory,
-                    CommandLineOptions.Json
-                ),
-            },
-            "strongroom iam account list"
+        ExampleHelp.Group(
+            "account",
+            "Manage accounts. Each account has its own users and keys.",
+            "strongroom iam account list",
+            DeploymentCommand.Create(
+                "create",
+                "Create an account and print its number.",
+                "strongroom iam account create",
+                CreateAsync,
+                Number,
+                CommandLineOptions.Json
+            ),
+            DeploymentCommand.Create("list", "List the accounts.", "strongroom iam account list", List, CommandLineOptions.Json)
         );
 
-    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var made = await IamCommand.RunAsync(parsed, "CreateAccount", cancel, ("AccountId", parsed.GetValue(Number)));
-        Results.Print(parsed, "account", made["AccountId"]);
-        return 0;
+        var account = await IamCommand.RunAsync(parsed, "CreateAccount", cancel, ("AccountId", parsed.GetValue(Number)));
+        Results.Print(parsed, "account", account["AccountId"]);
     }
 
-    private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static void List(ParseResult parsed)
     {
-        var identities = IamCommand.Open(parsed);
-        var record = identities.Read().Record;
-        if (parsed.GetValue(CommandLineOptions.Json))
+        var record = IamCommand.ReadRecord(parsed);
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize(record.Accounts, PrintedJson.Default.StringArray));
+            Results.Print(record.Accounts, PrintedJson.Default.StringArray);
         }
         else
         {
-            foreach (var account in record.Accounts)
-            {
-                Screen.Line(account);
-            }
+            Array.ForEach(record.Accounts, Screen.Line);
         }
-
-        return Task.FromResult(0);
     }
 }

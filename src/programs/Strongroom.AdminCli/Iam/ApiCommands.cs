@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.AdminCli.Iam;
@@ -6,41 +7,33 @@ namespace Strongroom.AdminCli.Iam;
 internal static class ApiCommands
 {
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("api", "Turn AWS's IAM API on or off, for Terraform and `aws iam`.")
-            {
-                CommandLineOptions.Command(
-                    "enable",
-                    "Serve the IAM API. Policies that allow all actions then also allow changes of permissions.",
-                    "strongroom iam api enable",
-                    EnableAsync,
-                    CommandLineOptions.Directory
-                ),
-                CommandLineOptions.Command(
-                    "disable",
-                    "Stop serving the IAM API. Users, roles and policies stay.",
-                    "strongroom iam api disable",
-                    DisableAsync,
-                    CommandLineOptions.Directory
-                ),
-                CommandLineOptions.Command(
-                    "show",
-                    "Show whether the IAM API is on, and whose policies allow changes through it.",
-                    "strongroom iam api show",
-                    Show,
-                    CommandLineOptions.Directory
-                ),
-            },
-            "strongroom iam api show"
+        ExampleHelp.Group(
+            "api",
+            "Turn AWS's IAM API on or off, for Terraform and `aws iam`.",
+            "strongroom iam api show",
+            DeploymentCommand.Create(
+                "enable",
+                "Serve the IAM API. Policies that allow all actions then also allow changes of permissions.",
+                "strongroom iam api enable",
+                EnableAsync
+            ),
+            DeploymentCommand.Create("disable", "Stop serving the IAM API. Users, roles and policies stay.", "strongroom iam api disable", DisableAsync),
+            DeploymentCommand.Create(
+                "show",
+                "Show whether the IAM API is on, and whose policies allow changes through it.",
+                "strongroom iam api show",
+                Show,
+                CommandLineOptions.Json
+            )
         );
 
-    private static async Task<int> EnableAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
         await IamCommand.RunAsync(parsed, "EnableIamApi", cancel);
-        return await Show(parsed, cancel);
+        Show(parsed);
     }
 
-    private static async Task<int> DisableAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DisableAsync(ParseResult parsed, CancellationToken cancel)
     {
         if (IsAlwaysOn(parsed))
         {
@@ -49,15 +42,22 @@ internal static class ApiCommands
 
         await IamCommand.RunAsync(parsed, "DisableIamApi", cancel);
         Screen.Done("the IAM API is off");
-        return 0;
     }
 
-    private static Task<int> Show(ParseResult parsed, CancellationToken cancel)
+    private static void Show(ParseResult parsed)
     {
-        var known = IamCommand.Open(parsed).Read();
-        Screen.Line($"The IAM API is {(known.Record.ServesApi || IsAlwaysOn(parsed) ? "on" : "off")}.");
-        Screen.Table(["has a policy that allows changes through it"], [.. Aws.Iam.IamWriters.Find(known.Record).Select(arn => new Cell[] { arn })]);
-        return Task.FromResult(0);
+        var record = IamCommand.ReadRecord(parsed);
+        var isOn = record.ServesApi || IsAlwaysOn(parsed);
+        var writers = Aws.Iam.IamWriters.Find(record);
+        if (parsed.WantsJson())
+        {
+            Results.Print(new JsonObject { ["enabled"] = isOn, ["writers"] = Cell.List(writers).Data });
+        }
+        else
+        {
+            Screen.Line($"The IAM API is {(isOn ? "on" : "off")}.");
+            Screen.Table(["has a policy that allows changes through it"], writers, arn => [arn]);
+        }
     }
 
     private static bool IsAlwaysOn(ParseResult parsed) => DeploymentFile.Read(parsed.Layout()).Hsms.Any(hsm => DevelopmentMode.IsOf(hsm.Cluster));

@@ -13,52 +13,40 @@ internal static class IamCommand
     public static Option<string?> Account { get; } =
         new("--account") { Description = "the account's number, 12 digits. Default: the first account", HelpName = "ACCOUNT" };
 
-    public static Option<string> User { get; } =
-        new Option<string>("--user")
-        {
-            Description = "the user's name",
-            HelpName = "USER",
-            Required = true,
-        }.WithOtherNames();
+    public static Option<string> User { get; } = NewOption.Required("--user", "the user's name", "USER");
 
-    public static Option<string> Path { get; } =
-        new("--path")
-        {
-            Description = "the path in the ARN, such as /service-role/",
-            HelpName = "PATH",
-            DefaultValueFactory = _ => "/",
-        };
+    public static Option<string> Path { get; } = NewOption.WithDefault("--path", "the path in the ARN, such as /service-role/", "PATH", "/");
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("iam", "Manage who may call AWS's APIs here: accounts, users, access keys, roles, groups, policies.")
-            {
-                AccountCommands.Create(),
-                IamUserCommands.Create(),
-                KeyCommands.Create(),
-                CommandLineOptions.Command(
-                    "end-sessions",
-                    "End all temporary credentials at all servers, and replace the key that protects them.",
-                    "strongroom iam end-sessions",
-                    EndSessionsAsync,
-                    CommandLineOptions.Directory
-                ),
-                RoleCommands.Create(),
-                GroupCommands.Create(),
-                PolicyCommands.Create(),
-                ProviderCommands.Create(),
-                ApiCommands.Create(),
-            },
-            "strongroom iam user list"
+        ExampleHelp.Group(
+            "iam",
+            "Manage who may call AWS's APIs here: accounts, users, access keys, roles, groups, policies.",
+            "strongroom iam user list",
+            AccountCommands.Create(),
+            IamUserCommands.Create(),
+            KeyCommands.Create(),
+            DeploymentCommand.Create(
+                "end-sessions",
+                "End all temporary credentials at all servers, and replace the key that protects them.",
+                "strongroom iam end-sessions",
+                EndSessions
+            ),
+            RoleCommands.Create(),
+            GroupCommands.Create(),
+            PolicyCommands.Create(),
+            ProviderCommands.Create(),
+            ApiCommands.Create()
         );
 
     /// <summary>Returns the deployment's accounts, users and roles, with the changes of all machines.</summary>
     public static IdentityStore Open(ParseResult parsed)
     {
-        var identities = IdentitiesOf(parsed.Layout());
+        var identities = RequireEndpoint(parsed.Layout()).Identities;
         identities.Records.ReadNewest();
         return identities;
     }
+
+    public static IdentityRecord ReadRecord(ParseResult parsed) => Open(parsed).Read().Record;
 
     /// <summary>Runs a row of <see cref="IdentityOperations"/> in the account that the options name, and returns its output.</summary>
     /// <param name="input">Members that are null are left out.</param>
@@ -76,16 +64,17 @@ internal static class IamCommand
         return output;
     }
 
-    /// <summary>Returns the member for the user that the options name.</summary>
-    public static (string, string?) UserName(ParseResult parsed) => ("UserName", parsed.GetValue(User));
+    /// <summary>Returns the user with this name in the account that the options name.</summary>
+    public static User FindUser(ParseResult parsed, string name)
+    {
+        var record = ReadRecord(parsed);
+        return record.Find(record.Account(parsed.GetValue(Account)), name);
+    }
 
-    /// <summary>Returns the user that the options name.</summary>
-    public static User Find(this IdentityRecord record, ParseResult parsed) => record.Find(record.Account(parsed.GetValue(Account)), parsed.GetValue(User)!);
+    public static EndpointFiles RequireEndpoint(Layout layout) =>
+        new EndpointFiles(layout) is { Exist: true } files ? files : throw EndpointFiles.Missing(layout);
 
-    private static IdentityStore IdentitiesOf(Layout layout) =>
-        new EndpointFiles(layout) is { Exist: true } files ? files.Identities : throw EndpointFiles.Missing(layout);
-
-    private static Task<int> EndSessionsAsync(ParseResult parsed, CancellationToken cancel)
+    private static void EndSessions(ParseResult parsed)
     {
         var identities = Open(parsed);
         identities.EndSessions();
@@ -98,7 +87,5 @@ internal static class IamCommand
         {
             Screen.Done("all sessions have ended");
         }
-
-        return Task.FromResult(0);
     }
 }

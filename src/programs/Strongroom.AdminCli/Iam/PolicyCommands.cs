@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 
@@ -7,18 +6,8 @@ namespace Strongroom.AdminCli.Iam;
 /// <summary><c>strongroom iam policy</c> manages what users, roles and groups may do, in AWS's policy language.</summary>
 internal static class PolicyCommands
 {
-    private static readonly Option<string> Name = new("--name")
-    {
-        Description = "the policy's name",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Document = new("--file")
-    {
-        Description = "the policy, JSON",
-        HelpName = "FILE",
-        Required = true,
-    };
+    private static readonly Argument<string> Name = new("NAME") { Description = "the policy's name" };
+    private static readonly Option<string> Document = NewOption.Required("--policy-file", "the policy, JSON", "FILE");
 
     /// <summary>
     /// One policy, as <c>--json</c> prints it. The document is the text that was given. User is empty if the policy belongs to a role or group.
@@ -26,114 +15,84 @@ internal static class PolicyCommands
     public sealed record PrintedPolicy(string Account, string User, string Name, string Document, string? Role = null, string? Group = null);
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("policy", "Manage policies. A user without a policy has no permissions.")
-            {
-                CommandLineOptions.Command(
-                    "put",
-                    "Give a user, role or group a policy. It replaces a policy with the same name.",
-                    "strongroom iam policy put --user app --name clusters --file policy.json",
-                    PutAsync,
-                    CommandLineOptions.Directory,
-                    IamCommand.Account,
-                    PolicyOwner.User,
-                    PolicyOwner.Role,
-                    PolicyOwner.Group,
-                    Name,
-                    Document
-                ),
-                CommandLineOptions.Command(
-                    "list",
-                    "List all policies. With --json, also show their documents.",
-                    "strongroom iam policy list --json",
-                    ListAsync,
-                    CommandLineOptions.Directory,
-                    CommandLineOptions.Json
-                ),
-                CommandLineOptions.Command(
-                    "delete",
-                    "Remove a policy from a user, role or group. To detach a managed policy, give its ARN as the name.",
-                    "strongroom iam policy delete --user app --name clusters",
-                    DeleteAsync,
-                    CommandLineOptions.Directory,
-                    IamCommand.Account,
-                    PolicyOwner.User,
-                    PolicyOwner.Role,
-                    PolicyOwner.Group,
-                    Name
-                ),
-            },
-            "strongroom iam policy list --json"
+        ExampleHelp.Group(
+            "policy",
+            "Manage policies. A user without a policy has no permissions.",
+            "strongroom iam policy list --json",
+            DeploymentCommand.Create(
+                "create",
+                "Give a user, role or group a policy. It replaces a policy with the same name.",
+                "strongroom iam policy create clusters --user app --policy-file policy.json",
+                PutAsync,
+                IamCommand.Account,
+                PolicyOwner.User,
+                PolicyOwner.Role,
+                PolicyOwner.Group,
+                Name,
+                Document
+            ),
+            DeploymentCommand.Create(
+                "list",
+                "List all policies. With --json, also show their documents.",
+                "strongroom iam policy list --json",
+                List,
+                CommandLineOptions.Json
+            ),
+            DeploymentCommand.Create(
+                "delete",
+                "Remove a policy from a user, role or group. To detach a managed policy, give its ARN as the name.",
+                "strongroom iam policy delete clusters --user app",
+                DeleteAsync,
+                IamCommand.Account,
+                PolicyOwner.User,
+                PolicyOwner.Role,
+                PolicyOwner.Group,
+                Name
+            )
         );
 
-    private static async Task<int> PutAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task PutAsync(ParseResult parsed, CancellationToken cancel)
     {
         var name = parsed.GetValue(Name)!;
         var file = parsed.GetValue(Document)!;
         var document = await PolicyFile.ReadAsync(file, cancel);
         await PolicyOwner.ChangeAsync(parsed, "Put", name, document, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} has the policy {name}");
-        foreach (var idle in Policy.Parse(document).FindIdleStatements())
+        foreach (var idleStatement in Policy.Parse(document).FindIdleStatements())
         {
-            Screen.Warning($"The policy's {idle}.");
+            Screen.Warning($"The policy's {idleStatement}.");
         }
-
-        return 0;
     }
 
-    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await PolicyOwner.ChangeAsync(parsed, "Delete", parsed.GetValue(Name), null, cancel);
+        await PolicyOwner.ChangeAsync(parsed, "Delete", parsed.GetValue(Name), document: null, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} no longer has the policy {parsed.GetValue(Name)}");
-        return 0;
     }
 
-    private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static void List(ParseResult parsed)
     {
-        var identities = IamCommand.Open(parsed);
-        var record = identities.Read().Record;
+        var record = IamCommand.ReadRecord(parsed);
         PrintedPolicy[] policies =
         [
-            .. record.Users.SelectMany(user =>
-                record.PoliciesOf(user).Select(policy => new PrintedPolicy(user.Account, user.Name, policy.Name, policy.Document))
-            ),
-            .. record
-                .AllRoles()
-                .SelectMany(role =>
-                    record.PoliciesOf(role).Select(policy => new PrintedPolicy(role.Account, "", policy.Name, policy.Document, Role: role.Name))
-                ),
-            .. record
-                .AllGroups()
-                .SelectMany(group =>
-                    record.PoliciesOf(group).Select(policy => new PrintedPolicy(group.Account, "", policy.Name, policy.Document, Group: group.Name))
-                ),
+            .. from user in record.Users from policy in record.PoliciesOf(user) select new PrintedPolicy(user.Account, user.Name, policy.Name, policy.Document),
+            .. from role in record.AllRoles()
+            from policy in record.PoliciesOf(role)
+            select new PrintedPolicy(role.Account, "", policy.Name, policy.Document, Role: role.Name),
+            .. from userGroup in record.AllGroups()
+            from policy in record.PoliciesOf(userGroup)
+            select new PrintedPolicy(userGroup.Account, "", policy.Name, policy.Document, Group: userGroup.Name),
         ];
-        if (parsed.GetValue(CommandLineOptions.Json))
-        {
-            Screen.Line(JsonSerializer.Serialize(policies, PrintedJson.Default.PrintedPolicyArray));
-        }
-        else
-        {
-            Screen.Table(
-                ["policy", "of", "account"],
-                [
-                    .. policies.Select(policy =>
-                        new Cell[]
-                        {
-                            policy.Name,
-                            policy switch
-                            {
-                                { Role: not null } => $"role {policy.Role}",
-                                { Group: not null } => $"group {policy.Group}",
-                                _ => policy.User,
-                            },
-                            policy.Account,
-                        }
-                    ),
-                ]
-            );
-        }
-
-        return Task.FromResult(0);
+        Results.Print(parsed, policies, PrintedJson.Default.PrintedPolicyArray, ["policy", "of", "account"], RowOf);
     }
+
+    private static Cell[] RowOf(PrintedPolicy policy) => [policy.Name, OwnerOf(policy), policy.Account];
+
+    private static string OwnerOf(PrintedPolicy policy) =>
+        policy switch
+        {
+            { Role: not null } => $"role {policy.Role}",
+            { Group: not null } => $"group {policy.Group}",
+            _ => policy.User,
+        };
 }

@@ -3,7 +3,7 @@ namespace Strongroom.AdminCli.Iam;
 /// <summary>The user, role or group whose policies a command changes. The option --user, --role or --group names it.</summary>
 internal static class PolicyOwner
 {
-    public static Option<string?> User { get; } = new("--user", "--username") { Description = "a user's name", HelpName = "USER" };
+    public static Option<string?> User { get; } = new("--user") { Description = "a user's name", HelpName = "USER" };
 
     public static Option<string?> Role { get; } = new("--role") { Description = "a role's name", HelpName = "ROLE" };
 
@@ -11,18 +11,19 @@ internal static class PolicyOwner
 
     /// <summary>Returns the name from the option that was given.</summary>
     /// <exception cref="RefusalException">None of the options was given, or several of them.</exception>
-    public static string NameOf(ParseResult parsed) =>
-        ((string?[])[parsed.GetValue(User), parsed.GetValue(Role), parsed.GetValue(Group)]).OfType<string>().ToArray() switch
-        {
-            [var only] => only,
-            _ => throw new RefusalException("Name one user, role or group: --user, --role or --group."),
-        };
+    public static string NameOf(ParseResult parsed)
+    {
+        string?[] names = [parsed.GetValue(User), parsed.GetValue(Role), parsed.GetValue(Group)];
+        var given = names.OfType<string>().ToArray();
+        return given.Length == 1 ? given[0] : throw new RefusalException("Name one user, role or group: --user, --role or --group.");
+    }
 
     /// <summary>Runs Put…Policy or Delete…Policy for the user, role or group that the option names.</summary>
     public static Task ChangeAsync(ParseResult parsed, string verb, string? policy, string? document, CancellationToken cancel)
     {
         var kind = KindOf(parsed);
-        return document is null && policy?.StartsWith("arn:", StringComparison.Ordinal) == true
+        var detachesManagedPolicy = document is null && policy?.StartsWith("arn:", StringComparison.Ordinal) == true;
+        return detachesManagedPolicy
             ? IamCommand.RunAsync(parsed, $"Detach{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyArn", policy))
             : IamCommand.RunAsync(parsed, $"{verb}{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyName", policy), ("PolicyDocument", document));
     }
@@ -34,11 +35,6 @@ internal static class PolicyOwner
             return "Role";
         }
 
-        if (parsed.GetValue(Group) is not null)
-        {
-            return "Group";
-        }
-
-        return "User";
+        return parsed.GetValue(Group) is null ? "User" : "Group";
     }
 }

@@ -7,12 +7,7 @@ namespace Strongroom.AdminCli.Iam;
 /// <summary><c>strongroom iam provider</c> manages the issuers whose tokens AssumeRoleWithWebIdentity accepts.</summary>
 internal static class ProviderCommands
 {
-    private static readonly Option<string> Issuer = new("--issuer")
-    {
-        Description = "the issuer's URL, exactly as in the claim iss of its tokens",
-        HelpName = "URL",
-        Required = true,
-    };
+    private static readonly Argument<string> Issuer = new("ISSUER") { Description = "the issuer's URL, exactly as in the claim iss of its tokens" };
 
     private static readonly Option<string[]> Audiences = new("--audience")
     {
@@ -36,70 +31,60 @@ internal static class ProviderCommands
     private static readonly Option<bool> SystemCas = new("--system-cas") { Description = "remove an existing provider's stored keys, CA and thumbprints" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("provider", "Manage OpenID Connect providers, whose tokens let pods and CI jobs assume roles.")
-            {
-                CommandLineOptions.Command(
-                    "put",
-                    "Register an issuer, or replace its audiences. The source of its keys changes only with an option. Existing sessions continue.",
-                    "strongroom iam provider put --issuer https://gitlab.example.com --audience strongroom",
-                    PutAsync,
-                    CommandLineOptions.Directory,
-                    IamCommand.Account,
-                    Issuer,
-                    Audiences,
-                    Keys,
-                    Authorities,
-                    SystemCas
-                ),
-                CommandLineOptions.Command(
-                    "list",
-                    "List the providers of all accounts.",
-                    "strongroom iam provider list",
-                    List,
-                    CommandLineOptions.Directory,
-                    CommandLineOptions.Json
-                ),
-                CommandLineOptions.Command(
-                    "delete",
-                    "Delete a provider. The sessions that began with its tokens end at once.",
-                    "strongroom iam provider delete --issuer https://gitlab.example.com",
-                    DeleteAsync,
-                    CommandLineOptions.Directory,
-                    IamCommand.Account,
-                    Issuer
-                ),
-            },
-            "strongroom iam provider list"
+        ExampleHelp.Group(
+            "provider",
+            "Manage OpenID Connect providers, whose tokens let pods and CI jobs assume roles.",
+            "strongroom iam provider list",
+            DeploymentCommand.Create(
+                "create",
+                "Register an issuer, or replace its audiences. The source of its keys changes only with an option. Existing sessions continue.",
+                "strongroom iam provider create https://gitlab.example.com --audience strongroom",
+                PutAsync,
+                IamCommand.Account,
+                Issuer,
+                Audiences,
+                Keys,
+                Authorities,
+                SystemCas
+            ),
+            DeploymentCommand.Create("list", "List the providers of all accounts.", "strongroom iam provider list", List, CommandLineOptions.Json),
+            DeploymentCommand.Create(
+                "delete",
+                "Delete a provider. The sessions that began with its tokens end at once.",
+                "strongroom iam provider delete https://gitlab.example.com",
+                DeleteAsync,
+                IamCommand.Account,
+                Issuer
+            )
         );
 
-    private static async Task<int> PutAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task PutAsync(ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(SystemCas) && (parsed.GetValue(Keys) ?? parsed.GetValue(Authorities)) is not null)
         {
             throw new RefusalException("--system-cas can't be combined with --keys or --ca.", "Choose one source of the issuer's keys.");
         }
 
-        var provider = await IamCommand.RunAsync(
+        var keys = await ReadAsync(parsed.GetValue(Keys), IssuerFiles.CheckKeys, cancel);
+        var authorities = await ReadAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel);
+        var output = await IamCommand.RunAsync(
             parsed,
             "PutOpenIDConnectProvider",
             cancel,
             ("Url", parsed.GetValue(Issuer)),
             ("ClientIDList", Aws.Members.Array(parsed.GetValue(Audiences)!.Select(audience => (JsonNode)audience)).ToJsonString()),
             ("TrustsSystem", parsed.GetValue(SystemCas) ? "true" : null),
-            ("Keys", await ReadAsync(parsed.GetValue(Keys), IssuerFiles.CheckKeys, cancel)),
-            ("Authorities", await ReadAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel))
+            ("Keys", keys),
+            ("Authorities", authorities)
         );
-        Screen.Done($"trust policies can name {provider["Arn"]}");
+        Screen.Done($"trust policies can name {output["Arn"]}");
 
         // The issuer may start later, or the servers may use another proxy. So a failure does not undo the change.
-        var stored = Array.Find(IamCommand.Open(parsed).Read().Record.AllProviders(), one => one.Arn == provider["Arn"]);
+        var stored = Array.Find(IamCommand.ReadRecord(parsed).AllProviders(), provider => provider.Arn == output["Arn"]);
         if (stored is not null && await IssuerKeys.TestAsync(stored).WaitAsync(cancel) is { } fault)
         {
-            Screen.Warning($"The issuer's keys can't be fetched: {Printable.Text(fault).TrimEnd('.')}. Check --issuer and --ca, or use --keys.");
+            Screen.Warning($"The issuer's keys can't be fetched: {Printable.Text(fault).TrimEnd('.')}. Check the issuer's URL and --ca, or use --keys.");
         }
-
-        return 0;
     }
 
     // The operation's input is logged, so a private key in the file must be found before that.
@@ -123,21 +108,17 @@ internal static class ProviderCommands
         return check(await RepeatedInput.ReadTextAsync(file, cancel));
     }
 
-    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         await IamCommand.RunAsync(parsed, "DeleteOpenIDConnectProvider", cancel, ("Url", parsed.GetValue(Issuer)));
         Screen.Done($"deleted the provider {parsed.GetValue(Issuer)}; its sessions are refused");
-        return 0;
     }
 
-    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    private static void List(ParseResult parsed)
     {
-        var providers = IamCommand.Open(parsed).Read().Record.AllProviders();
-        Results.Print(
-            parsed,
-            ["provider", "audiences", "keys"],
-            [.. providers.Select(one => new Cell[] { one.Arn, Cell.List(one.Audiences), one.Keys is null ? "fetched" : "stored" })]
+        var providers = IamCommand.ReadRecord(parsed).AllProviders();
+        Results.Print(parsed, ["provider", "audiences", "keys"], providers, provider =>
+            [provider.Arn, Cell.List(provider.Audiences), provider.Keys is null ? "fetched" : "stored"]
         );
-        return Task.FromResult(0);
     }
 }

@@ -14,9 +14,10 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
     {
         Screen.Line();
         Screen.Heading("Store these now");
-        var ca = answers.Ca == InitAnswers.Elsewhere ? "" : $" and {answers.Ca}";
+        var isCaHere = answers.Ca != InitAnswers.Elsewhere;
+        var ca = isCaHere ? $" and {answers.Ca}" : "";
         Item(
-            $"Identity CAs{(ca.Length > 0 ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. You need them to add or restore an HSM. At all other times, lock the medium away."
+            $"Identity CAs{(isCaHere ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. You need them to add or restore an HSM. At all other times, lock the medium away."
         );
         Item("The passphrase of the identity CAs: keep it separate from the medium.");
         Item(DescribeUnsealingSecret());
@@ -69,12 +70,12 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
     {
         (string Name, string? Value)[] options =
         [
-            ("--from", answers.Backups),
+            ("--repository", answers.Backups),
             ("--s3-endpoint", answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint),
             ("--s3-region", answers.S3Credentials is null ? null : answers.S3Region),
             ("--s3-credentials", answers.S3Credentials),
             ("--s3-ca", answers.S3Ca),
-            ("--key", ProductionSetup.BackupKeyFile(answers)),
+            ("--region-key", ProductionSetup.BackupKeyFile(answers)),
         ];
         return [.. options.Where(option => option.Value is not null).SelectMany(option => new[] { option.Name, option.Value! })];
     }
@@ -84,13 +85,14 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Line();
         Screen.Heading("Next");
         Screen.Command(OwnCommand.In(layout, "status"));
-        if (answers.Applications is [var first, ..])
+        var application = answers.Applications?.FirstOrDefault();
+        if (application is not null)
         {
-            Screen.Line($"If {first} runs on this machine, in its shell:");
-            Screen.Command($". {ShellWord.Quote(new Applications(layout).EnvironmentOf(first))}");
+            Screen.Line($"If {application} runs on this machine, in its shell:");
+            Screen.Command($". {ShellWord.Quote(new Applications(layout).EnvironmentOf(application))}");
         }
 
-        if (answers.Kms != InitAnswers.None && answers.Applications is [var application, ..])
+        if (answers.Kms != InitAnswers.None && application is not null)
         {
             Screen.Line($"To give {application} a KMS key, in your own shell:");
             Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
@@ -118,10 +120,10 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         }
 
         string[] reachable = [.. answers.Hsms!.Where(address => address != InitAnswers.Local)];
-        if (answers.Machine is not null && answers.Applications is [var name, ..])
+        if (answers.Machine is not null && application is not null)
         {
-            Screen.Line($"On a client, when all machines have joined, with a copy of {new Applications(layout).BundleOf(name)}:");
-            Screen.Command($"strongroom connect {name}.bundle");
+            Screen.Line($"On a client, when all machines have joined, with a copy of {new Applications(layout).BundleOf(application)}:");
+            Screen.Command($"strongroom connect {application}.bundle");
         }
         else if (reachable.Length > 0)
         {

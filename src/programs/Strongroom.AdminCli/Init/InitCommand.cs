@@ -22,31 +22,31 @@ internal static class InitCommand
     };
     private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
 
-    private static readonly Option<string?> Balancer = new("--name")
+    private static readonly Option<string?> Balancer = new("--host-name")
     {
         Description = "DNS name or IP address of the load balancer in front of the KMS",
         HelpName = "NAME",
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             Name,
             "Set up a production cluster step by step. Explains each choice, and prints what to store where. After an interruption, repeat the command.",
             "strongroom init --dir /srv/strongroom",
             RunAsync,
-            [CommandLineOptions.Directory, AnswersFile, Yes, Balancer, .. StoreOption.All, MachineOptions.Name]
+            [AnswersFile, Yes, Balancer, .. StoreOption.All, MachineOptions.Name]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         DevelopmentMode.Refuse(layout);
-        var kept = InitAnswers.FileOf(layout);
-        var created = InitAnswers.FindCreatedUsers(layout);
-        var begun = parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file) : InitAnswers.ReadStored(layout);
+        var storedAnswersFile = InitAnswers.FileOf(layout);
+        var createdUsers = InitAnswers.FindCreatedUsers(layout);
+        var initialAnswers = parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file) : InitAnswers.ReadStored(layout);
         RefuseDevelopment(layout);
-        begun = ChooseStore(parsed, begun, layout);
-        begun.RequireValidName();
+        initialAnswers = ChooseStore(parsed, initialAnswers, layout);
+        initialAnswers.RequireValidName();
         RefuseOtherStore(parsed, layout);
         Screen.Heading($"A production cluster in {layout.Root}");
         layout.Create();
@@ -54,16 +54,16 @@ internal static class InitCommand
             Screen.Note($"\nInterrupted. To continue, run it again:\n{OwnCommand.In(layout, Name)}")
         );
         var hasAsked = false;
-        var answers = Interview.Run(begun, answered =>
+        var answers = Interview.Run(initialAnswers, answered =>
         {
             hasAsked = true;
-            answered.Write(kept);
+            answered.Write(storedAnswersFile);
         });
-        answers.Write(kept);
+        answers.Write(storedAnswersFile);
         if (hasAsked)
         {
             Screen.Line();
-            Screen.Line($"Your answers are in {kept}. To change one, edit the file before you continue.");
+            Screen.Line($"Your answers are in {storedAnswersFile}. To change one, edit the file before you continue.");
             if (!parsed.GetValue(Yes) && !Question.Confirm("Set up the cluster?", "Nothing was set up: there is no terminal to ask on. Add --yes."))
             {
                 Screen.Note("Nothing was set up. To continue later:");
@@ -71,15 +71,18 @@ internal static class InitCommand
                 return 1;
             }
 
-            answers = Interview.Run(InitAnswers.Read(kept), _ => { });
+            answers = Interview.Run(InitAnswers.Read(storedAnswersFile), _ => { });
         }
 
         var commands = new TerminalHsmCommands(answers.HsmPassphraseFile);
-        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAll) { CreatedUsers = created };
+        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAll) { CreatedUsers = createdUsers };
         await setup.RunAsync(cancel);
         try
         {
-            await (ServiceHandOver.Follows ? Task.CompletedTask : setup.BackUpAsync(cancel));
+            if (!ServiceHandOver.Follows)
+            {
+                await setup.BackUpAsync(cancel);
+            }
         }
         finally
         {
@@ -87,25 +90,24 @@ internal static class InitCommand
             new Checklist(layout, answers).Show();
         }
 
-        await (
-            answers.Machine is null || ServiceHandOver.Follows
-                ? Task.CompletedTask
-                : MachineCommand.InviteAsync(layout, TimeSpan.FromHours(Invitation.DefaultValidHours), cancel)
-        );
+        if (answers.Machine is not null && !ServiceHandOver.Follows)
+        {
+            await MachineCommand.InviteAsync(layout, TimeSpan.FromHours(Invitation.DefaultValidHours), cancel);
+        }
 
         return 0;
     }
 
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
-    private static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
+    internal static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
-        var earlier = InitAnswers.ReadStored(layout);
-        var machine = StoreOption.FindMachine(parsed, answers.Machine ?? earlier.Machine);
-        var named = machine is null ? StoreOption.Find(parsed) : null;
-        answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? earlier.Name };
+        var stored = InitAnswers.ReadStored(layout);
+        var machine = StoreOption.FindMachine(parsed, answers.Machine ?? stored.Machine);
+        var namedEtcd = machine is null ? StoreOption.Find(parsed) : null;
+        answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? stored.Name };
         if (StoreOption.IsChosen(parsed) || machine is not null)
         {
-            return answers with { Etcd = named, Machine = machine };
+            return answers with { Etcd = namedEtcd, Machine = machine };
         }
 
         if (answers is { Etcd: not null, Machine: not null })
@@ -113,21 +115,18 @@ internal static class InitCommand
             throw new RefusalException("The answers have both \"etcd\" and \"machine\".", "Remove \"etcd\" to let Strongroom run etcd.");
         }
 
-        if (answers is { Etcd: null, Machine: null })
-        {
-            return answers with { Etcd = earlier.Etcd, Machine = earlier.Machine };
-        }
-
-        return answers;
+        var choosesNoStore = answers is { Etcd: null, Machine: null };
+        return choosesNoStore ? answers with { Etcd = stored.Etcd, Machine = stored.Machine } : answers;
     }
 
     private static void RefuseOtherStore(ParseResult parsed, Layout layout)
     {
-        if (
-            StoreOption.IsChosen(parsed)
-            && DeploymentFile.Read(layout) is { Clusters: [var cluster, ..], Hsms.Length: > 0 }
-            && new ClusterStore(layout, cluster).IsEtcd != StoreOption.IsEtcd(parsed)
-        )
+        if (!StoreOption.IsChosen(parsed) || DeploymentFile.Read(layout) is not { Clusters: [var cluster, ..], Hsms.Length: > 0 })
+        {
+            return;
+        }
+
+        if (new ClusterStore(layout, cluster).IsEtcd != StoreOption.IsEtcd(parsed))
         {
             throw new RefusalException(
                 $"{cluster.Cluster} exists already, and its records are not in {parsed.GetValue(StoreOption.Store)}.",

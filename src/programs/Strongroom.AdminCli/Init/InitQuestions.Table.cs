@@ -115,7 +115,7 @@ internal static partial class InitQuestions
         },
         new(
             "share_set",
-            "The shares unseal the HSMs, or replace a TPM or external key that has failed. They also open the backups. Create them first with `strongroom ceremony shares`.",
+            "The shares unseal the HSMs, or replace a TPM or external key that has failed. They also open the backups. Create them first with `strongroom shares create`.",
             "Folder with share-set.json",
             answers => answers.ShareSet,
             (answers, text) => answers with { ShareSet = Path.GetFullPath(text) }
@@ -279,17 +279,12 @@ internal static partial class InitQuestions
             return "Type at least one name.";
         }
 
-        if (names.FirstOrDefault(name => !UserName().IsMatch(name)) is { } wrong)
+        if (names.FirstOrDefault(name => !UserName().IsMatch(name)) is { } invalidName)
         {
-            return $"{wrong} can't be a user's name: it has up to 31 lower-case letters, digits and underscores.";
+            return $"{invalidName} can't be a user's name: it has up to 31 lower-case letters, digits and underscores.";
         }
 
-        if (names.Distinct().Count() < names.Length)
-        {
-            return "Each name can be used once.";
-        }
-
-        return null;
+        return names.Distinct().Count() < names.Length ? "Each name can be used once." : null;
     }
 
     [GeneratedRegex(@"\A[a-z0-9_]{1,31}\z")]
@@ -302,12 +297,8 @@ internal static partial class InitQuestions
             return $"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs.";
         }
 
-        if (addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong)
-        {
-            return $"{wrong} is neither an IP address nor '{InitAnswers.Local}'.";
-        }
-
-        return null;
+        var invalid = addresses.FirstOrDefault(address => !IsAddress(address));
+        return invalid is null ? null : $"{invalid} is neither an IP address nor '{InitAnswers.Local}'.";
     }
 
     private static string? AdminsFault(string text)
@@ -317,11 +308,6 @@ internal static partial class InitQuestions
             return "One of them is 'admin', whom every new cluster has.";
         }
 
-        if (Split(text).Length < 3)
-        {
-            return "There must be at least three, so that two can approve while one is away.";
-        }
-
-        return null;
+        return Split(text).Length < 3 ? "There must be at least three, so that two can approve while one is away." : null;
     }
 }

@@ -8,10 +8,9 @@ internal static class Interview
 {
     /// <summary>Checks the existing answers, and asks for the others.</summary>
     /// <param name="answers">Answers from a file, or from an interrupted run.</param>
-    /// <param name="keep">Called after each new answer to store it, so that an interruption loses no answer.</param>
-    /// <returns>All answers.</returns>
+    /// <param name="store">Called after each new answer to store it, so that an interruption loses no answer.</param>
     /// <exception cref="RefusalException">An answer is not valid, or an answer is missing and there is no terminal to ask on.</exception>
-    public static InitAnswers Run(InitAnswers answers, Action<InitAnswers> keep)
+    public static InitAnswers Run(InitAnswers answers, Action<InitAnswers> store)
     {
         var hasAsked = false;
         foreach (var question in InitQuestions.All)
@@ -42,7 +41,7 @@ internal static class Interview
 
             answers = question.Write(answers, Ask(question, question.Default(answers)));
             hasAsked = true;
-            keep(answers);
+            store(answers);
         }
 
         return answers;
@@ -61,19 +60,19 @@ internal static class Interview
         }
     }
 
-    private static string Ask(InitQuestion question, string? usual)
+    private static string Ask(InitQuestion question, string? defaultAnswer)
     {
         Screen.Line();
         AnsiConsole.Write(new Text(question.Why + "\n")); // wraps lines between words
 
         // The library adds no colon after a quotation mark, unless a default or a list of choices follows.
-        var colon = usual is null && question.Choices.Length == 0 ? ":" : "";
+        var colon = defaultAnswer is null && question.Choices.Length == 0 ? ":" : "";
         var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(text =>
             question.FindFaultOfTyped(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
         );
-        if (usual is not null)
+        if (defaultAnswer is not null)
         {
-            prompt.DefaultValue(usual);
+            prompt.DefaultValue(defaultAnswer);
         }
 
         return AnsiConsole.Prompt(question.Choices.Length > 0 ? prompt.AddChoices(question.Choices) : prompt).Trim();

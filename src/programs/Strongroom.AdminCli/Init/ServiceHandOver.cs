@@ -18,19 +18,17 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     /// <summary>Whether root's process does the hand-over after this process has ended.</summary>
     public static bool Follows => Environment.GetEnvironmentVariable(Variable) is not null;
 
-    private bool IsOfInit { get; init; }
+    internal bool IsOfInit { get; init; }
 
     /// <summary>Whether a command sets a machine up, and so ends with the hand-over.</summary>
     public static bool Ends(Command command) => command.Name is InitCommand.Name or "join" or "restore" && command.Parents.All(parent => parent is RootCommand);
-
-    /// <summary>Whether the service runs a command's HSMs from their first start. A restore's HSM must read a backup that the sandbox may hide.</summary>
-    public static bool BeginsWithService(Command command) => Ends(command) && command.Name != "restore";
 
     /// <returns>Null for other commands, and for a folder that has no service.</returns>
     public static ServiceHandOver? For(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        return Ends(command) && parsed.Action == command.Action && ServiceUnit.Installed(parsed.Layout()) is { } service
+        var runsEndingCommand = Ends(command) && parsed.Action == command.Action; // not for --help
+        return runsEndingCommand && ServiceUnit.Installed(parsed.Layout()) is { } service
             ? new(parsed.Layout(), service) { IsOfInit = command.Name == InitCommand.Name }
             : null;
     }
@@ -86,24 +84,33 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
 
         var cluster = DeploymentFile.Read(layout).Clusters[0];
-        string[] backup = ["backup", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
-        var code = await RunAsync(Environment.ProcessPath!, backup, cancel);
-        return code == 0 && isMachine ? await RunAsync(Environment.ProcessPath!, ["machine", "invite", "--dir", layout.Root], cancel) : code;
+        string[] backup = ["backup", "create", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
+        var exitCode = await RunAsync(Environment.ProcessPath!, backup, cancel);
+        if (exitCode != 0 || !isMachine)
+        {
+            return exitCode;
+        }
+
+        return await RunAsync(Environment.ProcessPath!, ["machine", "invite", "--dir", layout.Root], cancel);
     }
 
     // The service replaces the servers that a command has started. If the new ones don't come up, the status says why.
     private async Task AwaitServersAsync(CancellationToken cancel)
     {
-        var wanted = ListWantedServers();
+        var serverNames = ListWantedServers();
         for (var poll = new PollTimer(ServesWithin); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (await RunsAsync(layout.SupervisorSocket, ["servers"]) && await RunsAsync(layout.ServersSocket, wanted) && await HasStoreAsync(cancel))
+            if (
+                await AreRunningAsync(layout.SupervisorSocket, ["servers"])
+                && await AreRunningAsync(layout.ServersSocket, serverNames)
+                && await HasStoreAsync(cancel)
+            )
             {
                 return;
             }
         }
 
-        async Task<bool> RunsAsync(string socket, string[] names) =>
+        async Task<bool> AreRunningAsync(string socket, string[] names) =>
             await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel) is { } reports
             && names.All(name => reports.Any(report => (report.Name, report.State) == (name, ChildState.Running)));
     }
@@ -111,9 +118,9 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     // The service also restarts etcd, as etcd's own user.
     private async Task<bool> HasStoreAsync(CancellationToken cancel)
     {
-        var list = MachineList.Find(layout);
-        var own = list?.Known.FirstOrDefault(machine => machine.Name == list.Member.Name);
-        return own is null || await MachinePort.FindStateAsync(own, cancel) is { Hsm: not MachineState.WithoutStore };
+        var machines = MachineList.Find(layout);
+        var thisMachine = machines?.Known.FirstOrDefault(machine => machine.Name == machines.Member.Name);
+        return thisMachine is null || await MachinePort.FindStateAsync(thisMachine, cancel) is { Hsm: not MachineState.WithoutStore };
     }
 
     private string[] ListWantedServers()

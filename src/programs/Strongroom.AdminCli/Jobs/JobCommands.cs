@@ -18,63 +18,34 @@ internal static class JobCommands
     /// <summary>The options of a command that calls <see cref="RunApprovedAsync"/>.</summary>
     public static Option[] Options => [CommandLineOptions.Directory, ClusterCommand.Cluster, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait];
 
-    public static Command Create()
-    {
-        Command[] commands =
-        [
-            CommandLineOptions.Command(
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "job",
+            "Continue or cancel a job, in which each machine does its own part.",
+            DeploymentCommand.Create(
                 "continue",
                 "Continue an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
                 "strongroom job continue",
-                ContinueAsync,
-                CommandLineOptions.Directory,
-                ClusterCommand.Cluster
+                (parsed, cancel) => Begin(parsed).ContinueAsync(parsed.GetValue(Name), cancel),
+                [ClusterCommand.Cluster, Name]
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "cancel",
                 "End an open job. The machines that have done their parts keep the change.",
                 "strongroom job cancel shares",
-                Cancel,
-                CommandLineOptions.Directory,
-                ClusterCommand.Cluster
-            ),
-        ];
-        var job = new Command("job", "Continue or cancel a job, in which each machine does its own part.");
-        foreach (var command in commands)
-        {
-            command.Add(Name);
-            job.Add(command);
-        }
-
-        return ExampleHelp.Add(job, "strongroom job continue");
-    }
+                parsed => Begin(parsed).Cancel(parsed.GetValue(Name)),
+                [ClusterCommand.Cluster, Name]
+            )
+        );
 
     public static JobRun Begin(ParseResult parsed, DeployedCluster? cluster = null) =>
-        new(
-            parsed.Layout(),
-            cluster ?? new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster)),
-            new TerminalHsmCommands(),
-            Screen.Progress
-        );
+        new(parsed.Layout(), cluster ?? parsed.FindCluster(), new TerminalHsmCommands(), Screen.Progress);
 
     /// <summary>Runs a job, and obtains the approvals for it.</summary>
     /// <param name="answer">Returns the certificates that the request asks for, if passwords or a file approve it.</param>
-    public static async Task<int> RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel, Func<Task<string>>? answer = null)
+    public static async Task RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel, Func<Task<string>>? answer = null)
     {
         using var approvals = new CommandApprovals(parsed);
         await approvals.RunJobAsync(job, run.HasQuorum, answer ?? (() => Task.FromResult("")), cancel);
-        return 0;
-    }
-
-    private static async Task<int> ContinueAsync(ParseResult parsed, CancellationToken cancel)
-    {
-        await Begin(parsed).ContinueAsync(parsed.GetValue(Name), cancel);
-        return 0;
-    }
-
-    private static Task<int> Cancel(ParseResult parsed, CancellationToken cancel)
-    {
-        Begin(parsed).Cancel(parsed.GetValue(Name));
-        return Task.FromResult(0);
     }
 }

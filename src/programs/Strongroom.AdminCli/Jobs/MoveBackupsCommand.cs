@@ -7,6 +7,8 @@ namespace Strongroom.AdminCli.Jobs;
 /// <summary><c>strongroom backup move</c> moves the backups of all machines to another repository.</summary>
 internal static class MoveBackupsCommand
 {
+    private static readonly Argument<string> Location = new("LOCATION") { Description = "the new repository: a folder, or s3://BUCKET/PREFIX" };
+
     private static readonly Option<string?> Region = new("--region")
     {
         Description = "the region whose own repository moves (default: the repository that all regions without their own use)",
@@ -17,17 +19,17 @@ internal static class MoveBackupsCommand
         CommandLineOptions.Command(
             "move",
             "Move the backups and logs of every machine to another repository, which keeps the region key. All machines try it first, so no backup fails. The access key for S3 is read once, and given to all machines.",
-            "strongroom backup move --store /mnt/new-backups",
+            "strongroom backup move /mnt/new-backups",
             RunAsync,
-            [RegionCommand.Store, Region, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. JobCommands.Options]
+            [Location, Region, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. JobCommands.Options]
         );
 
-    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var run = JobCommands.Begin(parsed);
         var regions = new RegionFiles(parsed.Layout());
         var region = parsed.GetValue(Region) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
-        var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(RegionCommand.Store)!, region);
+        var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(Location)!, region);
         return JobCommands.RunApprovedAsync(parsed, run, () => RepositoryJob.RunAsync(run, region, repository, cancel), cancel);
     }
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Deployment.Disk.Clusters;
@@ -24,7 +23,7 @@ internal static class RenewCertificatesCommand
             [KeepCluster, .. JobCommands.Options, .. RootsOption.All, RootsOption.CustomerCa]
         );
 
-    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var run = JobCommands.Begin(parsed);
         var job = new CertificateJob(run, withCluster: !parsed.GetValue(KeepCluster));
@@ -33,7 +32,7 @@ internal static class RenewCertificatesCommand
         {
             throw new RefusalException(
                 "The CAs are not needed on this machine.",
-                "Leave out --ceremony and --ca. The admin who has the CAs gives them to `strongroom approve`."
+                "Leave out --ceremony and --ca-folder. The admin who has the CAs gives them to `strongroom approve`."
             );
         }
 
@@ -43,15 +42,9 @@ internal static class RenewCertificatesCommand
         {
             var folder = RootsOption.Find(parsed);
             var passphrase = RootsOption.ReadPassphrase(parsed, folder);
-            try
-            {
-                var customer = RootsOption.FindCustomerCa(parsed) ?? new CustomerAuthority(parsed.Layout().Customer);
-                return await job.AnswerAsync(new CeremonyRoots(folder), customer, passphrase, cancel);
-            }
-            finally
-            {
-                CryptographicOperations.ZeroMemory(passphrase);
-            }
+            using var clearedOnExit = new ClearedBytes(passphrase);
+            var customer = RootsOption.FindCustomerCa(parsed) ?? new CustomerAuthority(parsed.Layout().Customer);
+            return await job.AnswerAsync(new CeremonyRoots(folder), customer, passphrase, cancel);
         }
     }
 }

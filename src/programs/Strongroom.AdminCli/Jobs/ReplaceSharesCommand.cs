@@ -5,29 +5,24 @@ namespace Strongroom.AdminCli.Jobs;
 /// <summary><c>strongroom shares replace</c> gives all HSMs of a cluster another set of shares.</summary>
 internal static class ReplaceSharesCommand
 {
-    private static readonly Option<string> Set = new("--share-set")
-    {
-        Description = "share-set.json from `strongroom ceremony shares`, or its folder",
-        HelpName = "FOLDER",
-        Required = true,
-    };
+    private static readonly Option<string> Set = NewOption.Required("--share-set", "share-set.json from `strongroom shares create`, or its folder", "FOLDER");
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("shares", "Replace the shares that unseal the HSMs.")
-            {
-                CommandLineOptions.Command(
-                    "replace",
-                    "Give every HSM of the cluster a new set of shares, while they serve. After the admins have approved it, the holders of the present and of the new set each enter their share once, on this machine.",
-                    "strongroom shares replace --share-set /media/vault/new-shares",
-                    RunAsync,
-                    [Set, .. JobCommands.Options]
-                ),
-            },
-            "strongroom shares replace --share-set /media/vault/new-shares"
+        ExampleHelp.Group(
+            "shares",
+            "Create and replace the shares that unseal the HSMs.",
+            "strongroom shares replace --share-set /media/vault/new-shares",
+            Ceremony.SharesCommand.Create(),
+            CommandLineOptions.Command(
+                "replace",
+                "Give every HSM of the cluster a new set of shares, while they serve. After the admins have approved it, the holders of the present and of the new set each enter their share once, on this machine.",
+                "strongroom shares replace --share-set /media/vault/new-shares",
+                RunAsync,
+                [Set, .. JobCommands.Options]
+            )
         );
 
-    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var run = JobCommands.Begin(parsed);
         return JobCommands.RunApprovedAsync(parsed, run, () => SharesJob.RunAsync(run, Path.GetFullPath(parsed.GetValue(Set)!), cancel), cancel);

@@ -13,30 +13,34 @@ internal static class UpgradeCommand
         };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "upgrade",
             "Make a backup, and restart the machines one at a time into the versions that are installed on them. The HSMs stay unsealed. Use it also after an update of libssl or etcd.",
             "strongroom upgrade",
             RunAsync,
-            CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             Check
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var named = parsed.GetValue(ClusterCommand.Cluster);
-        var all = DeploymentFile.Read(layout).Clusters;
-        foreach (var cluster in named is null && all is not [] ? all : [new ClusterControl(layout).Find(named)])
+        var clusters = DeploymentFile.Read(layout).Clusters;
+        if (parsed.GetValue(ClusterCommand.Cluster) is not null || clusters is [])
         {
-            await (
-                parsed.GetValue(Check)
-                    ? UpgradeCheck.RunAsync(layout, cluster, Screen.Progress, cancel)
-                    : RestartJob.RunAsync(JobCommands.Begin(parsed, cluster), cancel)
-            );
+            clusters = [parsed.FindCluster()];
         }
 
-        return 0;
+        foreach (var cluster in clusters)
+        {
+            if (parsed.GetValue(Check))
+            {
+                await UpgradeCheck.RunAsync(layout, cluster, Screen.Progress, cancel);
+            }
+            else
+            {
+                await RestartJob.RunAsync(JobCommands.Begin(parsed, cluster), cancel);
+            }
+        }
     }
 }

@@ -8,19 +8,13 @@ namespace Strongroom.AdminCli.KmipServing;
 /// <summary>The commands of <c>strongroom kmip</c> that manage clients and their certificates.</summary>
 internal static class KmipClientCommands
 {
-    private static readonly Option<string> User = new("--user", "--username")
+    private static readonly Option<string> User = NewOption.Required("--user", "the IAM user whose permissions the client gets", "USER");
+    private static readonly Argument<string?> NewName = new("NAME")
     {
-        Description = "the IAM user whose permissions the client gets",
-        HelpName = "USER",
-        Required = true,
+        Description = "a name for the client (default: the user's name)",
+        Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<string?> NewName = new("--name") { Description = "a name for the client (default: the user's name)", HelpName = "NAME" };
-    private static readonly Option<string> Name = new("--name", "--client")
-    {
-        Description = "the client",
-        HelpName = "NAME",
-        Required = true,
-    };
+    private static readonly Argument<string> Name = new("NAME") { Description = "the client" };
     private static readonly Option<string?> Out = new("--out")
     {
         Description = "folder for the client's files (default: kmip-NAME, or kmip-NAME-DATE for a renewal)",
@@ -31,9 +25,9 @@ internal static class KmipClientCommands
         Description = "clients with the same scope share their objects (default: the user's name)",
         HelpName = "SCOPE",
     };
-    private static readonly Option<string?> Key = new("--key")
+    private static readonly Option<string?> Key = new("--kms-key")
     {
-        Description = "the KMS key of a new scope (default: the key of `kmip serve`)",
+        Description = "the KMS key of a new scope (default: the key of `kmip enable`)",
         HelpName = "KEY",
     };
     private static readonly Option<int?> Days = new("--days")
@@ -41,7 +35,7 @@ internal static class KmipClientCommands
         Description = $"how long the certificate is valid (default: {KmipEnrolment.DefaultDays})",
         HelpName = "DAYS",
     };
-    private static readonly Option<string?> Certificate = new("--certificate")
+    private static readonly Option<string?> Certificate = new("--client-cert")
     {
         Description = "register the client's own certificate, and generate no key",
         HelpName = "FILE",
@@ -58,30 +52,33 @@ internal static class KmipClientCommands
         HelpName = "HEX",
     };
 
-    public static IEnumerable<Command> Create() =>
-        [
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "client",
+            "Manage the clients and their certificates.",
             KmipCommand.Of(
-                "create-client",
+                "client create",
                 "Create a certificate with the permissions of an IAM user, and print the client's settings.",
-                "--user mysql --name db1 --for percona-mysql",
+                "db1 --user mysql --for percona-mysql",
                 CreateAsync,
                 [User, NewName, Out, Scope, Key, Days, Certificate, For, CommandLineOptions.Json]
             ),
             KmipCommand.Of(
-                "renew-client",
+                "client renew",
                 "Give a client a new certificate. Its older ones work until they expire or are revoked.",
-                "--name db1",
+                "db1",
                 RenewAsync,
                 [Name, Out, Days, Certificate, For, CommandLineOptions.Json]
             ),
-            KmipCommand.Of("revoke-client", "Revoke a client, or one of its certificates. Its objects are kept.", "--name db1", RevokeAsync, Name, Fingerprint),
-            KmipCommand.Of("list-clients", "List the clients, with a row for each certificate.", "", ListAsync, CommandLineOptions.Json),
-        ];
+            KmipCommand.Of("client revoke", "Revoke a client, or one of its certificates. Its objects are kept.", "db1", RevokeAsync, Name, Fingerprint),
+            KmipCommand.Of("client list", "List the clients, with a row for each certificate.", "", ListAsync, CommandLineOptions.Json)
+        );
 
     private static async Task CreateAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var user = parsed.GetValue(User)!;
-        Print(parsed, await Enrolment(parsed, kms, parsed.GetValue(NewName) ?? user).CreateAsync(user, parsed.GetValue(Scope), parsed.GetValue(Key), cancel));
+        var enrolment = Enrolment(parsed, kms, parsed.GetValue(NewName) ?? user);
+        Print(parsed, await enrolment.CreateAsync(user, parsed.GetValue(Scope), parsed.GetValue(Key), cancel));
     }
 
     private static async Task RenewAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel) =>
@@ -93,26 +90,26 @@ internal static class KmipClientCommands
         var name = parsed.GetValue(Name);
         var fingerprint = parsed.GetValue(Fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
         await kms.CallJsonAsync("RevokeKmipClient", Members.Compact(new() { ["ClientName"] = name, ["Fingerprint"] = fingerprint }), cancel);
-        var isGone =
-            fingerprint is null || !(await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Exists(client => client.Text("ClientName") == name);
-        Screen.Done($"{(isGone ? "" : "this certificate of ")}the client {name} is revoked; its objects are kept");
+        var remaining = fingerprint is null ? [] : await kms.ListAsync("ListKmipClients", "Clients", [], cancel);
+        var hasOtherCertificates = remaining.Exists(client => client.Text("ClientName") == name);
+        Screen.Done($"{(hasOtherCertificates ? "this certificate of " : "")}the client {name} is revoked; its objects are kept");
     }
 
     private static async Task ListAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var rows =
             from client in await kms.ListAsync("ListKmipClients", "Clients", [], cancel)
-            from one in client["Certificates"]!.AsArray()
+            from certificate in client["Certificates"]!.AsArray()
             let user = client.Text("UserName") + (client.Flag("UserExists") ? "" : " (deleted)")
             select new Cell[]
             {
                 client.Text("ClientName"),
                 user,
                 client.Text("Scope"),
-                KmipCommand.Time(one["NotAfter"]),
-                $"{one["Fingerprint"]}",
+                KmipCommand.Time(certificate["NotAfter"]),
+                $"{certificate["Fingerprint"]}",
                 client.Text("KeyId").Split('/')[^1],
-                KmipCommand.Time(one["LastUsedDate"]),
+                KmipCommand.Time(certificate["LastUsedDate"]),
             };
         Results.Print(parsed, ["name", "user", "scope", "expires", "fingerprint", "KMS key", "last used"], [.. rows]);
     }
@@ -125,12 +122,12 @@ internal static class KmipClientCommands
             OwnCertificate = parsed.GetValue(Certificate),
         };
 
-    private static void Print(ParseResult parsed, EnrolledKmipClient client)
+    internal static void Print(ParseResult parsed, EnrolledKmipClient client)
     {
         var settings = client.Configuration;
         var product = parsed.GetValue(For)!;
         var expires = Cell.Time(client.Expires);
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Results.Print(
                 new JsonObject
@@ -155,7 +152,7 @@ internal static class KmipClientCommands
             foreach (var older in client.OlderFingerprints)
             {
                 Screen.Line("When the client uses the new certificate, revoke the older one:");
-                Screen.Command(OwnCommand.In(parsed.Layout(), "kmip revoke-client", "--name", client.Name, "--fingerprint", older));
+                Screen.Command(OwnCommand.In(parsed.Layout(), "kmip client revoke", client.Name, "--fingerprint", older));
             }
         }
 

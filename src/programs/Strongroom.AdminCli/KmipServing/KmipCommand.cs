@@ -15,23 +15,13 @@ internal static class KmipCommand
         Description = $"TCP port, on the endpoint's address (default: the present one, or {KmipSetup.DefaultPort})",
         HelpName = "PORT",
     };
-    private static readonly Option<string?> Key = new("--key")
+    private static readonly Option<string?> Key = new("--kms-key")
     {
         Description = $"the KMS key for new scopes (default: the present one, or {KmipSetup.DefaultKey}, which is created)",
         HelpName = "KEY",
     };
-    private static readonly Option<string> Client = new("--client")
-    {
-        Description = "the client whose scope gets the key",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Name = new("--name")
-    {
-        Description = "the name by which the client finds the key",
-        HelpName = "NAME",
-        Required = true,
-    };
+    private static readonly Option<string> Client = NewOption.Required("--client", "the client whose scope gets the key", "NAME");
+    private static readonly Argument<string> Name = new("NAME") { Description = "the name by which the client finds the key" };
     private static readonly Option<string?> Scope = new("--scope") { Description = "only the objects of this scope", HelpName = "SCOPE" };
     private static readonly Option<bool> Destroyed = new("--destroyed") { Description = "only destroyed objects, which can still be restored" };
     private static readonly Option<string?> ScopeOfId = new("--scope")
@@ -39,13 +29,8 @@ internal static class KmipCommand
         Description = "the object's scope; needed if several scopes have this id",
         HelpName = "SCOPE",
     };
-    private static readonly Option<string> Id = new("--id")
-    {
-        Description = "the object's id, as `kmip list-objects` shows it",
-        HelpName = "ID",
-        Required = true,
-    };
-    private static readonly Option<string[]> NewNames = new("--name")
+    private static readonly Argument<string> Id = new("ID") { Description = "the object's id, as `kmip object list` shows it" };
+    private static readonly Option<string[]> NewNames = new("--new-name")
     {
         Description = "a name by which clients find the object. Repeat the option for several names",
         HelpName = "NAME",
@@ -63,53 +48,54 @@ internal static class KmipCommand
     };
     private static readonly Option<bool> Activate = new("--activate") { Description = "also undo a revocation, so that the object is active" };
 
-    public static Command Create()
-    {
-        var group = new Command("kmip", "Let databases and storage systems keep their keys here, through KMIP.");
-        Command[] commands =
-        [
-            Of("serve", "Serve KMIP, with the endpoint's certificate.", "", ServeAsync, Port, Key),
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "kmip",
+            "Let databases and storage systems keep their keys here, through KMIP.",
+            Of("enable", "Serve KMIP, with the endpoint's certificate.", "", ServeAsync, Port, Key),
             Of("disable", "Stop serving KMIP on all machines. Clients and objects are kept.", "", DisableAsync),
-            .. KmipClientCommands.Create(),
-            .. KmipScopeCommands.Create(),
-            Of(
-                "create-key",
-                "Create an AES-256 key for a client that only fetches keys, such as Ceph.",
-                "--client gateway --name objects",
-                CreateKeyAsync,
-                Client,
-                Name,
-                CommandLineOptions.Json
-            ),
-            Of("list-objects", "List the keys and secrets of KMIP clients.", "--scope mysql", ListAsync, Scope, Destroyed, CommandLineOptions.Json),
-            Of("rename", "Replace the names of an object.", "--id ID --name master", RenameAsync, Id, ScopeOfId, NewNames),
-            Of(
-                "revoke",
-                "Deactivate an object. Clients can still fetch it to read their data.",
-                "--id ID --compromised",
-                RevokeAsync,
-                Id,
-                ScopeOfId,
-                Compromised
-            ),
-            Of("destroy", "Destroy an object. It can be restored for 30 days.", "--id ID", DestroyAsync, Id, ScopeOfId, Force),
-            Of("restore", "Undo the destruction of an object.", "--id ID --activate", RestoreAsync, Id, ScopeOfId, Activate, AllowGet, WithoutTakenNames),
-        ];
-        Array.ForEach(commands, group.Add);
-        return ExampleHelp.Add(group, "strongroom kmip serve");
-    }
+            KmipClientCommands.Create(),
+            KmipScopeCommands.Create(),
+            ExampleHelp.Group(
+                "object",
+                "Manage the keys and secrets of the clients.",
+                Of(
+                    "object create",
+                    "Create an AES-256 key for a client that only fetches keys, such as Ceph.",
+                    "objects --client gateway",
+                    CreateKeyAsync,
+                    Client,
+                    Name,
+                    CommandLineOptions.Json
+                ),
+                Of("object list", "List the keys and secrets of KMIP clients.", "--scope mysql", ListAsync, Scope, Destroyed, CommandLineOptions.Json),
+                Of("object rename", "Replace the names of an object.", "ID --new-name master", RenameAsync, Id, ScopeOfId, NewNames),
+                Of(
+                    "object revoke",
+                    "Deactivate an object. Clients can still fetch it to read their data.",
+                    "ID --compromised",
+                    RevokeAsync,
+                    Id,
+                    ScopeOfId,
+                    Compromised
+                ),
+                Of("object delete", "Destroy an object. It can be restored for 30 days.", "ID", DestroyAsync, Id, ScopeOfId, Force),
+                Of("object restore", "Undo the destruction of an object.", "ID --activate", RestoreAsync, Id, ScopeOfId, Activate, AllowGet, WithoutTakenNames)
+            )
+        );
 
     /// <summary>Creates a subcommand that calls the KMS of DIR.</summary>
+    /// <param name="name">Its words after <c>kmip</c>.</param>
     /// <param name="example">The options of its example.</param>
     public static Command Of(
         string name,
         string purpose,
         string example,
         Func<ParseResult, KmsConnection, CancellationToken, Task> run,
-        params Option[] options
+        params Symbol[] options
     ) =>
         CommandLineOptions.Command(
-            name,
+            name.Split(' ')[^1],
             purpose,
             $"strongroom kmip {name} {example}".TrimEnd(),
             async (parsed, cancel) =>
@@ -119,7 +105,6 @@ internal static class KmipCommand
                     retries: KmsRetries.Throttled
                 );
                 await run(parsed, kms, cancel);
-                return 0;
             },
             [CommandLineOptions.Directory, .. options]
         );
@@ -131,8 +116,8 @@ internal static class KmipCommand
         var settings = await new KmipSetup(parsed.Layout(), TimeProvider.System).ServeAsync(kms, parsed.GetValue(Port), parsed.GetValue(Key), cancel);
         Screen.Done($"KMIP is served at {settings.Listens}; the objects of new scopes are encrypted under {settings.Key}");
         Screen.Line("Next:");
-        Screen.Command(OwnCommand.In(parsed.Layout(), "iam user create", "--user", "database"));
-        Screen.Command(OwnCommand.In(parsed.Layout(), "kmip create-client", "--user", "database"));
+        Screen.Command(OwnCommand.In(parsed.Layout(), "iam user create", "database"));
+        Screen.Command(OwnCommand.In(parsed.Layout(), "kmip client create", "--user", "database"));
     }
 
     private static async Task CreateKeyAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
@@ -144,26 +129,27 @@ internal static class KmipCommand
     private static async Task ListAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var filter = Members.Compact(new() { ["Scope"] = parsed.GetValue(Scope), ["OnlyDestroyed"] = parsed.GetValue(Destroyed) });
-        Results.Print(parsed, Headings, [.. (await kms.ListAsync("ListKmipObjects", "Objects", filter, cancel)).Select(Row)]);
+        var objects = await kms.ListAsync("ListKmipObjects", "Objects", filter, cancel);
+        Results.Print(parsed, Headings, objects, Row);
     }
 
-    private static Cell[] Row(JsonObject one) =>
+    private static Cell[] Row(JsonObject item) =>
         [
-            one.Text("ObjectId"),
-            one.Text("Scope"),
-            Names(one, "Names"),
-            one.Text("ObjectType"),
-            $"{one["Algorithm"]}",
-            one.Text("State"),
-            Time(one["CreationDate"]),
-            Time(one["DeletionDate"]),
-            one.OptionalText("UniqueIdentifier") is { } own && own != one.Text("ObjectId") ? own : "",
+            item.Text("ObjectId"),
+            item.Text("Scope"),
+            Names(item, "Names"),
+            item.Text("ObjectType"),
+            $"{item["Algorithm"]}",
+            item.Text("State"),
+            Time(item["CreationDate"]),
+            Time(item["DeletionDate"]),
+            item.OptionalText("UniqueIdentifier") is { } importedId && importedId != item.Text("ObjectId") ? importedId : "",
         ];
 
     // Clients choose the names, so they can contain control characters.
-    private static Cell Names(JsonObject one, string member)
+    private static Cell Names(JsonObject item, string member)
     {
-        var names = Cell.List(one.Texts(member));
+        var names = Cell.List(item.Texts(member));
         return names with { Text = Printable.Text(names.Text) };
     }
 
@@ -174,34 +160,22 @@ internal static class KmipCommand
         return Task.CompletedTask;
     }
 
+    // The start of each request about one object.
+    private static JsonObject ObjectRequest(ParseResult parsed) => new() { ["ObjectId"] = parsed.GetValue(Id), ["Scope"] = parsed.GetValue(ScopeOfId) };
+
     private static async Task RenameAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        var names = Members.Array(parsed.GetValue(NewNames)!.Select(name => (JsonNode)name));
-        var renamed = await kms.CallJsonAsync(
-            "RenameKmipObject",
-            new()
-            {
-                ["ObjectId"] = parsed.GetValue(Id),
-                ["Scope"] = parsed.GetValue(ScopeOfId),
-                ["Names"] = names,
-            },
-            cancel
-        );
+        var request = ObjectRequest(parsed);
+        request["Names"] = Members.Array(parsed.GetValue(NewNames)!.Select(name => (JsonNode)name));
+        var renamed = await kms.CallJsonAsync("RenameKmipObject", request, cancel);
         Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {Names(renamed, "Names").Text}");
     }
 
     private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        var revoked = await kms.CallJsonAsync(
-            "RevokeKmipObject",
-            new()
-            {
-                ["ObjectId"] = parsed.GetValue(Id),
-                ["Scope"] = parsed.GetValue(ScopeOfId),
-                ["Compromised"] = parsed.GetValue(Compromised),
-            },
-            cancel
-        );
+        var request = ObjectRequest(parsed);
+        request["Compromised"] = parsed.GetValue(Compromised);
+        var revoked = await kms.CallJsonAsync("RevokeKmipObject", request, cancel);
         Screen.Done(
             $"{revoked["ObjectId"]} of the scope {revoked["Scope"]} is {revoked["State"]}. Revoking does not stop Get, so let its clients rotate their key"
         );
@@ -209,34 +183,20 @@ internal static class KmipCommand
 
     private static async Task DestroyAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        var destroyed = await kms.CallJsonAsync(
-            "DestroyKmipObject",
-            new()
-            {
-                ["ObjectId"] = parsed.GetValue(Id),
-                ["Scope"] = parsed.GetValue(ScopeOfId),
-                ["Force"] = parsed.GetValue(Force),
-            },
-            cancel
-        );
+        var request = ObjectRequest(parsed);
+        request["Force"] = parsed.GetValue(Force);
+        var destroyed = await kms.CallJsonAsync("DestroyKmipObject", request, cancel);
         Screen.Done($"{destroyed["ObjectId"]} of the scope {destroyed["Scope"]} is destroyed. You can undo this until {Time(destroyed["DeletionDate"]).Text}:");
-        Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", destroyed.Text("ObjectId"), "--scope", destroyed.Text("Scope")));
+        Screen.Command(OwnCommand.In(parsed.Layout(), "kmip object restore", destroyed.Text("ObjectId"), "--scope", destroyed.Text("Scope")));
     }
 
     private static async Task RestoreAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        var restored = await kms.CallJsonAsync(
-            "RestoreKmipObject",
-            new()
-            {
-                ["ObjectId"] = parsed.GetValue(Id),
-                ["Scope"] = parsed.GetValue(ScopeOfId),
-                ["Activate"] = parsed.GetValue(Activate),
-                ["AllowGet"] = parsed.GetValue(AllowGet),
-                ["KeepNames"] = !parsed.GetValue(WithoutTakenNames),
-            },
-            cancel
-        );
+        var request = ObjectRequest(parsed);
+        request["Activate"] = parsed.GetValue(Activate);
+        request["AllowGet"] = parsed.GetValue(AllowGet);
+        request["KeepNames"] = !parsed.GetValue(WithoutTakenNames);
+        var restored = await kms.CallJsonAsync("RestoreKmipObject", request, cancel);
         if (!restored.Flag("ForbidsGet"))
         {
             Screen.Done($"{restored["ObjectId"]} is restored in the scope {restored["Scope"]}, with the state {restored["State"]}");
@@ -262,7 +222,7 @@ internal static class KmipCommand
         if (restored.Text("State") is "Deactivated" or "Compromised")
         {
             Screen.Line("Some clients accept only active keys. To undo the revocation too:");
-            Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", restored.Text("ObjectId"), "--activate", "--scope", restored.Text("Scope")));
+            Screen.Command(OwnCommand.In(parsed.Layout(), "kmip object restore", restored.Text("ObjectId"), "--activate", "--scope", restored.Text("Scope")));
         }
     }
 }

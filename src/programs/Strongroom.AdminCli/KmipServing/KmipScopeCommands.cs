@@ -7,31 +7,23 @@ namespace Strongroom.AdminCli.KmipServing;
 /// <summary>The commands of <c>strongroom kmip</c> that manage scopes.</summary>
 internal static class KmipScopeCommands
 {
-    private static readonly Option<string> Scope = new("--scope")
-    {
-        Description = "the scope",
-        HelpName = "SCOPE",
-        Required = true,
-    };
-    private static readonly Option<string> Key = new("--key")
-    {
-        Description = "its new KMS key",
-        HelpName = "KEY",
-        Required = true,
-    };
+    private static readonly Argument<string> Scope = new("SCOPE") { Description = "the scope" };
+    private static readonly Option<string> Key = NewOption.Required("--kms-key", "its new KMS key", "KEY");
 
-    public static IEnumerable<Command> Create() =>
-        [
-            KmipCommand.Of("list-scopes", "List the scopes with their KMS keys.", "", ListAsync, CommandLineOptions.Json),
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "scope",
+            "Manage the scopes, in which clients share their objects.",
+            KmipCommand.Of("scope list", "List the scopes with their KMS keys.", "", ListAsync, CommandLineOptions.Json),
             KmipCommand.Of(
-                "move-scope",
+                "scope move",
                 "Encrypt all objects of a scope under another KMS key. Their content stays the same.",
-                "--scope mysql --key alias/databases",
+                "mysql --kms-key alias/databases",
                 MoveAsync,
                 Scope,
                 Key
-            ),
-        ];
+            )
+        );
 
     private static async Task ListAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
@@ -52,19 +44,19 @@ internal static class KmipScopeCommands
 
     private static async Task MoveAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        JsonObject moved = [];
+        JsonObject page = [];
         do
         {
             var request = new JsonObject
             {
                 ["Scope"] = parsed.GetValue(Scope),
                 ["KeyId"] = parsed.GetValue(Key),
-                ["After"] = moved.OptionalText("After"),
+                ["After"] = page.OptionalText("After"),
             };
-            moved = await kms.CallJsonAsync("MoveKmipScope", Members.Compact(request), cancel);
-        } while (moved.ContainsKey("After"));
+            page = await kms.CallJsonAsync("MoveKmipScope", Members.Compact(request), cancel);
+        } while (page.ContainsKey("After"));
 
-        Screen.Done($"all objects of the scope {moved["Scope"]} are encrypted under {parsed.GetValue(Key)}");
+        Screen.Done($"all objects of the scope {page["Scope"]} are encrypted under {parsed.GetValue(Key)}");
         Screen.Line("Make a backup before you delete the old key. The objects in earlier backups need that key.");
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
@@ -16,58 +15,55 @@ namespace Strongroom.AdminCli.Kms;
 /// </summary>
 internal static class KmsCommand
 {
-    private static readonly Option<string> Name = new("--name")
-    {
-        Description = "the server, as `kms servers` lists it",
-        HelpName = "SERVER",
-        Required = true,
-    };
+    private static readonly Argument<string> Name = new("NAME") { Description = "the server, as `kms server list` lists it" };
 
     public static Command Create()
     {
-        var admin = Actor.Options;
-        var kms = ExampleHelp.Add(
-            new Command("kms", "Serve the AWS KMS API. Its keys exist in the clear only inside your HSMs.")
-            {
+        var kms = ExampleHelp.Group(
+            "kms",
+            "Serve the AWS KMS API. Its keys exist in the clear only inside your HSMs.",
+            "strongroom kms create",
+            CommandLineOptions.Command(
+                "create",
+                "Create this deployment's KMS, and let it use a cluster for its keys. Enrols a withdrawn server again, with a new identity.",
+                "strongroom kms create --cluster cluster-abcdefghijk",
+                CreateAsync,
+                CommandApprovals.LoginOptions
+            ),
+            KmsAccessCommand.Create(),
+            KmsSeedCommand.Create(),
+            KmsRotateCommand.Create(),
+            ExampleHelp.Group(
+                "server",
+                "Manage the KMS servers that may use keys in a cluster.",
                 CommandLineOptions.Command(
-                    "create",
-                    "Create this deployment's KMS, and let it use a cluster for its keys. Enrols a withdrawn server again, with a new identity.",
-                    "strongroom kms create --cluster cluster-abcdefghijk",
-                    CreateAsync,
-                    CommandApprovals.LoginOptions
-                ),
-                KmsAccessCommand.Create(),
-                KmsSeedCommand.Create(),
-                KmsRotateCommand.Create(),
-                CommandLineOptions.Command(
-                    "servers",
+                    "list",
                     "List the KMS servers that may use keys in a cluster.",
-                    "strongroom kms servers",
+                    "strongroom kms server list",
                     ListAsync,
-                    [.. admin, CommandLineOptions.Json]
+                    [.. Actor.Options, CommandLineOptions.Json]
                 ),
                 CommandLineOptions.Command(
-                    "domain-keys",
-                    "Show when deleted keys can no longer be recovered from any copy of the KMS records.",
-                    "strongroom kms domain-keys",
-                    ListEpochsAsync,
-                    [.. admin, CommandLineOptions.Json]
-                ),
-                CommandLineOptions.Command(
-                    "withdraw",
+                    "delete",
                     "Revoke a KMS server's access to a cluster. It can then use no keys. Run `kms rotate-key` afterwards.",
-                    "strongroom kms withdraw --name kms-0123abcd",
+                    "strongroom kms server delete kms-0123abcd",
                     WithdrawAsync,
                     [.. CommandApprovals.LoginOptions, Name]
-                ),
-            },
-            "strongroom kms create"
+                )
+            ),
+            ExampleHelp.Group(
+                "domain-key",
+                "List the keys under which the HSMs encrypt the KMS keys.",
+                CommandLineOptions.Command(
+                    "list",
+                    "Show when deleted keys can no longer be recovered from any copy of the KMS records.",
+                    "strongroom kms domain-key list",
+                    ListEpochsAsync,
+                    [.. Actor.Options, CommandLineOptions.Json]
+                )
+            )
         );
-        foreach (var command in KmsRepairCommands.Create().Concat(KmsPartnerCommands.Create()))
-        {
-            kms.Add(command);
-        }
-
+        Array.ForEach([.. KmsRepairCommands.Create(), .. KmsPartnerCommands.Create()], kms.Add);
         return kms;
     }
 
@@ -77,7 +73,7 @@ internal static class KmsCommand
     public static Task ChangeAsync(CommandApprovals approvals, HsmClient admin, ApprovedChange change, Func<Task> operation, CancellationToken cancel) =>
         approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
 
-    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         var enrolment = new KmsEnrolment(
@@ -88,48 +84,30 @@ internal static class KmsCommand
             TimeProvider.System
         );
         await enrolment.RunAsync(parsed.GetValue(ClusterCommand.Cluster), cancel);
-        return 0;
     }
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var servers = await admin.ListKmsServersAsync(cancel);
-        var own = new KmsFiles(parsed.Layout()).Read()?.Server;
-        Results.Print(
-            parsed,
-            ["server", "public key", "of this machine"],
-            [
-                .. servers.Select(server =>
-                    new Cell[]
-                    {
-                        server.Name,
-                        Convert.ToHexStringLower(server.PublicKey.Span),
-                        new(server.Name == own ? "yes" : "no", Data: JsonValue.Create(server.Name == own)),
-                    }
-                ),
-            ]
+        var ownServer = new KmsFiles(parsed.Layout()).Read()?.Server;
+        Results.Print(parsed, ["server", "public key", "of this machine"], servers, server =>
+            [server.Name, Convert.ToHexStringLower(server.PublicKey.Span), Cell.Flag(server.Name == ownServer)]
         );
-        return 0;
     }
 
-    private static async Task<int> ListEpochsAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListEpochsAsync(ParseResult parsed, CancellationToken cancel)
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var epochs = await admin.ListTokenEpochsAsync(cancel);
 
         // Released scripts read the member "epoch".
-        Results.Print(
-            parsed,
-            [parsed.GetValue(CommandLineOptions.Json) ? "epoch" : "number", "began", "ends", "waits for"],
-            [.. epochs.Select(epoch => new Cell[] { Cell.Number(epoch.Epoch), Day(epoch.Begun), Day(epoch.Ends), epoch.WaitsFor })]
-        );
-        if (!parsed.GetValue(CommandLineOptions.Json))
+        string[] headings = [parsed.WantsJson() ? "epoch" : "number", "began", "ends", "waits for"];
+        Results.Print(parsed, headings, epochs, epoch => [Cell.Number(epoch.Epoch), Day(epoch.Begun), Day(epoch.Ends), epoch.WaitsFor]);
+        if (!parsed.WantsJson())
         {
             Screen.Line("A deleted key is unrecoverable when all domain keys that began before its deletion have ended.");
         }
-
-        return 0;
 
         // An epoch whose beginning was not recorded has the time 1.
         static string Day(ulong seconds) =>
@@ -141,21 +119,20 @@ internal static class KmsCommand
             };
     }
 
-    private static async Task<int> WithdrawAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task WithdrawAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
         await ChangeAsync(approvals, admin, new(ApprovedOperation.WithdrawKmsServer, name), () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
-        Screen.Done($"{parsed.GetValue(Name)} may no longer use keys");
-        if (new KmsFiles(parsed.Layout()).Read() is { } own && own.Server == name)
+        Screen.Done($"{name} may no longer use keys");
+        if (new KmsFiles(parsed.Layout()).Read() is { } localKms && localKms.Server == name)
         {
             Screen.Line("This is the server of this machine. To enrol it again with a new identity:");
-            Screen.Command(OwnCommand.In(parsed.Layout(), "kms create", "--cluster", own.Cluster));
+            Screen.Command(OwnCommand.In(parsed.Layout(), "kms create", "--cluster", localKms.Cluster));
         }
 
         Screen.Line("The withdrawn server still knows the key of the KMS's records. To replace that key, run this on a machine with an enrolled server:");
         Screen.Command(OwnCommand.In(parsed.Layout(), "kms rotate-key"));
-        return 0;
     }
 }

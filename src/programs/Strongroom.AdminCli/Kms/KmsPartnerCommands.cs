@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
@@ -18,88 +19,61 @@ internal static class KmsPartnerCommands
     private const string AddressLabel = "STRONGROOM KEY ADDRESS";
     private const string ParcelLabel = "STRONGROOM KEY PARCEL";
 
-    private static readonly Option<string> NewFile = new("--file", "--out")
-    {
-        Description = "a new file",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Parcel = new("--file")
-    {
-        Description = "what send-key wrote",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Address = new("--address")
-    {
-        Description = "what `kms partner address` wrote in the other cluster",
-        HelpName = "FILE",
-        Required = true,
-    };
+    private static readonly Option<string> NewFile = NewOption.Required("--out", "a new file", "FILE");
+    private static readonly Argument<string> Parcel = new("FILE") { Description = "what send-key wrote" };
+    private static readonly Option<string> Address = NewOption.Required("--address-file", "what `kms address export` wrote in the other cluster", "FILE");
     private static readonly Option<string?> Account = new("--account")
     {
         Description = "the account in the other cluster that may receive the key (default: its first account)",
         HelpName = "NUMBER",
     };
-    private static readonly Option<string> Name = new("--name")
-    {
-        Description = "your name for the other cluster",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Known = new("--name")
-    {
-        Description = "the other cluster, as `kms partner list` names it",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Key = new("--key")
-    {
-        Description = "the multi-Region key: id or ARN",
-        HelpName = "KEY",
-        Required = true,
-    };
+    private static readonly Argument<string> Name = new("NAME") { Description = "your name for the other cluster" };
+    private static readonly Argument<string> PartnerName = new("NAME") { Description = "the other cluster, as `kms partner list` names it" };
+    private static readonly Argument<string> Key = new("KEY") { Description = "the multi-Region key: id or ARN" };
 
     public static IEnumerable<Command> Create() =>
         [
-            ExampleHelp.Add(
-                new Command("partner", "Manage the other clusters with which this one exchanges multi-Region keys.")
-                {
-                    CommandLineOptions.Command(
-                        "address",
-                        "Write the file that another cluster needs to send keys here.",
-                        "strongroom kms partner address --file here.address",
-                        WriteAddressAsync,
-                        [.. Actor.Options, NewFile]
-                    ),
-                    CommandLineOptions.Command(
-                        "add",
-                        "Allow keys to be exchanged with another cluster.",
-                        "strongroom kms partner add --name paris --address paris.address",
-                        AddAsync,
-                        [.. CommandApprovals.LoginOptions, Name, Address]
-                    ),
-                    CommandLineOptions.Command(
-                        "list",
-                        "List the other clusters, and show this cluster's public key.",
-                        "strongroom kms partner list",
-                        ListAsync,
-                        [.. Actor.Options, CommandLineOptions.Json]
-                    ),
-                    CommandLineOptions.Command(
-                        "remove",
-                        "Stop exchanging keys with a cluster. Keys that were already sent stay there.",
-                        "strongroom kms partner remove --name paris",
-                        RemoveAsync,
-                        [.. CommandApprovals.LoginOptions, Known]
-                    ),
-                },
-                "strongroom kms partner list"
+            ExampleHelp.Group(
+                "partner",
+                "Manage the other clusters with which this one exchanges multi-Region keys.",
+                "strongroom kms partner list",
+                CommandLineOptions.Command(
+                    "create",
+                    "Allow keys to be exchanged with another cluster.",
+                    "strongroom kms partner create paris --address-file paris.address",
+                    AddAsync,
+                    [.. CommandApprovals.LoginOptions, Name, Address]
+                ),
+                CommandLineOptions.Command(
+                    "list",
+                    "List the other clusters, and show this cluster's public key.",
+                    "strongroom kms partner list",
+                    ListAsync,
+                    [.. Actor.Options, CommandLineOptions.Json]
+                ),
+                CommandLineOptions.Command(
+                    "delete",
+                    "Stop exchanging keys with a cluster. Keys that were already sent stay there.",
+                    "strongroom kms partner delete paris",
+                    RemoveAsync,
+                    [.. CommandApprovals.LoginOptions, PartnerName]
+                )
+            ),
+            ExampleHelp.Group(
+                "address",
+                "Give other clusters what they need to send keys here.",
+                CommandLineOptions.Command(
+                    "export",
+                    "Write the file that another cluster needs to send keys here.",
+                    "strongroom kms address export --out here.address",
+                    WriteAddressAsync,
+                    [.. Actor.Options, NewFile]
+                )
             ),
             CommandLineOptions.Command(
                 "send-key",
                 "Encrypt a multi-Region key for another cluster.",
-                "strongroom kms send-key --key mrk-1234abcd12ab34cd56ef1234567890ab --address paris.address --file key.parcel",
+                "strongroom kms send-key mrk-1234abcd12ab34cd56ef1234567890ab --address-file paris.address --out key.parcel",
                 SendAsync,
                 Key,
                 Address,
@@ -109,80 +83,66 @@ internal static class KmsPartnerCommands
             CommandLineOptions.Command(
                 "receive-key",
                 "Import a multi-Region key that another cluster has encrypted for this one.",
-                "AWS_REGION=eu-west-3 strongroom kms receive-key --file key.parcel",
+                "AWS_REGION=eu-west-3 strongroom kms receive-key key.parcel",
                 ReceiveAsync,
                 Parcel
             ),
         ];
 
-    private static async Task<int> WriteAddressAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task WriteAddressAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var file = FindNewFile(parsed);
+        var file = RequireNewFile(parsed);
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var (address, until) = await admin.MakeKeyAddressAsync(cancel);
         Write(file, AddressLabel, address.Span);
         Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
         Screen.Line($"This cluster signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
         Screen.Line("Next, in the other cluster:");
-        Screen.Command($"strongroom kms partner add --name NAME --address {file}");
-        return 0;
+        Screen.Command($"strongroom kms partner create NAME --address-file {file}");
     }
 
-    private static async Task<int> AddAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)
     {
         var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
-        await KmsCommand.ChangeAsync(
-            approvals,
-            admin,
-            new(ApprovedOperation.EnrolKeyPartner, name) { Key = PartnerAddress.KeyOf(address) },
-            () => admin.EnrolKeyPartnerAsync(name, address, cancel),
-            cancel
-        );
-        var known = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
+        var change = new ApprovedChange(ApprovedOperation.EnrolKeyPartner, name) { Key = PartnerAddress.KeyOf(address) };
+        await KmsCommand.ChangeAsync(approvals, admin, change, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
+        var enrolled = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
         Screen.Done($"multi-Region keys may be sent to {name} and taken from it");
         Screen.Line(
-            $"It signs with the key {Convert.ToHexStringLower(known.PublicKey.Span)}. Compare this with what `strongroom kms partner list` shows there."
+            $"It signs with the key {Convert.ToHexStringLower(enrolled.PublicKey.Span)}. Compare this with what `strongroom kms partner list` shows there."
         );
-        return 0;
     }
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
-        var known = await admin.ListKeyPartnersAsync(cancel);
+        var reply = await admin.ListKeyPartnersAsync(cancel);
         Results.Print(
             parsed,
             ["deployment", "public key"],
             [
-                ["(this one)", Convert.ToHexStringLower(known.Own.Span)],
-                .. known.Partners.Select(partner => new Cell[] { partner.Name, Convert.ToHexStringLower(partner.PublicKey.Span) }),
+                ["(this one)", Convert.ToHexStringLower(reply.Own.Span)],
+                .. reply.Partners.Select(partner => new Cell[] { partner.Name, Convert.ToHexStringLower(partner.PublicKey.Span) }),
             ]
         );
-        return 0;
     }
 
-    private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
-        var name = parsed.GetValue(Known)!;
-        await KmsCommand.ChangeAsync(
-            approvals,
-            admin,
-            new(ApprovedOperation.WithdrawKeyPartner, name),
-            () => admin.WithdrawKeyPartnerAsync(name, cancel),
-            cancel
-        );
-        Screen.Done($"no more keys are sent to {parsed.GetValue(Known)} or taken from it");
-        return 0;
+        var name = parsed.GetValue(PartnerName)!;
+        var change = new ApprovedChange(ApprovedOperation.WithdrawKeyPartner, name);
+        await KmsCommand.ChangeAsync(approvals, admin, change, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
+        Screen.Done($"no more keys are sent to {name} or taken from it");
     }
 
-    private static async Task<int> SendAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task SendAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var file = FindNewFile(parsed);
+        var file = RequireNewFile(parsed);
         var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
         var request = new JsonObject { ["KeyId"] = parsed.GetValue(Key), ["Address"] = Convert.ToBase64String(address) };
         if (parsed.GetValue(Account) is { } account)
@@ -194,16 +154,14 @@ internal static class KmsPartnerCommands
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
         Screen.Done($"{answer["KeyId"]} is in {file}, which only the other cluster's HSMs can decrypt");
         Screen.Line("Next, in the other cluster, for any region but the primary's:");
-        Screen.Command($"AWS_REGION=REGION strongroom kms receive-key --file {file}");
-        return 0;
+        Screen.Command($"AWS_REGION=REGION strongroom kms receive-key {file}");
     }
 
-    private static async Task<int> ReceiveAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ReceiveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
         var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);
         Screen.Done($"this cluster has {answer["KeyMetadata"]!["Arn"]}");
-        return 0;
     }
 
     /// <summary>Calls the KMS with the credentials that the AWS CLI would use.</summary>
@@ -214,7 +172,7 @@ internal static class KmsPartnerCommands
     }
 
     // The file is checked before the request. Otherwise an HSM could encrypt the key, and the result could not be written.
-    private static string FindNewFile(ParseResult parsed) =>
+    private static string RequireNewFile(ParseResult parsed) =>
         parsed.GetValue(NewFile) is { } file && !Path.Exists(file) ? file : throw new RefusalException($"{parsed.GetValue(NewFile)} is there already.");
 
     private static void Write(string file, string label, ReadOnlySpan<byte> content)

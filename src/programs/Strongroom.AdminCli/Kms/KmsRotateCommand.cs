@@ -18,7 +18,7 @@ internal static class KmsRotateCommand
             [.. CommandApprovals.LoginOptions, RotationInterval.Every]
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var isSchedule = RotationInterval.TryRead(parsed, out var days);
         var kms = new KmsFiles(parsed.Layout()).Require();
@@ -37,6 +37,5 @@ internal static class KmsRotateCommand
             TimeProvider.System
         );
         await (isSchedule ? rotation.ScheduleAsync(days, cancel) : rotation.RunAsync(cancel));
-        return 0;
     }
 }

@@ -9,26 +9,22 @@ internal static class ConfigCommand
     private static readonly Option<string?> Bind = new("--bind") { Description = "the address on which HAProxy listens (default: all)", HelpName = "IP" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("config", "Print the configuration of HAProxy or Prometheus for the cluster's machines.")
-            {
-                CommandLineOptions.Command(
+        ExampleHelp.Group(
+            "config",
+            "Print the configuration of HAProxy or Prometheus for the cluster's machines.",
+            "strongroom config show haproxy",
+            ExampleHelp.Group(
+                "show",
+                "Print the configuration of a program.",
+                DeploymentCommand.Create(
                     "haproxy",
                     "Print haproxy.cfg for the KMS, and for Vault's API and KMIP if they are served.",
-                    "strongroom config haproxy >haproxy.cfg",
-                    async (parsed, cancel) => Print((await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel)).OfHaproxy(ReadBind(parsed))),
-                    CommandLineOptions.Directory,
+                    "strongroom config show haproxy >haproxy.cfg",
+                    ShowHaproxyAsync,
                     Bind
                 ),
-                CommandLineOptions.Command(
-                    "prometheus",
-                    "Print the targets for prometheus.yml.",
-                    "strongroom config prometheus",
-                    async (parsed, cancel) => Print((await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel)).OfPrometheus()),
-                    CommandLineOptions.Directory
-                ),
-            },
-            "strongroom config haproxy"
+                DeploymentCommand.Create("prometheus", "Print the targets for prometheus.yml.", "strongroom config show prometheus", ShowPrometheusAsync)
+            )
         );
 
     private static IPAddress? ReadBind(ParseResult parsed)
@@ -38,17 +34,18 @@ internal static class ConfigCommand
             return null;
         }
 
-        if (IPAddress.TryParse(text, out var address))
-        {
-            return address;
-        }
-
-        throw new RefusalException($"'{text}' is not an IP address.");
+        return IPAddress.TryParse(text, out var address) ? address : throw new RefusalException($"'{text}' is not an IP address.");
     }
 
-    private static int Print(string text)
+    private static async Task ShowHaproxyAsync(ParseResult parsed, CancellationToken cancel)
     {
-        Console.Out.Write(text);
-        return 0;
+        var configuration = await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel);
+        Console.Out.Write(configuration.OfHaproxy(ReadBind(parsed)));
+    }
+
+    private static async Task ShowPrometheusAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var configuration = await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel);
+        Console.Out.Write(configuration.OfPrometheus());
     }
 }

@@ -14,37 +14,23 @@ namespace Strongroom.AdminCli.Machines;
 internal static class JoinCommand
 {
     private static readonly Argument<string> Inviter = new("ADDRESS") { Description = "IP address of the machine that has printed the token" };
-    private static readonly Option<string> Token = new("--token")
-    {
-        Description = "from `strongroom machine invite`",
-        HelpName = "TOKEN",
-        Required = true,
-    };
-    private static readonly Option<string> Zone = new("--zone")
-    {
-        Description = "availability zone of this machine",
-        HelpName = "ZONE",
-        Required = true,
-    };
+    private static readonly Option<string> Token = NewOption.Required("--token", "from `strongroom machine invite`", "TOKEN");
+    private static readonly Option<string> Zone = NewOption.Required("--zone", "availability zone of this machine", "ZONE");
     private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("that of the inviting machine");
     private static readonly Option<IPAddress?> Address = AddressOption.Of(
         "IP address of this machine (default: the one from which it reaches the inviting machine)"
     );
 
-    public static Command Create()
-    {
-        var command = CommandLineOptions.Command(
+    public static Command Create() =>
+        DeploymentCommand.Create(
             "join",
             "Add this machine to a cluster, with an HSM, a member of etcd, the servers and backups. Waits until admins have approved it. After an interruption, repeat the command.",
             "strongroom join 10.0.0.11 --zone b --token SR1-…",
             RunAsync,
-            [CommandLineOptions.Directory, Token, Zone, MachineOptions.Name, Address, RootOfTrust, .. NewHsmOptions.All, MachineOptions.NoWait]
+            [Token, Zone, MachineOptions.Name, Address, RootOfTrust, .. NewHsmOptions.All, MachineOptions.NoWait, Inviter]
         );
-        command.Add(Inviter);
-        return command;
-    }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var inviter = IPAddress.TryParse(parsed.GetValue(Inviter), out var address)
@@ -75,6 +61,5 @@ internal static class JoinCommand
         }
 
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(layout), cancel)).Summary);
-        return 0;
     }
 }

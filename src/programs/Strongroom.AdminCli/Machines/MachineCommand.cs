@@ -14,9 +14,10 @@ namespace Strongroom.AdminCli.Machines;
 /// <summary><c>strongroom machine</c> changes which machines a cluster has.</summary>
 internal static class MachineCommand
 {
-    private static readonly Option<string> ValidFor = DurationOption.Of(
+    private static readonly Option<string> ValidFor = NewOption.WithDefault(
         "--valid-for",
         "how long machines can apply with the token",
+        "TIME",
         $"{Invitation.DefaultValidHours}h"
     );
     private static readonly Argument<string[]> Names = new("MACHINE")
@@ -44,53 +45,45 @@ internal static class MachineCommand
         isRequired: true
     );
 
-    public static Command Create()
-    {
-        var remove = CommandLineOptions.Command(
-            "remove",
-            "Take another machine out of the cluster, and replace the keys that it knew. Waits until admins have approved it. After an interruption, repeat the command.",
-            "strongroom machine remove a",
-            RemoveAsync,
-            [CommandLineOptions.Directory, Stolen, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait]
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "machine",
+            "Invite, restart, move, delete and recover the machines of a cluster.",
+            DeploymentCommand.Create(
+                "invite",
+                "Print the command with which other machines apply to join. The token permits nothing else.",
+                "strongroom machine invite",
+                InviteAsync,
+                ValidFor
+            ),
+            DeploymentCommand.Create(
+                "restart",
+                "Restart this machine's HSMs and servers with the installed programs and the present settings. The HSMs stay unsealed. `systemctl reload` runs this.",
+                "strongroom machine restart",
+                RestartAsync
+            ),
+            DeploymentCommand.Create(
+                "set-address",
+                "Give this machine another IP address, also after it has lost the old one. It keeps its HSM and its KMS server. Waits until admins have approved it. After an interruption, repeat the command.",
+                "strongroom machine set-address --address 10.0.0.23",
+                SetAddressAsync,
+                [Address, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait]
+            ),
+            DeploymentCommand.Create(
+                "delete",
+                "Take another machine out of the cluster, and replace the keys that it knew. Waits until admins have approved it. After an interruption, repeat the command.",
+                "strongroom machine delete a",
+                RemoveAsync,
+                [Stolen, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait, Names]
+            ),
+            DeploymentCommand.Create(
+                "recover",
+                "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
+                "strongroom machine recover --off a --off b --as alice --as bob",
+                RecoverAsync,
+                [Off, IgnoreBackup, .. CommandApprovals.PasswordOptions]
+            )
         );
-        remove.Add(Names);
-        return ExampleHelp.Add(
-            new Command("machine", "Invite, restart, move, remove and recover the machines of a cluster.")
-            {
-                CommandLineOptions.Command(
-                    "invite",
-                    "Print the command with which other machines apply to join. The token permits nothing else.",
-                    "strongroom machine invite",
-                    InviteAsync,
-                    CommandLineOptions.Directory,
-                    ValidFor
-                ),
-                CommandLineOptions.Command(
-                    "restart",
-                    "Restart this machine's HSMs and servers with the installed programs and the present settings. The HSMs stay unsealed. `systemctl reload` runs this.",
-                    "strongroom machine restart",
-                    RestartAsync,
-                    CommandLineOptions.Directory
-                ),
-                CommandLineOptions.Command(
-                    "set-address",
-                    "Give this machine another IP address, also after it has lost the old one. It keeps its HSM and its KMS server. Waits until admins have approved it. After an interruption, repeat the command.",
-                    "strongroom machine set-address --address 10.0.0.23",
-                    SetAddressAsync,
-                    [CommandLineOptions.Directory, Address, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait]
-                ),
-                remove,
-                CommandLineOptions.Command(
-                    "recover",
-                    "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
-                    "strongroom machine recover --off a --off b --as alice --as bob",
-                    RecoverAsync,
-                    [CommandLineOptions.Directory, Off, IgnoreBackup, .. CommandApprovals.PasswordOptions]
-                ),
-            },
-            "strongroom machine invite"
-        );
-    }
 
     public static async Task InviteAsync(Layout layout, TimeSpan validFor, CancellationToken cancel)
     {
@@ -99,23 +92,23 @@ internal static class MachineCommand
         Screen.Command(line);
     }
 
-    private static async Task<int> InviteAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task InviteAsync(ParseResult parsed, CancellationToken cancel) =>
+        InviteAsync(parsed.Layout(), DurationOption.Read(parsed, ValidFor, maxDays: 7), cancel);
+
+    private static async Task RestartAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await InviteAsync(parsed.Layout(), DurationOption.Read(parsed, ValidFor, maxDays: 7), cancel);
-        return 0;
+        var restart = new MachineRestart(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress)
+        {
+            RestartsAll = true,
+            IsReload = Environment.GetEnvironmentVariable("MAINPID") is not null, // systemd sets it for ExecReload
+        };
+        await restart.RunAsync(cancel);
     }
 
-    private static async Task<int> RestartAsync(ParseResult parsed, CancellationToken cancel)
-    {
-        await new MachineRestart(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress) { RestartsAll = true }.RunAsync(cancel);
-        return 0;
-    }
-
-    private static async Task<int> SetAddressAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task SetAddressAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
         await approvals.RunProcedureAsync("to approve the new address", RunAsync, answer: "", cancel);
-        return 0;
 
         Task RunAsync(bool mayWait) =>
             new MachineMove(parsed.Layout(), parsed.GetValue(Address)!, new TerminalHsmCommands(), Screen.Progress)
@@ -124,13 +117,12 @@ internal static class MachineCommand
             }.RunAsync(cancel);
     }
 
-    private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
         MachineRemoval? removal = null;
         await approvals.RunProcedureAsync("to approve the removal", RunAsync, answer: "", cancel);
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
-        return 0;
 
         Task RunAsync(bool mayWait)
         {
@@ -143,7 +135,7 @@ internal static class MachineCommand
         }
     }
 
-    private static async Task<int> RecoverAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RecoverAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
@@ -151,7 +143,6 @@ internal static class MachineCommand
             IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
             AdminOptions = CommandApprovals.Again(parsed),
         }.RunAsync(cancel);
-        return 0;
 
         WireAdminWord[] Ask() => approvals.AskAdmins("to accept the recovery");
     }

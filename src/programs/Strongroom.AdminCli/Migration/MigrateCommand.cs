@@ -10,20 +10,19 @@ internal static class MigrateCommand
     public static Option<bool> Loosen { get; } =
         new("--loosen") { Description = "also make changes to earlier copies that can give more access; list them with --dry-run first" };
 
-    public static Option<bool> Out { get; } = new("--out") { Description = "move in the other direction: from Strongroom to the other system" };
+    public static Option<bool> Reverse { get; } = new("--reverse") { Description = "move in the other direction: from Strongroom to the other system" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("migrate", "Copy keys from another system to Strongroom, or back. Deletes nothing, and can be repeated.")
-            {
-                MigrateTokenCommand.Create(),
-                MigrateFilesCommand.Create(),
-                MigrateKmsCommand.Create(),
-                MigrateLocalKmsCommand.Create(),
-                MigrateTransitCommand.Create(),
-                MigrateKmipCommand.Create(),
-            },
-            "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --dry-run"
+        ExampleHelp.Group(
+            "migrate",
+            "Copy keys from another system to Strongroom, or back. Deletes nothing, and can be repeated.",
+            "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --dry-run",
+            MigrateTokenCommand.Create(),
+            MigrateFilesCommand.Create(),
+            MigrateKmsCommand.Create(),
+            MigrateLocalKmsCommand.Create(),
+            MigrateTransitCommand.Create(),
+            MigrateKmipCommand.Create()
         );
 
     /// <summary>Creates a subcommand. If its work stops early, the objects that were moved until then are still listed.</summary>
@@ -32,7 +31,7 @@ internal static class MigrateCommand
         string purpose,
         string example,
         Func<ParseResult, MigrationReport, CancellationToken, Task> move,
-        params Option[] options
+        params Symbol[] options
     ) =>
         CommandLineOptions.Command(
             name,
@@ -61,21 +60,15 @@ internal static class MigrateCommand
 
     private static void Print(ParseResult parsed, MigrationReport report, bool isComplete)
     {
-        Results.Print(
-            parsed,
-            ["object", "name", "result", "detail"],
-            [
-                .. report.Lines.Select(line =>
-                    new Cell[] { Foreign(line.Kind), Foreign(line.Name), CellOf(line.Result, report.IsDryRun), Foreign(line.Result.Detail) }
-                ),
-            ]
+        Results.Print(parsed, ["object", "name", "result", "detail"], report.Lines, line =>
+            [PrintableCell(line.Kind), PrintableCell(line.Name), CellOf(line.Result, report.IsDryRun), PrintableCell(line.Result.Detail)]
         );
         var counts = report
             .Lines.CountBy(line => line.Result.Outcome)
             .OrderBy(count => count.Key)
             .Select(count => $"{WordOf(count.Key, report.IsDryRun)}: {count.Value}");
         Screen.Note($"{string.Join(", ", counts.Prepend($"objects: {report.Lines.Count}"))}{(report.IsDryRun ? ". Nothing was changed." : "")}");
-        var open = report.Lines.Count(line => !line.Result.IsDone);
+        var unfinished = report.Lines.Count(line => !line.Result.IsDone);
         if (!isComplete)
         {
             Screen.Warning("Do not delete the old keys: the migration has stopped early.");
@@ -86,9 +79,9 @@ internal static class MigrateCommand
                 "Do not delete the old keys: the migration found no objects. Check that you named the right source, and that its user can see the keys."
             );
         }
-        else if (open > 0)
+        else if (unfinished > 0)
         {
-            Screen.Warning($"Do not delete the old keys yet. Objects without a complete, verified copy: {open}. Their details say why.");
+            Screen.Warning($"Do not delete the old keys yet. Objects without a complete, verified copy: {unfinished}. Their details say why.");
         }
         else if (!report.IsDryRun)
         {
@@ -97,7 +90,7 @@ internal static class MigrateCommand
     }
 
     // Names come from the other system. Control characters in them must not reach the terminal.
-    private static Cell Foreign(string text) => new(string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter)), Data: text);
+    private static Cell PrintableCell(string text) => new(string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter)), Data: text);
 
     private static Cell CellOf(MoveResult result, bool isDryRun) => new(WordOf(result.Outcome, isDryRun), ToneOf(result));
 
@@ -118,11 +111,6 @@ internal static class MigrateCommand
             return Tone.Good;
         }
 
-        if (result.Outcome == MoveOutcome.Failed)
-        {
-            return Tone.Bad;
-        }
-
-        return Tone.Waiting;
+        return result.Outcome == MoveOutcome.Failed ? Tone.Bad : Tone.Waiting;
     }
 }

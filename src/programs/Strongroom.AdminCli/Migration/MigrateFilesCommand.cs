@@ -16,9 +16,8 @@ internal static class MigrateFilesCommand
     private static readonly Option<string?> Prefix = new("--label-prefix") { Description = "text to put before every label", HelpName = "TEXT" };
     private static readonly Option<bool> NotExtractable = new("--not-extractable") { Description = "let nobody export the private keys from the HSM" };
 
-    public static Command Create()
-    {
-        var command = MigrateCommand.Source(
+    public static Command Create() =>
+        MigrateCommand.Source(
             "files",
             "Import private keys with their certificates and chains from PEM, DER, PKCS#12, Java, SSH and OpenPGP files.",
             "strongroom migrate files web.key web.pem signer.p12",
@@ -33,9 +32,7 @@ internal static class MigrateFilesCommand
             PassphraseFile,
             Label,
             Prefix,
-            NotExtractable
+            NotExtractable,
+            Paths
         );
-        command.Add(Paths);
-        return command;
-    }
 }

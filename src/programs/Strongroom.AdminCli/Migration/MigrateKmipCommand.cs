@@ -5,35 +5,23 @@ namespace Strongroom.AdminCli.Migration;
 /// <summary><c>strongroom migrate kmip</c> is a KMIP client of both servers.</summary>
 internal static class MigrateKmipCommand
 {
-    private static readonly Option<string> From = new("--from")
-    {
-        Description = "the server that has the objects",
-        HelpName = "HOST:PORT",
-        Required = true,
-    };
-    private static readonly Option<string> FromClient = new("--from-client")
-    {
-        Description = "a folder with that server's CA in ca.crt, and a client's certificate and key in client.pem",
-        HelpName = "FOLDER",
-        Required = true,
-    };
+    private static readonly Option<string> From = NewOption.Required("--from", "the server that has the objects", "HOST:PORT");
+    private static readonly Option<string> FromClient = NewOption.Required(
+        "--from-client",
+        "a folder with that server's CA in ca.crt, and a client's certificate and key in client.pem",
+        "FOLDER"
+    );
     private static readonly Option<string?> FromName = new("--from-name")
     {
         Description = "the name in that server's certificate (default: HOST)",
         HelpName = "NAME",
     };
-    private static readonly Option<string> To = new("--to")
-    {
-        Description = "the server that gets the copies",
-        HelpName = "HOST:PORT",
-        Required = true,
-    };
-    private static readonly Option<string> ToClient = new("--to-client")
-    {
-        Description = "the same folder for this server, as `kmip create-client` writes it",
-        HelpName = "FOLDER",
-        Required = true,
-    };
+    private static readonly Option<string> To = NewOption.Required("--to", "the server that gets the copies", "HOST:PORT");
+    private static readonly Option<string> ToClient = NewOption.Required(
+        "--to-client",
+        "the same folder for this server, as `kmip client create` writes it",
+        "FOLDER"
+    );
 
     public static Command Create() =>
         MigrateCommand.Source(

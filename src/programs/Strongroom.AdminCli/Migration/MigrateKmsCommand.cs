@@ -27,14 +27,15 @@ internal static class MigrateKmsCommand
             Material,
             Bypass,
             MigrateCommand.Loosen,
-            MigrateCommand.Out
+            MigrateCommand.Reverse
         );
 
     private static async Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
     {
-        var own = KmsAccess.Read(Environment.GetEnvironmentVariable);
+        var strongroom = KmsAccess.Read(Environment.GetEnvironmentVariable);
         var other = OtherAccess();
-        if (own.Endpoint == other.Endpoint && own.Region == other.Region && own.AccessKeyId == other.AccessKeyId)
+        var isSameRegion = strongroom.Endpoint == other.Endpoint && strongroom.Region == other.Region;
+        if (isSameRegion && strongroom.AccessKeyId == other.AccessKeyId)
         {
             throw new RefusalException($"{Prefix}AWS_ENDPOINT_URL and AWS_ENDPOINT_URL name the same KMS and region.");
         }
@@ -44,10 +45,10 @@ internal static class MigrateKmsCommand
             throw new RefusalException($"There is no folder {folder}.");
         }
 
-        var (from, to) = parsed.GetValue(MigrateCommand.Out) ? (own, other) : (other, own);
+        var (from, to) = parsed.GetValue(MigrateCommand.Reverse) ? (strongroom, other) : (other, strongroom);
         var options = new KmsMigrationOptions(
             parsed.GetValue(Material),
-            KeepsIds: !parsed.GetValue(MigrateCommand.Out),
+            KeepsIds: !parsed.GetValue(MigrateCommand.Reverse),
             parsed.GetValue(MigrateCommand.Loosen),
             parsed.GetValue(Bypass)
         );

@@ -8,18 +8,15 @@ internal static class MigrateLocalKmsCommand
 {
     private static readonly Argument<string> Seed = new("FILE") { Description = "the seed file, YAML" };
 
-    public static Command Create()
-    {
-        var command = MigrateCommand.Source(
+    public static Command Create() =>
+        MigrateCommand.Source(
             "local-kms",
             "Create the keys and aliases of a seed file of local-kms in the KMS, with their ids.",
             "strongroom migrate local-kms seed.yaml",
             RunAsync,
-            MigrateCommand.Loosen
+            MigrateCommand.Loosen,
+            Seed
         );
-        command.Add(Seed);
-        return command;
-    }
 
     private static Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
     {

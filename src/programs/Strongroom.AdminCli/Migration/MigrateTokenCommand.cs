@@ -5,13 +5,12 @@ namespace Strongroom.AdminCli.Migration;
 /// <summary><c>strongroom migrate pkcs11</c>.</summary>
 internal static class MigrateTokenCommand
 {
-    private static readonly Option<string> Module = new("--module")
+    private static readonly Option<string> Module = NewOption.Required("--module", "the PKCS#11 module of the other token", "FILE");
+    private static readonly Option<string?> Token = new("--token-label")
     {
-        Description = "the PKCS#11 module of the other token",
-        HelpName = "FILE",
-        Required = true,
+        Description = "the other token's label, if the module has several",
+        HelpName = "LABEL",
     };
-    private static readonly Option<string?> Token = new("--token") { Description = "the other token's label, if the module has several", HelpName = "LABEL" };
     private static readonly Option<string?> PinFile = new("--pin-file")
     {
         Description = "file whose first line is the other token's PIN; without it, the command asks or reads a pipe",
@@ -24,22 +23,22 @@ internal static class MigrateTokenCommand
         MigrateCommand.Source(
             "pkcs11",
             "Copy keys, certificates and data from SoftHSM, AWS CloudHSM or another PKCS#11 token.",
-            "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --token old",
+            "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --token-label old",
             (parsed, report, _) => MigrationOf(parsed).RunAsync(new OwnToken(Environment.GetEnvironmentVariable), report, Screen.Progress),
             Module,
             Token,
             PinFile,
             Labels,
             Replace,
-            MigrateCommand.Out
+            MigrateCommand.Reverse
         );
 
-    private static ModuleMigration MigrationOf(ParseResult parsed) =>
+    internal static ModuleMigration MigrationOf(ParseResult parsed) =>
         new(parsed.GetValue(Module)!, token => SecretInput.ReadExisting(parsed.GetValue(PinFile), $"PIN of {token}"))
         {
             Token = parsed.GetValue(Token),
             Labels = parsed.GetValue(Labels) ?? [],
             Replaces = parsed.GetValue(Replace),
-            IsOut = parsed.GetValue(MigrateCommand.Out),
+            IsOut = parsed.GetValue(MigrateCommand.Reverse),
         };
 }

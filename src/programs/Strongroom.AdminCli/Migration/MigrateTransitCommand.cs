@@ -5,12 +5,7 @@ namespace Strongroom.AdminCli.Migration;
 /// <summary><c>strongroom migrate vault</c>.</summary>
 internal static class MigrateTransitCommand
 {
-    private static readonly Option<string> Mount = new("--mount")
-    {
-        Description = "the path of the transit engine",
-        HelpName = "PATH",
-        DefaultValueFactory = _ => "transit",
-    };
+    private static readonly Option<string> Mount = NewOption.WithDefault("--mount", "the path of the transit engine", "PATH", "transit");
 
     public static Command Create() =>
         MigrateCommand.Source(

@@ -24,24 +24,16 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         foreach (var (root, hardware) in ((string, string)[])[("owner", "Owner"), ("manufacturer", "Manufacturer")])
         {
             new CustomerFolder(layout).CopyRootCertificate(root);
-            Screen.Line(
-                "    "
-                    + (
-                        await Tool.ShowAsync(
-                            folder,
-                            $"openssl verify -CAfile {root}-root.crt -untrusted {name}_{hardware}HardwareCertificate.crt {name}_HsmCertificate.crt",
-                            NoConfiguration,
-                            cancel
-                        )
-                    ).Trim()
-            );
+            var verify = $"openssl verify -CAfile {root}-root.crt -untrusted {name}_{hardware}HardwareCertificate.crt {name}_HsmCertificate.crt";
+            var verdict = await RunAsync(verify);
+            Screen.Line($"    {verdict.Trim()}");
         }
 
-        var certified = await Tool.ShowAsync(folder, $"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout", NoConfiguration, cancel);
-        var requested = await Tool.ShowAsync(folder, $"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout", NoConfiguration, cancel);
+        var certifiedKey = await RunAsync($"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout");
+        var requestedKey = await RunAsync($"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout");
 
         // OpenSSL 3.5 writes "self-signature verify OK" to standard output before the key. Older versions write it to standard error.
-        if (!requested.Trim().EndsWith(certified.Trim(), StringComparison.Ordinal))
+        if (!requestedKey.Trim().EndsWith(certifiedKey.Trim(), StringComparison.Ordinal))
         {
             throw new RefusalException(
                 $"{name}_HsmCertificate.crt and {name}_ClusterCsr.csr contain different keys: the request does not come from the certified HSM."
@@ -53,21 +45,17 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         var authority = new CustomerAuthority(folder);
         if (!authority.HasCertificate)
         {
-            await Tool.ShowAsync(
-                folder,
-                $"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -noenc -days 3652 -subj /CN=Quickstart-customer-CA {CaExtensions} -keyout customerCA.key -out customerCA.crt",
-                NoConfiguration,
-                cancel
+            await RunAsync(
+                $"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -noenc -days 3652 -subj /CN=Quickstart-customer-CA {CaExtensions} -keyout customerCA.key -out customerCA.crt"
             );
             authority.ProtectKey();
         }
 
-        await Tool.ShowAsync(
-            folder,
-            $"openssl x509 -req -in {name}_ClusterCsr.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -days 3652 -out {name}_CustomerHsmCertificate.crt",
-            NoConfiguration,
-            cancel
+        await RunAsync(
+            $"openssl x509 -req -in {name}_ClusterCsr.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -days 3652 -out {name}_CustomerHsmCertificate.crt"
         );
         return (ClusterFiles.ReadCustomerHsmCertificate(folder, name), authority.ReadCertificate());
+
+        Task<string> RunAsync(string command) => Tool.ShowAsync(folder, command, NoConfiguration, cancel);
     }
 }

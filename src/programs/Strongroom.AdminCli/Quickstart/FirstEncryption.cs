@@ -37,10 +37,10 @@ internal sealed class FirstEncryption(Layout layout)
         _files.WriteMessage(Text);
         var encrypted = await AwsAsync($"kms encrypt --key-id {key} --plaintext fileb://message.txt --query CiphertextBlob --output text");
         _files.WriteCiphertext(Convert.FromBase64String(encrypted.Trim()));
-        var opened = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text");
-        if (System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(opened.Trim())) != Text)
+        var decrypted = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text");
+        if (System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(decrypted.Trim())) != Text)
         {
-            throw new RefusalException($"The decrypted text differs from the original: {opened}");
+            throw new RefusalException($"The decrypted text differs from the original: {decrypted}");
         }
 
         Screen.Line($"    the files are in {_files.Folder}");

@@ -22,12 +22,12 @@ internal static class QuickstartCommand
         DefaultValueFactory = _ => "NON_FIPS",
     }.AcceptOnlyFromAmong("NON_FIPS", "FIPS");
 
-    private static readonly Option<int> Hsms = new("--hsms")
-    {
-        Description = "number of HSMs in the cluster, in zones a, b, c …; existing HSMs are kept",
-        HelpName = "N",
-        DefaultValueFactory = _ => 1,
-    };
+    private static readonly Option<int> Hsms = NewOption.WithDefault(
+        "--hsms",
+        "number of HSMs in the cluster, in zones a, b, c …; existing HSMs are kept",
+        "N",
+        1
+    );
 
     private static readonly Option<bool> Verbose = new("--verbose", "-v")
     {
@@ -35,39 +35,37 @@ internal static class QuickstartCommand
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             Name,
             "Create a development cluster on this machine: one HSM, a crypto user, a first signing key and a KMS. You can repeat the command at any time; finished steps are kept.",
             "strongroom quickstart --dir .strongroom",
             RunAsync,
-            CommandLineOptions.Directory,
             Mode,
             Hsms,
             StoreOption.Store,
             Verbose
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var wanted = parsed.GetValue(Hsms);
-        if (wanted is < 1 or > ClusterLimits.MaxHsms)
+        var hsmCount = parsed.GetValue(Hsms);
+        if (hsmCount is < 1 or > ClusterLimits.MaxHsms)
         {
-            throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs, not {wanted}.");
+            throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs, not {hsmCount}.");
         }
 
         DevelopmentMode.Refuse(layout);
         layout.Create();
         Screen.Heading($"Strongroom in {layout.Root}");
         var wantsEtcd = StoreOption.IsChosen(parsed) ? StoreOption.IsEtcd(parsed) : (bool?)null;
-        await using (var choices = new QuickstartSetup(layout, parsed.GetValue(Mode)!, wanted, wantsEtcd, parsed.GetValue(Verbose)))
+        await using (var choices = new QuickstartSetup(layout, parsed.GetValue(Mode)!, hsmCount, wantsEtcd, parsed.GetValue(Verbose)))
         {
             var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
             await new ClusterSetup(layout, choices, provisioner, Screen.Progress, TimeProvider.System).RunAsync(cancel);
         }
 
         ShowNext(layout);
-        return 0;
     }
 
     private static void ShowNext(Layout layout)

@@ -93,15 +93,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
     public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
         new CustomerSide(Layout, Cluster).SignAsync(certificates, cancel);
 
-    public override byte[] ChoosePassword(string user, Role role)
-    {
-        if (!_customer.HasPassword(user))
-        {
-            _customer.WritePassword(user, RandomPassword.Draw());
-        }
-
-        return _customer.ReadPassword(user);
-    }
+    public override byte[] ChoosePassword(string user, Role role) => _customer.HasPassword(user) ? _customer.ReadPassword(user) : ChooseNewPassword(user, role);
 
     public override byte[] ChooseNewPassword(string user, Role role)
     {
@@ -146,8 +138,9 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
     {
         if (DeploymentFile.Read(Layout).Clusters is [var cluster, ..] && wantsEtcd is { } etcd && etcd != new ClusterStore(Layout, cluster).IsEtcd)
         {
+            var place = etcd ? "in SQLite, not in etcd" : "in etcd, not in SQLite";
             throw new RefusalException(
-                $"{cluster.Cluster} in {Layout.Root} has its records {(etcd ? "in SQLite, not in etcd" : "in etcd, not in SQLite")}, and keeps them there.",
+                $"{cluster.Cluster} in {Layout.Root} has its records {place}, and keeps them there.",
                 "Leave --store out, or choose another --dir."
             );
         }

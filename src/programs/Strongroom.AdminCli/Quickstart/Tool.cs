@@ -10,25 +10,20 @@ internal static class Tool
     // second, but many times as long on a busy machine.
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(5);
 
-    /// <summary>Shows a command, runs it, and returns what it wrote to standard output.</summary>
-    /// <param name="folder">The working directory.</param>
-    /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
-    /// NAME in <paramref name="environment"/>.</param>
-    /// <param name="environment">Variables that are added to those of this process.</param>
-    /// <exception cref="RefusalException">The program is not installed, took too long, or failed. If it failed, the message contains its output.</exception>
+    /// <summary>Shows a command, and then calls <see cref="RunAsync"/>.</summary>
     public static async Task<string> ShowAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
     {
         Screen.Command(command);
         return await RunAsync(folder, command, environment, cancel);
     }
 
-    /// <summary>Does the same as <see cref="ShowAsync"/>, but does not show the command.</summary>
-    /// <param name="folder">The working directory.</param>
+    /// <summary>Runs a command in a folder, and returns what it wrote to standard output.</summary>
     /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
     /// NAME in <paramref name="environment"/>.</param>
     /// <param name="environment">Variables that are added to those of this process. An empty value removes the variable.</param>
     /// <param name="program">The absolute path of the program. Then the command contains only its arguments. Null: the
     /// first word of the command is the program.</param>
+    /// <exception cref="RefusalException">The program is not installed, took too long, or failed. If it failed, the message contains its output.</exception>
     public static async Task<string> RunAsync(
         string folder,
         string command,

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.WebConsole;
@@ -9,15 +8,10 @@ using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.AdminCli.Servers;
 
-/// <summary><c>strongroom console</c> prints a login address, and its subcommands turn the web console on and off.</summary>
+/// <summary>The group <c>console</c> prints login addresses, and turns the web console on and off.</summary>
 internal static class ConsoleCommand
 {
-    private static readonly Option<string> User = new("--user")
-    {
-        Description = "the IAM user who logs in",
-        HelpName = "USER",
-        DefaultValueFactory = _ => EndpointFiles.Administrator,
-    };
+    private static readonly Option<string> User = NewOption.WithDefault("--user", "the IAM user who logs in", "USER", EndpointFiles.Administrator);
     private static readonly Option<string?> Listen = new("--listen")
     {
         Description = $"IP address and port; at first a loopback address with port {ConsoleSettings.DefaultPort}",
@@ -44,10 +38,10 @@ internal static class ConsoleCommand
     public static Command Create()
     {
         var directory = CommandLineOptions.Directory;
-        var console = CommandLineOptions.Command(
-            "console",
+        var login = CommandLineOptions.Command(
+            "login",
             "Print an address that logs you in to the web console once.",
-            "strongroom console --user admin",
+            "strongroom console login --user admin",
             LogInAsync,
             directory,
             IamCommand.Account,
@@ -62,84 +56,70 @@ internal static class ConsoleCommand
             directory
         );
         run.Hidden = true;
-        console.Add(run);
-        console.Add(
+        return ExampleHelp.Group(
+            "console",
+            "Log in to the web console, and turn it on and off.",
+            login,
+            run,
             CommandLineOptions.Command(
                 "enable",
                 "Turn the web console on, or change its settings. Options that you leave out stay as they are. An empty value removes a setting.",
                 "strongroom console enable --public-url https://tools.example.com/hsm/ --proxy 127.0.0.1",
                 EnableAsync,
-                directory,
-                Listen,
-                PublicUrl,
-                Proxy,
-                Certificate,
-                Key,
-                Idle
-            )
-        );
-        console.Add(
+                [directory, Listen, PublicUrl, Proxy, Certificate, Key, Idle]
+            ),
             CommandLineOptions.Command(
                 "disable",
                 "Turn the web console off and delete its settings. Passwords are kept.",
                 "strongroom console disable",
-                DisableAsync,
+                (parsed, cancel) => Setup(parsed).DisableAsync(cancel),
                 directory
-            )
+            ),
+            ProviderCommand.Create()
         );
-        console.Add(ProviderCommand.Create());
-        return console;
     }
 
     public static ConsoleSetup Setup(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
 
-    private static async Task<int> LogInAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task LogInAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var setup = Setup(parsed);
         var settings = setup.Read();
-        var identities = IamCommand.Open(parsed);
-        var record = identities.Read().Record;
-        var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
+        var user = IamCommand.FindUser(parsed, parsed.GetValue(User)!);
         await setup.RequireServingAsync(settings, cancel);
         var address = new LoginAddresses(layout, TimeProvider.System).Create(settings, user.Id);
         Screen.Note($"Open this address within {LoginAddresses.ValidMinutes} minutes. It logs you in once, as {user.Name}.");
         Results.Print(parsed, "url", address.AbsoluteUri);
-        return 0;
     }
 
-    private static async Task<int> EnableAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
-        await Setup(parsed).EnableAsync(Change, cancel);
+        await Setup(parsed).EnableAsync(old => Change(parsed, old), cancel);
         Screen.Line("To log in, run:");
-        Screen.Command(OwnCommand.In(layout, "console"));
-        return 0;
+        Screen.Command(OwnCommand.In(parsed.Layout(), "console login"));
+    }
 
-        ConsoleSettings Change(ConsoleSettings old) =>
-            old with
-            {
-                Listen = parsed.GetValue(Listen) ?? old.Listen,
-                IdleMinutes = parsed.GetValue(Idle) ?? old.IdleMinutes,
-                Proxies = parsed.GetValue(Proxy) is [_, ..] proxies ? [.. proxies.Where(proxy => proxy.Length > 0)] : old.Proxies,
-                PublicUrl = Changed(PublicUrl, old.PublicUrl, url => url),
-                Certificate = Changed(Certificate, old.Certificate, Path.GetFullPath),
-                Key = Changed(Key, old.Key, Path.GetFullPath),
-            };
+    /// <summary>Applies the options of <c>console enable</c>.</summary>
+    internal static ConsoleSettings Change(ParseResult parsed, ConsoleSettings old)
+    {
+        return old with
+        {
+            Listen = parsed.GetValue(Listen) ?? old.Listen,
+            IdleMinutes = parsed.GetValue(Idle) ?? old.IdleMinutes,
+            Proxies = parsed.GetValue(Proxy) is [_, ..] proxies ? [.. proxies.Where(proxy => proxy.Length > 0)] : old.Proxies,
+            PublicUrl = NewValue(PublicUrl, old.PublicUrl, url => url),
+            Certificate = NewValue(Certificate, old.Certificate, Path.GetFullPath),
+            Key = NewValue(Key, old.Key, Path.GetFullPath),
+        };
 
-        string? Changed(Option<string?> option, string? before, Func<string, string> read) =>
+        string? NewValue(Option<string?> option, string? before, Func<string, string> read) =>
             parsed.GetValue(option) switch
             {
                 null => before,
                 "" => null,
                 var value => read(value),
             };
-    }
-
-    private static async Task<int> DisableAsync(ParseResult parsed, CancellationToken cancel)
-    {
-        await Setup(parsed).DisableAsync(cancel);
-        return 0;
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -154,11 +134,15 @@ internal static class ConsoleCommand
         using var factory = ProcessLog.Create();
         var layout = parsed.Layout();
         ServiceHost.ServersFips.Follow(layout, stop.Cancel, stop.Token);
-        await (
-            Supervision.ServeCommand.FindServersUser(layout) is null
-                ? new ConsoleServer(layout, factory, TimeProvider.System).RunAsync(stop.Token)
-                : LaunchedProgram.RunAsync(layout, isConsole: true, ServiceHost.ServersFips.Passed, Console.OpenStandardOutput(), stop.Token)
-        );
+        if (ServeCommand.FindServersUser(layout) is null)
+        {
+            await new ConsoleServer(layout, factory, TimeProvider.System).RunAsync(stop.Token);
+        }
+        else
+        {
+            await LaunchedProgram.RunAsync(layout, isConsole: true, ServiceHost.ServersFips.Passed, Console.OpenStandardOutput(), stop.Token);
+        }
+
         return stop.IsCancellationRequested ? 0 : 1;
     }
 }

@@ -13,19 +13,14 @@ internal static class EndpointCommand
         Description = "an IP address of this machine. Default: an unused loopback address",
         HelpName = "ADDRESS",
     };
-    private static readonly Option<int> Port = new("--port")
-    {
-        Description = "TCP port",
-        HelpName = "PORT",
-        DefaultValueFactory = _ => EndpointRecord.DefaultPort,
-    };
-    private static readonly Option<string> Region = new("--region")
-    {
-        Description = "the region for which clients sign their requests. AWS does not have the default region, so a misdirected client can't reach AWS",
-        HelpName = "REGION",
-        DefaultValueFactory = _ => EndpointRecord.DefaultRegion,
-    };
-    private static readonly Option<string[]> Names = new("--name")
+    private static readonly Option<int> Port = NewOption.WithDefault("--port", "TCP port", "PORT", EndpointRecord.DefaultPort);
+    private static readonly Option<string> Region = NewOption.WithDefault(
+        "--region",
+        "the region for which clients sign their requests. AWS does not have the default region, so a misdirected client can't reach AWS",
+        "REGION",
+        EndpointRecord.DefaultRegion
+    );
+    private static readonly Option<string[]> Names = new("--host-name")
     {
         Description =
             "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer. Repeat the option for several names",
@@ -37,71 +32,60 @@ internal static class EndpointCommand
     };
     private static readonly Option<bool> BuiltIn = new("--built-in")
     {
-        Description = "replace a certificate that `endpoint install-certificate` has installed",
+        Description = "replace a certificate that `endpoint certificate install` has installed",
     };
-    private static readonly Option<string> Certificate = new("--certificate")
-    {
-        Description = "the certificate, followed by any intermediate CAs, in PEM",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Key = new("--key")
-    {
-        Description = "its RSA or EC key, in PEM without a passphrase",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Authority = new("--ca")
-    {
-        Description = "the root CA, in PEM",
-        HelpName = "FILE",
-        Required = true,
-    };
+    private static readonly Option<string> Certificate = NewOption.Required(
+        "--certificate",
+        "the certificate, followed by any intermediate CAs, in PEM",
+        "FILE"
+    );
+    private static readonly Option<string> Key = NewOption.Required("--certificate-key", "its RSA or EC key, in PEM without a passphrase", "FILE");
+    private static readonly Option<string> Authority = NewOption.Required("--ca", "the root CA, in PEM", "FILE");
     private static readonly Option<bool> PlainHttp = new("--plain-http") { Description = "serve without TLS. Allowed only on loopback addresses" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("endpoint", "Serve AWS's clients: the AWS CLI, SDKs and tools built on them.")
-            {
-                CommandLineOptions.Command(
-                    "create",
-                    "Create the endpoint with a certificate and a first access key, and start it.",
-                    "strongroom endpoint create --region xx-central-1",
-                    CreateAsync,
-                    CommandLineOptions.Directory,
-                    Address,
-                    Port,
-                    Region,
-                    Names,
-                    PlainHttp
-                ),
-                CommandLineOptions.Command(
-                    "certificate",
-                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. With --name, the given names replace this machine's earlier extra names. If the CA expires within a year, it is renewed too.",
-                    "strongroom endpoint certificate --name kms.example.com",
+        ExampleHelp.Group(
+            "endpoint",
+            "Serve AWS's clients: the AWS CLI, SDKs and tools built on them.",
+            "strongroom endpoint create",
+            DeploymentCommand.Create(
+                "create",
+                "Create the endpoint with a certificate and a first access key, and start it.",
+                "strongroom endpoint create --region xx-central-1",
+                CreateAsync,
+                Address,
+                Port,
+                Region,
+                Names,
+                PlainHttp
+            ),
+            ExampleHelp.Group(
+                "certificate",
+                "Renew the endpoint's certificate, or install your own.",
+                DeploymentCommand.Create(
+                    "renew",
+                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. With --host-name, the given names replace this machine's earlier extra names. If the CA expires within a year, it is renewed too.",
+                    "strongroom endpoint certificate renew --host-name kms.example.com",
                     CertifyAsync,
-                    CommandLineOptions.Directory,
                     Names,
                     NewCa,
                     BuiltIn
                 ),
-                CommandLineOptions.Command(
-                    "install-certificate",
+                DeploymentCommand.Create(
+                    "install",
                     "Use a certificate from your own CA for this machine's endpoint, console, Vault API and KMIP.",
-                    "strongroom endpoint install-certificate --certificate server.crt --key server.key --ca root.crt",
-                    InstallAsync,
-                    CommandLineOptions.Directory,
+                    "strongroom endpoint certificate install --certificate server.crt --certificate-key server.key --ca root.crt",
+                    Install,
                     Certificate,
                     Key,
                     Authority
-                ),
-                OriginsCommand.Create(),
-                ProxiesCommand.Create(),
-            },
-            "strongroom endpoint create"
+                )
+            ),
+            OriginsCommand.Create(),
+            ProxiesCommand.Create()
         );
 
-    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         await Changes(parsed)
@@ -116,10 +100,9 @@ internal static class EndpointCommand
         Screen.Line("Next:");
         Screen.Command($". {Deployment.ShellWord.Quote(layout.EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");
-        return 0;
     }
 
-    private static async Task<int> CertifyAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CertifyAsync(ParseResult parsed, CancellationToken cancel)
     {
         if (!parsed.GetValue(BuiltIn))
         {
@@ -127,14 +110,10 @@ internal static class EndpointCommand
         }
 
         await Changes(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], parsed.GetValue(NewCa), cancel);
-        return 0;
     }
 
-    private static Task<int> InstallAsync(ParseResult parsed, CancellationToken cancel)
-    {
+    private static void Install(ParseResult parsed) =>
         Changes(parsed).Install(parsed.GetValue(Certificate)!, parsed.GetValue(Key)!, parsed.GetValue(Authority)!);
-        return Task.FromResult(0);
-    }
 
     private static EndpointChanges Changes(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
 }

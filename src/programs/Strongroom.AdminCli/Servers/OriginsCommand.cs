@@ -4,7 +4,7 @@ using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.AdminCli.Servers;
 
-/// <summary><c>strongroom endpoint origins</c> shows and sets the web pages that may call the endpoint from a browser.</summary>
+/// <summary>The group <c>endpoint origins</c> shows and sets the web pages that may call the endpoint from a browser.</summary>
 internal static class OriginsCommand
 {
     private static readonly Option<string[]> Allow = new("--allow")
@@ -16,40 +16,48 @@ internal static class OriginsCommand
     private static readonly Option<bool> None = new("--none") { Description = "allow no pages" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        ExampleHelp.Group(
             "origins",
-            "Show or set the web pages that may call the endpoint from a browser (CORS).",
-            "strongroom endpoint origins --allow https://app.example",
-            RunAsync,
-            CommandLineOptions.Directory,
-            Allow,
-            None
+            "Manage the web pages that may call the endpoint from a browser (CORS).",
+            DeploymentCommand.Create(
+                "set",
+                "Set the web pages that may call the endpoint from a browser (CORS).",
+                "strongroom endpoint origins set --allow https://app.example",
+                Set,
+                Allow,
+                None
+            ),
+            DeploymentCommand.Create(
+                "show",
+                "Show the web pages that may call the endpoint.",
+                "strongroom endpoint origins show",
+                Show,
+                CommandLineOptions.Json
+            )
         );
 
-    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static void Set(ParseResult parsed)
     {
         var layout = parsed.Layout();
-        var record = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
-        string[] origins = [.. (parsed.GetValue(Allow) ?? []).Select(Read)];
-        if (origins.Length > 0 && parsed.GetValue(None))
+        _ = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
+        string[] origins = [.. (parsed.GetValue(Allow) ?? []).Select(ParseOrigin)];
+        var hasOrigins = origins is not [];
+        if (hasOrigins == parsed.GetValue(None))
         {
             throw new RefusalException("Give either --allow or --none.");
         }
 
-        if (origins.Length > 0 || parsed.GetValue(None))
-        {
-            record = new EndpointSetup(layout, TimeProvider.System).AllowOrigins(origins);
-        }
-
-        Screen.Line(
-            record.AllOrigins.Count == 0
-                ? "No web page may call the endpoint."
-                : $"Web pages that may call the endpoint: {string.Join(", ", record.AllOrigins)}"
-        );
-        return Task.FromResult(0);
+        new EndpointSetup(layout, TimeProvider.System).AllowOrigins(origins);
+        Show(parsed);
     }
 
-    private static string Read(string origin) =>
+    private static void Show(ParseResult parsed)
+    {
+        var origins = (new EndpointFiles(parsed.Layout()).Read() ?? throw EndpointFiles.Missing(parsed.Layout())).AllOrigins;
+        Results.PrintList(parsed, origins, "Web pages that may call the endpoint", "No web page may call the endpoint.");
+    }
+
+    private static string ParseOrigin(string origin) =>
         WebOrigins.Parse(origin)
         ?? throw new RefusalException($"'{origin}' is not an origin. Give only the scheme, host and port, such as https://app.example:8443.");
 }

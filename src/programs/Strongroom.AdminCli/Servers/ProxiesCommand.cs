@@ -1,10 +1,10 @@
+using Strongroom.AdminCli.Iam;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.AdminCli.Servers;
 
-/// <summary><c>strongroom endpoint proxies</c> shows and sets the load balancers that name their clients with the PROXY protocol.</summary>
+/// <summary>The group <c>endpoint proxies</c> shows and sets the load balancers that name their clients with the PROXY protocol.</summary>
 internal static class ProxiesCommand
 {
     private static readonly Option<string[]> Allow = new("--allow")
@@ -16,34 +16,49 @@ internal static class ProxiesCommand
     private static readonly Option<bool> None = new("--none") { Description = "list no load balancer" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        ExampleHelp.Group(
             "proxies",
-            "Show or set the load balancers that use the PROXY protocol, for the endpoint, Vault's API and KMIP. Policies and logs then get the caller's address. Connections from these addresses must have the header.",
-            "strongroom endpoint proxies --allow 10.0.0.100",
-            RunAsync,
-            CommandLineOptions.Directory,
-            Allow,
-            None
+            "Manage the load balancers that use the PROXY protocol.",
+            DeploymentCommand.Create(
+                "set",
+                "Set the load balancers that use the PROXY protocol, for the endpoint, Vault's API and KMIP. Policies and logs then get the caller's address. Connections from these addresses must have the header.",
+                "strongroom endpoint proxies set --allow 10.0.0.100",
+                Set,
+                Allow,
+                None
+            ),
+            DeploymentCommand.Create(
+                "show",
+                "Show the load balancers that use the PROXY protocol.",
+                "strongroom endpoint proxies show",
+                Show,
+                CommandLineOptions.Json
+            )
         );
 
-    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static void Set(ParseResult parsed)
     {
-        var files = new EndpointFiles(parsed.Layout());
-        var given = (parsed.GetValue(Allow) ?? [])
+        var networks = (parsed.GetValue(Allow) ?? [])
             .Select(text => ListedProxies.Parse(text) ?? throw new RefusalException($"'{text}' is neither an IP address nor a network."))
             .ToArray();
-        var records = (files.Exist, given, parsed.GetValue(None)) switch
+        var hasNetworks = networks is not [];
+        if (hasNetworks == parsed.GetValue(None))
         {
-            (false, _, _) => throw EndpointFiles.Missing(parsed.Layout()),
-            (_, [], false) => files.Records.ReadNewest(),
-            (_, [_, ..], true) => throw new RefusalException("Give either --allow or --none."),
-            _ => files.Records.Change(all => Setting.Write(all, Setting.Proxies, given is [] ? null : string.Join(',', given))),
-        };
-        Screen.Line(
-            ListedProxies.In(records) is [_, ..] listed
-                ? $"Connections from these networks must use the PROXY protocol: {string.Join(", ", listed)}"
-                : "No load balancer uses the PROXY protocol."
-        );
-        return Task.FromResult(0);
+            throw new RefusalException("Give either --allow or --none.");
+        }
+
+        var value = hasNetworks ? string.Join(',', networks) : null;
+        var endpoint = IamCommand.RequireEndpoint(parsed.Layout());
+        var records = endpoint.Records.Change(all => Setting.Write(all, Setting.Proxies, value));
+        Print(parsed, ListedProxies.In(records).Select(network => $"{network}"));
     }
+
+    private static void Show(ParseResult parsed)
+    {
+        var records = IamCommand.RequireEndpoint(parsed.Layout()).Records.ReadNewest();
+        Print(parsed, ListedProxies.In(records).Select(network => $"{network}"));
+    }
+
+    private static void Print(ParseResult parsed, IEnumerable<string> networks) =>
+        Results.PrintList(parsed, [.. networks], "Connections from these networks must use the PROXY protocol", "No load balancer uses the PROXY protocol.");
 }

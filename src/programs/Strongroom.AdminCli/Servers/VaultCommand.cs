@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Iam;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Servers.VaultServing;
 using Strongroom.Kms.Databases;
@@ -10,42 +9,12 @@ namespace Strongroom.AdminCli.Servers;
 /// <summary><c>strongroom vault</c> lets storage software use KMS keys if it supports HashiCorp Vault. docs/use/vault-api.md has instructions.</summary>
 internal static class VaultCommand
 {
-    private static readonly Option<int> Port = new("--port")
-    {
-        Description = "TCP port, on the endpoint's address",
-        HelpName = "PORT",
-        DefaultValueFactory = _ => Ports.Vault,
-    };
-    private static readonly Option<string> User = new("--user", "--username")
-    {
-        Description = "the IAM user whose permissions the token gets",
-        HelpName = "USER",
-        Required = true,
-    };
-    private static readonly Option<string> Name = new("--name")
-    {
-        Description = "a name for the token",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Mount = new("--mount")
-    {
-        Description = "first part of the secret's path, e.g. mariadb",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Id = new("--id")
-    {
-        Description = "last part of the secret's path, e.g. 1",
-        HelpName = "ID",
-        Required = true,
-    };
-    private static readonly Option<string> Key = new("--key")
-    {
-        Description = "the KMS key that it is encrypted under: id or alias",
-        HelpName = "KEY",
-        Required = true,
-    };
+    private static readonly Option<int> Port = NewOption.WithDefault("--port", "TCP port, on the endpoint's address", "PORT", Ports.Vault);
+    private static readonly Option<string> User = NewOption.Required("--user", "the IAM user whose permissions the token gets", "USER");
+    private static readonly Argument<string> Name = new("NAME") { Description = "the token's name" };
+    private static readonly Option<string> Mount = NewOption.Required("--mount", "first part of the secret's path, e.g. mariadb", "NAME");
+    private static readonly Argument<string> Id = new("ID") { Description = "last part of the secret's path, e.g. 1" };
+    private static readonly Option<string> Key = NewOption.Required("--kms-key", "the KMS key that it is encrypted under: id or alias", "KEY");
 
     private static readonly Option<string?> NewMount = new("--new-mount") { Description = "the new first part of the secret's path", HelpName = "NAME" };
 
@@ -58,115 +27,93 @@ internal static class VaultCommand
     };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("vault", "Let storage software that supports HashiCorp Vault use KMS keys.")
-            {
-                CommandLineOptions.Command(
-                    "serve",
-                    "Serve Vault's clients, with the endpoint's certificate. Existing tokens and secrets are kept.",
-                    "strongroom vault serve",
-                    ServeAsync,
-                    CommandLineOptions.Directory,
-                    Port
-                ),
-                CommandLineOptions.Command(
-                    "create-token",
+        ExampleHelp.Group(
+            "vault",
+            "Let storage software that supports HashiCorp Vault use KMS keys.",
+            DeploymentCommand.Create(
+                "enable",
+                "Serve Vault's clients, with the endpoint's certificate. Existing tokens and secrets are kept.",
+                "strongroom vault enable",
+                ServeAsync,
+                Port
+            ),
+            ExampleHelp.Group(
+                "token",
+                "Manage the tokens of Vault's clients.",
+                DeploymentCommand.Create(
+                    "create",
                     "Create and print a token, which has the permissions of an IAM user.",
-                    "strongroom vault create-token --user mariadb --name db1",
+                    "strongroom vault token create db1 --user mariadb",
                     CreateToken,
-                    CommandLineOptions.Directory,
                     IamCommand.Account,
                     User,
                     Name,
                     CommandLineOptions.Json
                 ),
-                CommandLineOptions.Command(
-                    "delete-token",
-                    "Revoke a token.",
-                    "strongroom vault delete-token --name db1",
-                    DeleteToken,
-                    CommandLineOptions.Directory,
-                    Name
-                ),
-                CommandLineOptions.Command(
-                    "add-secret",
+                DeploymentCommand.Create("delete", "Revoke a token.", "strongroom vault token delete db1", DeleteToken, Name)
+            ),
+            ExampleHelp.Group(
+                "secret",
+                "Manage the data keys that programs read as secrets.",
+                DeploymentCommand.Create(
+                    "create",
                     "Add a data key that programs read as a secret (KV engine, version 2). It is generated when it is read for the first time.",
-                    "strongroom vault add-secret --mount mariadb --id 1 --key alias/databases",
+                    "strongroom vault secret create 1 --mount mariadb --kms-key alias/databases",
                     AddSecretAsync,
-                    CommandLineOptions.Directory,
                     Mount,
                     Id,
                     Key
                 ),
-                CommandLineOptions.Command(
-                    "rename-secret",
+                DeploymentCommand.Create(
+                    "rename",
                     "Give a secret another path, for example if two machines had different secrets at one path. Its data key stays the same.",
-                    "strongroom vault rename-secret --mount mariadb --id 1 --new-mount billing",
+                    "strongroom vault secret rename 1 --mount mariadb --new-mount billing",
                     RenameSecret,
-                    CommandLineOptions.Directory,
                     Mount,
                     Id,
                     NewMount,
                     NewId,
                     Machine
-                ),
-                CommandLineOptions.Command(
-                    "list",
-                    "List tokens and secrets.",
-                    "strongroom vault list",
-                    List,
-                    CommandLineOptions.Directory,
-                    CommandLineOptions.Json
-                ),
-            },
-            "strongroom vault serve"
+                )
+            ),
+            DeploymentCommand.Create("list", "List tokens and secrets.", "strongroom vault list", List, CommandLineOptions.Json)
         );
 
-    private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ServeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var address = await Setup(parsed).ServeAsync(parsed.GetValue(Port), cancel);
-        await StartedServer.ReportAsync(
-            layout,
-            address,
-            $"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it",
-            cancel
-        );
+        var text = $"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it";
+        await StartedServer.ReportAsync(layout, address, text, cancel);
 
         Screen.Line("Next:");
-        Screen.Command(OwnCommand.In(layout, "vault create-token --user APP_USER --name APP_HOST"));
-        return 0;
+        Screen.Command(OwnCommand.In(layout, "vault token create APP_HOST --user APP_USER"));
     }
 
-    private static Task<int> CreateToken(ParseResult parsed, CancellationToken cancel)
+    private static void CreateToken(ParseResult parsed)
     {
-        var identities = IamCommand.Open(parsed);
-        var record = identities.Read().Record;
-        var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
+        var user = IamCommand.FindUser(parsed, parsed.GetValue(User)!);
         var name = parsed.GetValue(Name)!;
         Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, name));
-        return Task.FromResult(0);
     }
 
-    private static Task<int> DeleteToken(ParseResult parsed, CancellationToken cancel)
+    private static void DeleteToken(ParseResult parsed)
     {
         var name = parsed.GetValue(Name)!;
         Setup(parsed).DeleteToken(name);
         Screen.Done($"the token {name} is refused");
-        return Task.FromResult(0);
     }
 
-    private static async Task<int> AddSecretAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task AddSecretAsync(ParseResult parsed, CancellationToken cancel)
     {
         var mount = parsed.GetValue(Mount)!;
         var id = parsed.GetValue(Id)!;
         await Setup(parsed).AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
         Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
-        return 0;
     }
 
-    private static Task<int> RenameSecret(ParseResult parsed, CancellationToken cancel)
+    private static void RenameSecret(ParseResult parsed)
     {
         var mount = parsed.GetValue(Mount)!;
         var id = parsed.GetValue(Id)!;
@@ -188,15 +135,12 @@ internal static class VaultCommand
         {
             Screen.Warning("If the deletion of its KMS key was scheduled, run `aws kms cancel-key-deletion` and `aws kms enable-key`.");
         }
-
-        return Task.FromResult(0);
     }
 
-    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    private static void List(ParseResult parsed)
     {
         var record = Setup(parsed).Read();
-        var identities = IamCommand.Open(parsed);
-        var users = identities.Read().Record.Users;
+        var users = IamCommand.ReadRecord(parsed).Users;
         string[] tokenHeadings = ["token", "user", "created"];
         string[] secretHeadings = ["secret", "key", "state"];
         Cell[][] tokens =
@@ -209,7 +153,7 @@ internal static class VaultCommand
         [
             .. record.Secrets.Select(secret => new Cell[] { secret.Path, SecretKeyUse.Of(secret)?.KeyId ?? secret.Key, StateOf(secret, record.Secrets) }),
         ];
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Results.Print(
                 new JsonObject
@@ -226,11 +170,9 @@ internal static class VaultCommand
             Screen.Table(tokenHeadings, tokens);
             Screen.Table(secretHeadings, secrets);
         }
-
-        return Task.FromResult(0);
     }
 
-    private static string StateOf(VaultSecret secret, VaultSecret[] all)
+    internal static string StateOf(VaultSecret secret, VaultSecret[] all)
     {
         if (secret.Mount == VaultSecret.RetiredMount)
         {

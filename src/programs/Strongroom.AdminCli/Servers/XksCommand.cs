@@ -11,30 +11,18 @@ namespace Strongroom.AdminCli.Servers;
 /// </summary>
 internal static class XksCommand
 {
-    private static readonly Option<string> Listen = new("--listen")
-    {
-        Description = "IP address of this machine and port; AWS connects only to port 443",
-        HelpName = "ADDRESS:PORT",
-        Required = true,
-    };
-    private static readonly Option<string> Certificate = new("--certificate")
-    {
-        Description = "PEM file of the server's certificate and its chain; AWS accepts only public CAs",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> Key = new("--certificate-key")
-    {
-        Description = "PEM file of its private key",
-        HelpName = "FILE",
-        Required = true,
-    };
-    private static readonly Option<string> User = new Option<string>("--user")
-    {
-        Description = "the crypto user whose keys are served",
-        HelpName = "USER",
-        Required = true,
-    }.WithOtherNames();
+    private static readonly Option<string> Listen = NewOption.Required(
+        "--listen",
+        "IP address of this machine and port; AWS connects only to port 443",
+        "ADDRESS:PORT"
+    );
+    private static readonly Option<string> Certificate = NewOption.Required(
+        "--certificate",
+        "PEM file of the server's certificate and its chain; AWS accepts only public CAs",
+        "FILE"
+    );
+    private static readonly Option<string> Key = NewOption.Required("--certificate-key", "PEM file of its private key", "FILE");
+    private static readonly Option<string> User = NewOption.Required("--user", "the crypto user whose keys are served", "USER");
     private static readonly Option<string?> PasswordFile = new("--password-file")
     {
         Description = "file whose first line is that user's password",
@@ -50,13 +38,14 @@ internal static class XksCommand
         Description = "name (CN) that the client certificate must have, e.g. cks.kms.eu-central-1.amazonaws.com; '' allows any name (default: unchanged)",
         HelpName = "NAME",
     };
-    private static readonly Option<string> Prefix = new("--prefix")
+    private static readonly Argument<string?> Store = new("PREFIX")
     {
-        Description = "a name that distinguishes this key store from others, e.g. team-a",
-        HelpName = "NAME",
-        DefaultValueFactory = _ => "",
+        Description = "a name that distinguishes this key store from others, e.g. team-a (default: none)",
+        Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<string[]> Keys = new("--key")
+
+    private static readonly Option<string> Prefix = new("--prefix") { Description = "the key store, if it has a prefix", HelpName = "PREFIX" };
+    private static readonly Option<string[]> Keys = new("--hsm-key")
     {
         Description = "label of an AES-256 key that the key store may use; can be repeated (default: unchanged)",
         HelpName = "LABEL",
@@ -69,81 +58,77 @@ internal static class XksCommand
         HelpName = "ARN",
         AllowMultipleArgumentsPerToken = true,
     };
-    private static readonly Option<string> AccessKeyId = new("--access-key-id")
-    {
-        Description = "the credential, as `xks list` shows it",
-        HelpName = "ID",
-        Required = true,
-    };
+    private static readonly Argument<string> AccessKeyId = new("ID") { Description = "the credential, as `xks store list` shows it" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("xks", "Let AWS's own KMS use keys that never leave your HSMs (an external key store proxy).")
-            {
-                CommandLineOptions.Command(
-                    "serve",
-                    "Choose the proxy's address, certificate and cluster. Existing key stores are kept.",
-                    "strongroom xks serve --listen 0.0.0.0:443 --certificate xks.crt --certificate-key xks.key --user xks",
-                    ServeAsync,
-                    CommandLineOptions.Directory,
-                    ClusterCommand.Cluster,
-                    Listen,
-                    Certificate,
-                    Key,
-                    User,
-                    PasswordFile,
-                    ClientAuthority,
-                    ClientName
-                ),
-                CommandLineOptions.Command(
-                    "add-store",
+        ExampleHelp.Group(
+            "xks",
+            "Let AWS's own KMS use keys that never leave your HSMs (an external key store proxy).",
+            "strongroom xks enable --help",
+            DeploymentCommand.Create(
+                "enable",
+                "Choose the proxy's address, certificate and cluster. Existing key stores are kept.",
+                "strongroom xks enable --listen 0.0.0.0:443 --certificate xks.crt --certificate-key xks.key --user xks",
+                ServeAsync,
+                ClusterCommand.Cluster,
+                Listen,
+                Certificate,
+                Key,
+                User,
+                PasswordFile,
+                ClientAuthority,
+                ClientName
+            ),
+            ExampleHelp.Group(
+                "store",
+                "Manage the key stores that the proxy serves.",
+                DeploymentCommand.Create(
+                    "create",
                     "Serve a key store, or change its keys and callers. Prints the values that AWS asks for when you create the key store there.",
-                    "strongroom xks add-store --prefix team-a --key backup-key",
+                    "strongroom xks store create team-a --hsm-key backup-key",
                     AddStore,
-                    CommandLineOptions.Directory,
-                    Prefix,
+                    Store,
                     Keys,
                     Principals
                 ),
-                CommandLineOptions.Command(
-                    "remove-store",
-                    "Stop serving a key store. Data that is encrypted under it can't be read until you add it again.",
-                    "strongroom xks remove-store --prefix team-a",
+                DeploymentCommand.Create(
+                    "delete",
+                    "Stop serving a key store. Data that is encrypted under it can't be read until you create it again.",
+                    "strongroom xks store delete team-a",
                     RemoveStore,
-                    CommandLineOptions.Directory,
-                    Prefix
+                    Store
                 ),
-                CommandLineOptions.Command(
-                    "add-credential",
+                DeploymentCommand.Create(
+                    "list",
+                    "List the key stores with their credentials, keys and callers.",
+                    "strongroom xks store list",
+                    List,
+                    CommandLineOptions.Json
+                )
+            ),
+            ExampleHelp.Group(
+                "credential",
+                "Manage the credentials with which AWS calls a key store.",
+                DeploymentCommand.Create(
+                    "create",
                     "Create and print a second credential, for rotation.",
-                    "strongroom xks add-credential --prefix team-a",
+                    "strongroom xks credential create --prefix team-a",
                     AddCredential,
-                    CommandLineOptions.Directory,
                     Prefix,
                     CommandLineOptions.AlwaysJson
                 ),
-                CommandLineOptions.Command(
-                    "remove-credential",
+                DeploymentCommand.Create(
+                    "delete",
                     "Revoke a credential.",
-                    "strongroom xks remove-credential --prefix team-a --access-key-id AKIA…",
+                    "strongroom xks credential delete AKIA… --prefix team-a",
                     RemoveCredential,
-                    CommandLineOptions.Directory,
                     Prefix,
                     AccessKeyId
-                ),
-                CommandLineOptions.Command(
-                    "list",
-                    "List the key stores with their credentials, keys and callers.",
-                    "strongroom xks list",
-                    List,
-                    CommandLineOptions.Directory,
-                    CommandLineOptions.Json
-                ),
-            },
-            "strongroom xks serve --help"
+                )
+            )
         );
 
-    private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ServeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var user = parsed.GetValue(User)!;
@@ -163,33 +148,29 @@ internal static class XksCommand
         );
         await StartedServer.ReportAsync(layout, served.Listens, $"keys of {user} in {served.Cluster} are served at https://{served.Listens}", cancel);
         Screen.Line("Next:");
-        Screen.Command(OwnCommand.In(layout, "xks add-store --key LABEL"));
-        return 0;
+        Screen.Command(OwnCommand.In(layout, "xks store create --hsm-key LABEL"));
     }
 
-    private static Task<int> AddStore(ParseResult parsed, CancellationToken cancel)
+    private static void AddStore(ParseResult parsed)
     {
         var store = Stores(parsed).Add(PathOf(parsed), parsed.GetValue(Keys) ?? [], parsed.GetValue(Principals) ?? []);
         Show(store.Path, store.Credentials[^1]);
-        return Task.FromResult(0);
     }
 
-    private static Task<int> RemoveStore(ParseResult parsed, CancellationToken cancel)
+    private static void RemoveStore(ParseResult parsed)
     {
         var path = PathOf(parsed);
         Stores(parsed).Remove(path);
         Screen.Done($"{path} is not served any more");
-        return Task.FromResult(0);
     }
 
-    private static Task<int> AddCredential(ParseResult parsed, CancellationToken cancel)
+    private static void AddCredential(ParseResult parsed)
     {
         var path = PathOf(parsed);
         Show(path, Stores(parsed).AddCredential(path));
-        return Task.FromResult(0);
     }
 
-    private static Task<int> RemoveCredential(ParseResult parsed, CancellationToken cancel)
+    private static void RemoveCredential(ParseResult parsed)
     {
         var path = PathOf(parsed);
         var id = parsed.GetValue(AccessKeyId)!;
@@ -198,20 +179,18 @@ internal static class XksCommand
         if (changed.Credentials.Length == 0)
         {
             Screen.Warning(
-                "It was the last one: nothing that is encrypted under this key store can be read until AWS has another, from `strongroom xks add-credential`."
+                "It was the last one: nothing that is encrypted under this key store can be read until AWS has another, from `strongroom xks credential create`."
             );
         }
-
-        return Task.FromResult(0);
     }
 
-    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    private static void List(ParseResult parsed)
     {
-        var (record, all) = Stores(parsed).Read();
+        var (record, storeRecords) = Stores(parsed).Read();
         string[] headings = ["path", "credentials", "keys", "callers"];
         Cell[][] stores =
         [
-            .. all.Select(store =>
+            .. storeRecords.Select(store =>
                 new Cell[]
                 {
                     store.Path,
@@ -221,7 +200,7 @@ internal static class XksCommand
                 }
             ),
         ];
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Results.Print(
                 new JsonObject
@@ -238,8 +217,6 @@ internal static class XksCommand
             Screen.Line($"https://{record.Listens}, keys of {record.User} in {record.Cluster}");
             Screen.Table(headings, stores);
         }
-
-        return Task.FromResult(0);
     }
 
     // AWS's console accepts this JSON. Its members are also parameters of `aws kms create-custom-key-store`.
@@ -254,5 +231,5 @@ internal static class XksCommand
 
     private static XksStores Stores(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
 
-    private static string PathOf(ParseResult parsed) => XksStores.PathOf(parsed.GetValue(Prefix)!);
+    private static string PathOf(ParseResult parsed) => XksStores.PathOf(parsed.GetValue(Store) ?? parsed.GetValue(Prefix) ?? "");
 }

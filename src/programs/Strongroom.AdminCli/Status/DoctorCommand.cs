@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.ServiceHost.Monitoring;
 
@@ -8,21 +7,20 @@ namespace Strongroom.AdminCli.Status;
 internal static class DoctorCommand
 {
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "doctor",
             "Find problems that keep HSMs from running on this machine, and say how to fix them. Changes nothing. Exits with 1 if something does not work.",
             "strongroom doctor --dir /srv/strongroom",
             RunAsync,
-            CommandLineOptions.Directory,
             CommandLineOptions.Json
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var findings = await DeploymentHealth.ReaderOf(parsed.Layout()).ExamineAsync(Environment.GetEnvironmentVariable("PATH") ?? "", cancel);
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize([.. findings.AtLeast(Severity.Ok).Select(PrintedFinding.Of)], PrintedJson.Default.PrintedFindingArray));
+            Results.Print([.. findings.AtLeast(Severity.Ok).Select(PrintedFinding.Of)], PrintedJson.Default.PrintedFindingArray);
         }
         else
         {

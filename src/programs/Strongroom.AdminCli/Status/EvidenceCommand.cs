@@ -9,18 +9,13 @@ using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Status;
 
-/// <summary><c>strongroom evidence</c> writes a folder that answers an auditor's questions about one cluster. docs/security/evidence.md describes it.</summary>
+/// <summary><c>strongroom evidence create</c> writes a folder that answers an auditor's questions about one cluster. docs/security/evidence.md describes it.</summary>
 internal static class EvidenceCommand
 {
     // As in `cloudhsm-cli audit`.
     private const int Incomplete = 2;
 
-    private static readonly Option<string> Out = new("--out")
-    {
-        Description = "the folder to create",
-        HelpName = "FOLDER",
-        Required = true,
-    };
+    private static readonly Option<string> Out = NewOption.Required("--out", "the folder to create", "FOLDER");
     private static readonly Option<string?> Since = new("--since")
     {
         Description = "first day or time of the period, UTC; default: the beginning of the logs",
@@ -50,12 +45,16 @@ internal static class EvidenceCommand
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        ExampleHelp.Group(
             "evidence",
-            "Write evidence for an auditor: users, quorum, key events, failed logins, backups and violated rules, with the signed logs that prove them.",
-            "strongroom evidence --out evidence-2026 --since 2026-01-01 --until 2026-12-31",
-            RunAsync,
-            [Out, Since, Until, Rules, Kms, Logs, RestoreTests, BundleFile, .. BundleOptions.OfConnection, .. Actor.Options]
+            "Write evidence for an auditor.",
+            CommandLineOptions.Command(
+                "create",
+                "Write evidence for an auditor: users, quorum, key events, failed logins, backups and violated rules, with the signed logs that prove them.",
+                "strongroom evidence create --out evidence-2026 --since 2026-01-01 --until 2026-12-31",
+                RunAsync,
+                [Out, Since, Until, Rules, Kms, Logs, RestoreTests, BundleFile, .. BundleOptions.OfConnection, .. Actor.Options]
+            )
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -64,36 +63,30 @@ internal static class EvidenceCommand
         _ = Period.Parse(parsed.GetValue(Since), parsed.GetValue(Until), DateTimeOffset.UtcNow);
         if (parsed.GetValue(BundleFile) is null && !BundleOptions.AreGiven(parsed))
         {
-            var layout = parsed.Layout();
-            return await WriteAsync(
-                parsed,
-                layout,
-                new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster,
-                () => Actor.LoginAdminAsync(parsed, cancel),
-                cancel
-            );
+            var localCluster = parsed.FindCluster().Cluster;
+            return await WriteAsync(parsed, parsed.Layout(), localCluster, () => Actor.LoginAdminAsync(parsed, cancel), cancel);
         }
 
-        var code = 1;
+        var exitCode = 1;
         await BundleOptions.UseClusterAsync(
             parsed,
             parsed.GetValue(BundleFile),
-            async (client, cluster) => code = await WriteAsync(parsed, null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel),
+            async (client, cluster) => exitCode = await WriteAsync(parsed, null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel),
             cancel
         );
-        return code;
+        return exitCode;
     }
 
     private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
-        var own = layout is null || parsed.GetValue(Rules) is not null ? null : KeyRuleFile.Read(layout);
+        var deploymentRules = layout is null || parsed.GetValue(Rules) is not null ? null : KeyRuleFile.Read(layout);
         var bundle = parsed.GetValue(BundleFile) is { } named && !BundleOptions.HasOtherAddress(parsed) ? Bundle.Read(named) : null;
         var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
             Health = layout is null ? null : DeploymentHealth.ReaderOf(layout),
             Since = parsed.GetValue(Since),
             Until = parsed.GetValue(Until),
-            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : own,
+            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : deploymentRules,
             Endpoint = bundle?.Endpoint is { } url ? (new Uri(url), bundle.EndpointCa) : null,
             Kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null,
             Exports = parsed.GetValue(Logs) ?? [],
@@ -108,15 +101,10 @@ internal static class EvidenceCommand
         return Show(report, folder);
     }
 
-    private static int Show(EvidenceReport report, string folder)
+    internal static int Show(EvidenceReport report, string folder)
     {
-        Screen.Table(
-            ["section", "statements", "need attention"],
-            [
-                .. report.Sections.Select(section =>
-                    new Cell[] { section.Title, $"{section.Statements.Count}", $"{section.Statements.Count(statement => statement.NeedsAttention)}" }
-                ),
-            ]
+        Screen.Table(["section", "statements", "need attention"], report.Sections, section =>
+            [section.Title, $"{section.Statements.Count}", $"{section.Statements.Count(statement => statement.NeedsAttention)}"]
         );
         foreach (var gap in report.Gaps)
         {
@@ -134,10 +122,10 @@ internal static class EvidenceCommand
             Screen.Line($"incomplete: {written}");
         }
 
-        var root = File.Exists(Path.Combine(folder, "owner-root.crt")) ? "" : " owner-root.crt";
+        var rootArgument = File.Exists(Path.Combine(folder, "owner-root.crt")) ? "" : " owner-root.crt";
         Screen.Line($"Read {Path.Combine(folder, "evidence.html")}. To verify the folder offline:");
-        Screen.Command($"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}{root}");
-        Screen.Command($"python3 {ShellWord.Quote(Path.Combine(folder, "verify-logs.py"))}{root}");
+        Screen.Command($"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}{rootArgument}");
+        Screen.Command($"python3 {ShellWord.Quote(Path.Combine(folder, "verify-logs.py"))}{rootArgument}");
         return report.Gaps.Count == 0 ? 0 : Incomplete;
     }
 }

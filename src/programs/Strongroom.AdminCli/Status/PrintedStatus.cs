@@ -16,7 +16,6 @@ namespace Strongroom.AdminCli.Status;
 /// <param name="Servers">The deployment's other servers.</param>
 /// <param name="Etcd">The members of the etcd that stores the records of a cluster.</param>
 /// <param name="Elsewhere">The HSMs that the clusters have on other machines.</param>
-/// <param name="Backups">The state of each cluster's backups.</param>
 internal sealed record PrintedStatus(
     string Directory,
     int SupervisorPid,

@@ -14,19 +14,19 @@ internal static class ReadyCommand
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "ready",
             "Exit with 0 if this machine's HSMs, its AWS endpoint and its KMS serve. For probes: it asks no other machine.",
             "strongroom ready",
             RunAsync,
-            CommandLineOptions.Directory,
             Container
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var isContainer = parsed.GetValue(Container);
-        var facts = await DeploymentHealth.ReaderOf(isContainer ? ContainerHealth.FindDeployment(parsed.Layout()) : parsed.Layout()).ReadOwnAsync(cancel);
+        var layout = isContainer ? ContainerHealth.FindDeployment(parsed.Layout()) : parsed.Layout();
+        var facts = await DeploymentHealth.ReaderOf(layout).ReadOwnAsync(cancel);
         var obstacle = isContainer ? ContainerHealth.FindObstacle(facts.Status, facts.Diagnose()) : facts.Diagnose().FindObstacle(Calls.Hsm | Calls.Aws);
         Screen.Line(obstacle is null ? "ready" : $"not ready: {obstacle.Text}");
         return obstacle is null ? 0 : 1;

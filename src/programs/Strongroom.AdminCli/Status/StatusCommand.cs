@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.ServiceHost.Monitoring;
@@ -9,7 +8,7 @@ namespace Strongroom.AdminCli.Status;
 internal static class StatusCommand
 {
     // These are normal for some seconds after a start. The tables still show their causes.
-    private static readonly FindingKind[] OfStarting =
+    private static readonly FindingKind[] NormalAfterStart =
     [
         FindingKind.ServersSilent,
         FindingKind.EndpointFailing,
@@ -24,12 +23,11 @@ internal static class StatusCommand
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "status",
             "Show the state of every HSM and machine, and each finding with its next step. Exits with 1 if a finding is a fault.",
             "strongroom status --json",
             RunAsync,
-            CommandLineOptions.Directory,
             Limits,
             CommandLineOptions.Json
         );
@@ -39,7 +37,7 @@ internal static class StatusCommand
     {
         var findings = DeploymentHealth.ReaderOf(new Layout(status.Directory)).AddFiles(status).Diagnose();
         StatusTables.Show(status, findings);
-        FindingText.Show(findings.AtLeast(Severity.Note).Where(finding => !OfStarting.Contains(finding.Kind)), Screen.Line);
+        FindingText.Show(findings.AtLeast(Severity.Note).Where(finding => !NormalAfterStart.Contains(finding.Kind)), Screen.Line);
         return findings;
     }
 
@@ -47,9 +45,9 @@ internal static class StatusCommand
     {
         var facts = await DeploymentHealth.ReaderOf(parsed.Layout()).ReadQuicklyAsync(cancel);
         var findings = facts.Diagnose();
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize(PrintedStatus.Of(facts.Status, findings), PrintedJson.Default.PrintedStatus));
+            Results.Print(PrintedStatus.Of(facts.Status, findings), PrintedJson.Default.PrintedStatus);
         }
         else
         {

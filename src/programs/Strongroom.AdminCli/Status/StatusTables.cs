@@ -20,9 +20,8 @@ internal static class StatusTables
     public static void Show(DeploymentStatus status, FindingList findings)
     {
         var withoutSupervisor = status.IsStopped ? "not running" : "no supervisor runs";
-        Screen.Line(
-            $"{status.Directory}: {(status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor)}{(status.IsDevelopment ? ", DEVELOPMENT MODE" : "")}"
-        );
+        var supervisor = status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor;
+        Screen.Line($"{status.Directory}: {supervisor}{(status.IsDevelopment ? ", DEVELOPMENT MODE" : "")}");
         ShowServers(status, findings);
         if (status.Hsms is [])
         {
@@ -63,10 +62,10 @@ internal static class StatusTables
         if (status.Kms is { } kms)
         {
             // The text of a KMS that serves has the number of keys, and then any advice.
-            var text = kms.Text.Split("; ", 2);
-            Screen.Line(
-                $"KMS: {(kms.IsServing ? string.Join("; ", [$"{text[0]} in the HSMs of {kms.Cluster}", .. text[1..]]) : NotServing(ChildReport.KmsName, kms.Text))}"
-            );
+            var parts = kms.Text.Split("; ", 2);
+            parts[0] += $" in the HSMs of {kms.Cluster}";
+            var kmsState = kms.IsServing ? string.Join("; ", parts) : NotServing(ChildReport.KmsName, kms.Text);
+            Screen.Line($"KMS: {kmsState}");
         }
 
         foreach (var server in status.Servers)
@@ -138,11 +137,6 @@ internal static class StatusTables
             return new Cell("active", Tone.Good);
         }
 
-        if (hsm.IsSealed)
-        {
-            return new Cell("sealed", Tone.Waiting);
-        }
-
-        return new Cell("no answer", Tone.Bad);
+        return hsm.IsSealed ? new Cell("sealed", Tone.Waiting) : new Cell("no answer", Tone.Bad);
     }
 }

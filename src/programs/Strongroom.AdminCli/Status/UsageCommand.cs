@@ -1,10 +1,9 @@
 using System.Globalization;
-using System.Text.Json;
 using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.AdminCli.Status;
 
-/// <summary><c>strongroom usage</c> shows what each cluster used in each month, for bills within a company.</summary>
+/// <summary><c>strongroom usage show</c> shows what each cluster used in each month, for bills within a company.</summary>
 internal static class UsageCommand
 {
     private static readonly string[] Headings = ["month", "cluster", "account", "HSM-hours", "operations", "backup GiB-hours"];
@@ -29,23 +28,27 @@ internal static class UsageCommand
     );
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        ExampleHelp.Group(
             "usage",
-            "Show what each cluster used in each month: HSM-hours, operations, backups. Times when the supervisor did not run are added afterwards.",
-            "strongroom usage --month 2026-12 --prices prices.json",
-            Run,
-            CommandLineOptions.Directory,
-            Month,
-            Prices,
-            Csv,
-            CommandLineOptions.Json
+            "Show what the clusters have used.",
+            DeploymentCommand.Create(
+                "show",
+                "Show what each cluster used in each month: HSM-hours, operations, backups. Times when the supervisor did not run are added afterwards.",
+                "strongroom usage show --month 2026-12 --prices prices.json",
+                Run,
+                Month,
+                Prices,
+                Csv,
+                CommandLineOptions.Json
+            )
         );
 
-    private static Task<int> Run(ParseResult parsed, CancellationToken cancel)
+    private static void Run(ParseResult parsed)
     {
-        if (parsed.GetValue(Month) is { } wanted && !DateOnly.TryParseExact(wanted, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
+        var month = parsed.GetValue(Month);
+        if (month is not null && !DateOnly.TryParseExact(month, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
         {
-            throw new RefusalException($"'{wanted}' is not a month. Write it like 2026-12.");
+            throw new RefusalException($"'{month}' is not a month. Write it like 2026-12.");
         }
 
         var layout = parsed.Layout();
@@ -54,22 +57,22 @@ internal static class UsageCommand
         [
             .. UsageFile
                 .Read(layout)
-                .Months.Where(one => parsed.GetValue(Month) is not { } month || one.Month == month)
-                .Select(one => new PrintedUsage(
-                    one.Month,
-                    one.Cluster,
-                    one.Account,
-                    Math.Round(one.HsmHours, 2),
-                    one.Operations,
-                    Math.Round(one.BackupGibHours, 3),
-                    prices?.CostOf(one),
+                .Months.Where(usage => month is null || usage.Month == month)
+                .Select(usage => new PrintedUsage(
+                    usage.Month,
+                    usage.Cluster,
+                    usage.Account,
+                    Math.Round(usage.HsmHours, 2),
+                    usage.Operations,
+                    Math.Round(usage.BackupGibHours, 3),
+                    prices?.CostOf(usage),
                     prices?.Currency
                 )),
         ];
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
-            Screen.Line(JsonSerializer.Serialize(rows, PrintedJson.Default.PrintedUsageArray));
-            return Task.FromResult(0);
+            Results.Print(rows, PrintedJson.Default.PrintedUsageArray);
+            return;
         }
 
         string[] headings = prices is null ? Headings : [.. Headings, prices.Currency];
@@ -80,10 +83,8 @@ internal static class UsageCommand
         }
         else
         {
-            Screen.Table(headings, [.. lines.Select(line => line.Select(text => new Cell(text)).ToArray())]);
+            Screen.Table(headings, lines, line => [.. line.Select(text => new Cell(text))]);
         }
-
-        return Task.FromResult(0);
     }
 
     private static string[] Line(PrintedUsage row)

@@ -7,20 +7,9 @@ namespace Strongroom.AdminCli.Supervision;
 /// Copies everything that a process writes to standard output also into a file. The output of a service goes to systemd's journal. <c>strongroom logs</c> can't
 /// read the journal, because it runs as the service's user.
 /// </summary>
-internal sealed class LogCopy : TextWriter
+internal sealed class LogCopy(TextWriter output, string path, bool isJournal) : TextWriter
 {
-    private readonly TextWriter _output;
-    private readonly string _file;
-    private readonly bool _isJournal;
-
-    private LogCopy(TextWriter output, string file, bool isJournal)
-    {
-        _output = output;
-        _file = file;
-        _isJournal = isJournal;
-    }
-
-    public override Encoding Encoding => _output.Encoding;
+    public override Encoding Encoding => output.Encoding;
 
     /// <summary>Begins to copy. Call this before anything is written.</summary>
     /// <returns>Null if standard output already goes to that file, as after <c>strongroom up</c>.</returns>
@@ -41,10 +30,10 @@ internal sealed class LogCopy : TextWriter
     // The logger writes each line with one call.
     public override void Write(string? value)
     {
-        _output.Write(_isJournal && value is { Length: > 1 } ? JournalPriority.PrefixOf(value) + value : value);
+        output.Write(isJournal && value is { Length: > 1 } ? JournalPriority.PrefixOf(value) + value : value);
         try
         {
-            File.AppendAllText(_file, value);
+            File.AppendAllText(path, value);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -52,13 +41,13 @@ internal sealed class LogCopy : TextWriter
         }
     }
 
-    public override void Flush() => _output.Flush();
+    public override void Flush() => output.Flush();
 
     protected override void Dispose(bool disposing)
     {
         if (disposing)
         {
-            Console.SetOut(_output);
+            Console.SetOut(output);
         }
 
         base.Dispose(disposing);

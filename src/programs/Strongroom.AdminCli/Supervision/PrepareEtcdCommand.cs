@@ -8,11 +8,11 @@ namespace Strongroom.AdminCli.Supervision;
 /// <summary>The init container of the chart's pods for etcd runs <c>strongroom prepare-etcd</c>.</summary>
 internal static class PrepareEtcdCommand
 {
-    private static readonly Option<string> Host = Required("--host", "this pod's DNS name");
-    private static readonly Option<string> Hosts = Required("--hosts", "the DNS names of all pods, separated by commas");
-    private static readonly Option<string> Data = Required("--data", "etcd's data directory");
-    private static readonly Option<string> Certificates = Required("--certificates", "the folder with ca.crt, tls.crt and tls.key");
-    private static readonly Option<string> Settings = Required("--settings", "etcd's other settings, in YAML");
+    private static readonly Option<string> Host = NewOption.Required("--host", "this pod's DNS name");
+    private static readonly Option<string> Hosts = NewOption.Required("--hosts", "the DNS names of all pods, separated by commas");
+    private static readonly Option<string> Data = NewOption.Required("--data", "etcd's data directory");
+    private static readonly Option<string> Certificates = NewOption.Required("--certificates", "the folder with ca.crt, tls.crt and tls.key");
+    private static readonly Option<string> Settings = NewOption.Required("--settings", "etcd's other settings, in YAML");
 
     public static Command Create()
     {
@@ -30,8 +30,6 @@ internal static class PrepareEtcdCommand
         prepare.Hidden = true;
         return prepare;
     }
-
-    private static Option<string> Required(string name, string description) => new(name) { Description = description, Required = true };
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -27,9 +27,13 @@ internal sealed class ProvisionProcess : IDisposable
         Array.ForEach(words, writer.Write);
         await _steps.WriteAsync(step.ToArray(), cancel);
         var status = new byte[1];
-        return await _process.StandardOutput.BaseStream.ReadAsync(status, cancel) == 1
-            ? status[0]
-            : throw new RefusalException($"strongroom-hsm has ended during `{words[0]}`.", "Repeat the command.");
+        var bytesRead = await _process.StandardOutput.BaseStream.ReadAsync(status, cancel);
+        if (bytesRead != 1)
+        {
+            throw new RefusalException($"strongroom-hsm has ended during `{words[0]}`.", "Repeat the command.");
+        }
+
+        return status[0];
     }
 
     public void Dispose()

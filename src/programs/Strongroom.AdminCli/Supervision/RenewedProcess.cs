@@ -16,6 +16,6 @@ internal static class RenewedProcess
         var variables = Environment.GetEnvironmentVariables();
         variables[Variable] = $"{Environment.ProcessId}";
         var program = InstalledPrograms.Strongroom;
-        return ProcessImage.Replace(program, [program, .. arguments], variables.Cast<DictionaryEntry>().Select(one => $"{one.Key}={one.Value}"));
+        return ProcessImage.Replace(program, [program, .. arguments], variables.Cast<DictionaryEntry>().Select(entry => $"{entry.Key}={entry.Value}"));
     }
 }

@@ -7,20 +7,14 @@ namespace Strongroom.AdminCli.Supervision;
 /// <summary><c>strongroom hsm restart</c> restarts one HSM.</summary>
 internal static class RestartCommand
 {
-    private static readonly Option<string> Hsm = new("--hsm")
-    {
-        Description = "HSM id",
-        HelpName = "HSM",
-        Required = true,
-    };
+    private static readonly Argument<string> Hsm = new("HSM") { Description = "HSM id" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "restart",
             "Restart one HSM with the installed version, and wait until it serves. It stays unsealed if it can hand its key over. Otherwise strongroom-hsm asks for its passphrase or shares.",
-            "strongroom hsm restart --hsm hsm-abcdefghijk",
+            "strongroom hsm restart hsm-abcdefghijk",
             RunAsync,
-            CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             Hsm
         );

@@ -15,7 +15,7 @@ internal static class ServeCommand
         Description = "Run only this part. The units of the servers and of etcd run the launchers, which start the other parts as their users.",
     }.AcceptOnlyFromAmong("launcher", "servers", "console", "etcd-launcher", LauncherUnit.EtcdPart, LauncherUnit.PortPart);
 
-    private static readonly Argument<string[]> OfPart = new("arguments")
+    private static readonly Argument<string[]> PartArguments = new("arguments")
     {
         Description = "The arguments of the part.",
         Arity = ArgumentArity.ZeroOrMore,
@@ -24,15 +24,13 @@ internal static class ServeCommand
 
     public static Command Create()
     {
-        var serve = CommandLineOptions.Command(
+        var serve = DeploymentCommand.Create(
             "serve",
             "Run the servers for AWS, Vault and KMIP clients. The supervisor starts this.",
             "strongroom serve --dir .strongroom",
             RunAsync,
-            CommandLineOptions.Directory,
-            Part
+            [Part, PartArguments]
         );
-        serve.Add(OfPart);
         serve.Hidden = true;
         return serve;
     }
@@ -49,18 +47,19 @@ internal static class ServeCommand
         using var loggers = ProcessLog.Create(new Systemd(Environment.GetEnvironmentVariable).PrintsToJournal);
         var layout = parsed.Layout();
         var time = TimeProvider.System;
-        var arguments = parsed.GetValue(OfPart) ?? [];
-        if (parsed.GetValue(Part) == LauncherUnit.EtcdPart)
+        var part = parsed.GetValue(Part);
+        var arguments = parsed.GetValue(PartArguments) ?? [];
+        if (part == LauncherUnit.EtcdPart)
         {
             return await LaunchedEtcd.RunAsync(layout, arguments, Console.OpenStandardOutput(), loggers.CreateLogger("etcd"), stop.Token) ? 0 : 1;
         }
 
-        if (arguments is [var unknown, ..] && parsed.GetValue(Part) != LauncherUnit.PortPart)
+        if (arguments is [var unknown, ..] && part != LauncherUnit.PortPart)
         {
             throw new RefusalException($"Unknown argument '{unknown}'.", "strongroom serve --help");
         }
 
-        if (parsed.GetValue(Part) is null)
+        if (part is null)
         {
             ServersFips.Follow(layout, stop.Cancel, stop.Token);
         }
@@ -69,25 +68,24 @@ internal static class ServeCommand
             ServersFips.ApplyPassed();
         }
 
-        await (
-            parsed.GetValue(Part) switch
-            {
-                "etcd-launcher" => new Launcher(layout, LauncherUnit.OfEtcd(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
-                LauncherUnit.PortPart => MachineListener.RunAsync(layout, arguments, loggers, stop.Token),
-                "launcher" => new Launcher(layout, LauncherUnit.OfServers(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
-                "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
-                "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
-                _ when FindServersUser(layout) is { } user => ServersProcess.RunControlPlaneAsync(
-                    layout,
-                    user,
-                    Console.OpenStandardOutput(),
-                    loggers,
-                    time,
-                    stop.Token
-                ),
-                _ => ServersProcess.RunAsync(layout, loggers, time, stop.Token),
-            }
-        );
+        var running = part switch
+        {
+            "etcd-launcher" => new Launcher(layout, LauncherUnit.OfEtcd(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
+            LauncherUnit.PortPart => MachineListener.RunAsync(layout, arguments, loggers, stop.Token),
+            "launcher" => new Launcher(layout, LauncherUnit.OfServers(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
+            "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
+            "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
+            _ when FindServersUser(layout) is { } user => ServersProcess.RunControlPlaneAsync(
+                layout,
+                user,
+                Console.OpenStandardOutput(),
+                loggers,
+                time,
+                stop.Token
+            ),
+            _ => ServersProcess.RunAsync(layout, loggers, time, stop.Token),
+        };
+        await running;
 
         // If a launched program has ended by itself, its own last line says why.
         return stop.IsCancellationRequested ? 0 : 1;

@@ -63,9 +63,9 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private async Task WatchAsync(CancellationToken stop)
     {
         var reader = new StatusReader(layout);
-        var credential = systemd.PassphraseFile;
+        var passphraseFile = systemd.PassphraseFile;
         var began = Environment.TickCount64;
-        var told = (string?)null;
+        var reportedText = (string?)null;
         if (systemd.Listens || systemd.HasCredentialFolder)
         {
             // The supervisor must keep the HSMs running, whatever fails here.
@@ -75,67 +75,68 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         async Task CheckAsync(CancellationToken cancel)
         {
             // Kubernetes can deliver a secret after the start.
-            credential = systemd.PassphraseFile;
-            if (credential is null && !systemd.Listens)
+            passphraseFile = systemd.PassphraseFile;
+            if (passphraseFile is null && !systemd.Listens)
             {
                 return;
             }
 
             var status = await reader.ReadHsmsAsync(cancel);
-            foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == HsmRunState.Sealed && MayTry(hsm)))
+            var sealedHsms = status.Hsms.Where(hsm => hsm.State == HsmRunState.Sealed);
+            foreach (var hsm in sealedHsms.Where(hsm => passphraseFile is not null && MayTry(hsm)))
             {
                 // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
-                _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, credential!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
+                _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, passphraseFile!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
             }
 
             _faults = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, FaultOf);
 
             // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
-            var text = string.Join(", ", status.Hsms.Select(Describe));
-            if (text != told && (told is not null || status.Hsms.All(IsTried) || Environment.TickCount64 - began > TriedWithin.TotalMilliseconds))
+            var statusText = string.Join(", ", status.Hsms.Select(hsm => Describe(hsm, WasRefused(hsm))));
+            var isOverdue = Environment.TickCount64 - began > TriedWithin.TotalMilliseconds;
+            var areAllTried = status.Hsms.All(hsm => IsTried(hsm, passphraseFile is not null, WasRefused(hsm)));
+            var wasReady = reportedText is not null;
+            var isReady = wasReady || areAllTried || isOverdue;
+            if (isReady && statusText != reportedText)
             {
-                systemd.NotifyReady(text);
-                told = text;
+                systemd.NotifyReady(statusText);
+                reportedText = statusText;
             }
         }
 
         string? FaultOf(HsmStatus hsm)
         {
-            if (credential is null)
+            if (passphraseFile is null)
             {
                 return RootsOfTrust.NeedsPerson(hsm.RootOfTrust) ? systemd.PassphraseFault : null;
             }
 
             // A wrong passphrase is still wrong after a person has unsealed the HSM.
             var (exitCode, cause) = _results.GetValueOrDefault(hsm.Hsm);
-            return exitCode == WrongPassphrase || (exitCode != 0 && hsm.State == HsmRunState.Sealed) ? cause : null;
+            return IsFault(exitCode, hsm.State) ? cause : null;
         }
-
-        bool IsTried(HsmStatus hsm) =>
-            hsm.State switch
-            {
-                HsmRunState.Down => hsm.Starts >= HopelessStarts,
-                HsmRunState.Starting => false,
-                HsmRunState.Sealed => credential is null || WasRefused(hsm),
-                _ => true,
-            };
     }
 
-    // If an HSM was restarted after the last attempt, it can be tried again immediately.
-    private bool MayTry(HsmStatus hsm) =>
-        !_attempts.TryGetValue(hsm.Hsm, out var last)
-        || (last.Unsealed.IsCompleted && (last.Pid != hsm.Pid || Environment.TickCount64 - last.Began > last.Pause.Length.TotalMilliseconds));
+    internal static bool IsFault(int exitCode, HsmRunState state) => exitCode == WrongPassphrase || (exitCode != 0 && state == HsmRunState.Sealed);
 
-    private bool WasRefused(HsmStatus hsm) =>
-        _attempts.TryGetValue(hsm.Hsm, out var last)
-        && last.Pid == hsm.Pid
-        && (last.IsRepeated || last.Unsealed is { IsCompletedSuccessfully: true, Result: false });
+    internal static bool IsTried(HsmStatus hsm, bool hasPassphrase, bool wasRefused) =>
+        hsm.State switch
+        {
+            HsmRunState.Down => hsm.Starts >= HopelessStarts,
+            HsmRunState.Starting => false,
+            HsmRunState.Sealed => !hasPassphrase || wasRefused,
+            _ => true,
+        };
 
-    private string Describe(HsmStatus hsm) =>
+    private bool MayTry(HsmStatus hsm) => !_attempts.TryGetValue(hsm.Hsm, out var last) || last.AllowsNext(hsm.Pid, Environment.TickCount64);
+
+    private bool WasRefused(HsmStatus hsm) => _attempts.TryGetValue(hsm.Hsm, out var last) && last.WasRefusedBy(hsm.Pid);
+
+    internal static string Describe(HsmStatus hsm, bool wasRefused) =>
         hsm switch
         {
-            { State: HsmRunState.Sealed } when WasRefused(hsm) => $"{hsm.Hsm} is sealed and refused the service's passphrase",
+            { State: HsmRunState.Sealed } when wasRefused => $"{hsm.Hsm} is sealed and refused the service's passphrase",
             { State: HsmRunState.Down or HsmRunState.Failed, Cause.Length: > 0 } =>
                 $"{hsm.Hsm} is {hsm.State.ToText()}: {(hsm.Cause.Length > MaxCauseLength ? hsm.Cause[..MaxCauseLength] + "…" : hsm.Cause)}",
             _ => $"{hsm.Hsm} is {hsm.State.ToText()}",
@@ -144,8 +145,8 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private async Task<bool> UnsealAsync(string hsm, string file, CancellationToken cancel)
     {
         var start = TerminalHsmCommands.FromFile(["unseal", "--detailed-exit-code", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
-        var (exitCode, said) = await ChildProcess.CaptureErrorsAsync(start, cancel);
-        var cause = said.Trim().ReplaceLineEndings(" ");
+        var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        var cause = errors.Trim().ReplaceLineEndings(" ");
         _results[hsm] = (exitCode, cause);
         if (exitCode != 0)
         {
@@ -165,5 +166,11 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     /// <param name="Pause">The time until the next attempt.</param>
     /// <param name="Began">When the attempt began, from Environment.TickCount64.</param>
     /// <param name="IsRepeated">Whether the HSM refused an earlier attempt.</param>
-    private sealed record Attempt(Task<bool> Unsealed, int Pid, RetryPause Pause, long Began, bool IsRepeated);
+    internal sealed record Attempt(Task<bool> Unsealed, int Pid, RetryPause Pause, long Began, bool IsRepeated)
+    {
+        // If an HSM was restarted after the last attempt, it can be tried again immediately.
+        public bool AllowsNext(int pid, long now) => Unsealed.IsCompleted && (Pid != pid || now - Began > Pause.Length.TotalMilliseconds);
+
+        public bool WasRefusedBy(int pid) => Pid == pid && (IsRepeated || Unsealed is { IsCompletedSuccessfully: true, Result: false });
+    }
 }

@@ -39,38 +39,34 @@ internal static class SupervisorCommands
 
     public static IEnumerable<Command> Create()
     {
-        yield return CommandLineOptions.Command(
+        yield return DeploymentCommand.Create(
             "up",
             "Start all HSMs and servers of DIR in the background. Waits until each HSM serves, or says what it waits for.",
             "strongroom up --dir .strongroom",
-            UpAsync,
-            CommandLineOptions.Directory
+            UpAsync
         );
         yield return UnsealCommand.Create();
-        yield return CommandLineOptions.Command(
+        yield return DeploymentCommand.Create(
             "stop",
             "Stop all HSMs and servers of DIR. Sessions end, and keys are kept.",
             "strongroom stop --dir .strongroom",
-            StopAsync,
-            CommandLineOptions.Directory
+            StopAsync
         );
-        yield return CommandLineOptions.Command(
+        yield return DeploymentCommand.Create(
             "logs",
             "Show the logs of the supervisor, the HSMs and the servers.",
             "strongroom logs --follow",
             LogsAsync,
-            CommandLineOptions.Directory,
             Hsm,
             Lines,
             Follow,
             CommandLineOptions.JsonLines
         );
-        var supervise = CommandLineOptions.Command(
+        var supervise = DeploymentCommand.Create(
             "supervise",
             "Run the supervisor: what `up` starts.",
             "strongroom supervise --dir .strongroom",
-            SuperviseAsync,
-            CommandLineOptions.Directory
+            SuperviseAsync
         );
         supervise.Hidden = true;
         yield return supervise;
@@ -111,13 +107,13 @@ internal static class SupervisorCommands
         }
 
         var reader = DeploymentHealth.ReaderOf(layout);
-        var whole = await reader.ReadStatusAsync(cancel);
-        return started.IsServing || reader.AddFiles(whole).Diagnose().Of(FindingKind.NoMajority).Any() ? whole : started;
+        var fullStatus = await reader.ReadStatusAsync(cancel);
+        return started.IsServing || reader.AddFiles(fullStatus).Diagnose().Of(FindingKind.NoMajority).Any() ? fullStatus : started;
     }
 
     // Quickstart deployments of older releases have no endpoint, so create one. If the endpoint's files are damaged, the HSMs are
     // started anyway, and the status shows the error.
-    private static void CreateEndpoint(Layout layout)
+    internal static void CreateEndpoint(Layout layout)
     {
         try
         {
@@ -133,7 +129,7 @@ internal static class SupervisorCommands
         }
     }
 
-    private static async Task<int> StopAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task StopAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var service = ServiceUnit.Running(layout);
@@ -143,14 +139,12 @@ internal static class SupervisorCommands
             Screen.Line($"The service {service} ended with it. To start it again:");
             Screen.Command($"systemctl start {service}");
         }
-
-        return 0;
     }
 
-    private static async Task<int> LogsAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task LogsAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var only = parsed.GetValue(Hsm);
+        var wantedName = parsed.GetValue(Hsm);
         var deployment = DeploymentFile.Read(layout);
         var logs = deployment
             .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(hsm.Id)))
@@ -158,12 +152,12 @@ internal static class SupervisorCommands
             .Concat(Deployment.Machines.MachineList.Find(layout) is { } machines ? [(Name: MemberProgram.Name, Path: machines.Files.Log)] : [])
             .Append((Name: "servers", Path: layout.ServersLog))
             .Concat(File.Exists(ConsoleProgram.SettingsFile(layout)) ? [(Name: ConsoleProgram.Name, Path: ConsoleProgram.LogFile(layout))] : [])
-            .Where(log => only is null || log.Name == only)
-            .Concat(only is null ? [(Name: "supervisor", Path: layout.SupervisorLog)] : [])
+            .Where(log => wantedName is null || log.Name == wantedName)
+            .Concat(wantedName is null ? [(Name: "supervisor", Path: layout.SupervisorLog)] : [])
             .ToArray();
         if (logs.Length == 0)
         {
-            throw new RefusalException($"There is no HSM {only} in {layout.Root}.");
+            throw new RefusalException($"There is no HSM {wantedName} in {layout.Root}.");
         }
 
         foreach (var (name, path) in logs)
@@ -179,12 +173,11 @@ internal static class SupervisorCommands
             await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), TimeProvider.System, cancel)));
         }
 
-        return 0;
-
-        void Show(string name, string line) =>
-            Screen.Line(
-                parsed.GetValue(CommandLineOptions.JsonLines) ? new JsonObject { ["source"] = name, ["line"] = line }.ToJsonString() : $"{name}  {line}"
-            );
+        void Show(string name, string line)
+        {
+            var isJson = parsed.GetValue(CommandLineOptions.JsonLines);
+            Screen.Line(isJson ? new JsonObject { ["source"] = name, ["line"] = line }.ToJsonString() : $"{name}  {line}");
+        }
     }
 
     private static async Task<int> SuperviseAsync(ParseResult parsed, CancellationToken cancel)
@@ -200,11 +193,13 @@ internal static class SupervisorCommands
         using var copy = LogCopy.Begin(layout.SupervisorLog, systemd.PrintsToJournal);
         using var factory = ProcessLog.Create();
         var service = new ServiceStart(layout, systemd, factory.CreateLogger("service"));
+        var unitsAtStart = ServiceUnit.ReadOwnUnits();
         var supervisor = new Supervisor(layout, TimeProvider.System, factory.CreateLogger("supervisor"), stop =>
             Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop))
         )
         {
             FindPassphraseFault = service.FindFault,
+            HaveUnitsChanged = () => ServiceUnit.ReadOwnUnits() != unitsAtStart,
             IsRenewed = RenewedProcess.IsThis,
         };
 
@@ -212,15 +207,18 @@ internal static class SupervisorCommands
         // The loop is for a command that starts one at the same time.
         var control = new SupervisorControl(layout);
         var isService = Environment.ProcessId == 1 || ServiceUnit.Of(Environment.ProcessId) is not null;
-        var units = ServiceUnit.ReadOwnUnits();
-        _ = isService && await control.YieldToServiceAsync(cancel);
+        if (isService)
+        {
+            await control.YieldToServiceAsync(cancel);
+        }
+
         try
         {
             do
             {
                 if (await supervisor.RunAsync())
                 {
-                    return supervisor.MustRenew ? await RenewAsync(layout, units) : 0;
+                    return supervisor.MustRenew ? await RenewAsync(layout, unitsAtStart) : 0;
                 }
             } while (isService && await control.YieldToServiceAsync(cancel));
         }

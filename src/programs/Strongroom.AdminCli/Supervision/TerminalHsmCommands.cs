@@ -14,6 +14,9 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     // Standard input belongs to the whole process, and so does its reader.
     private static ProvisionProcess? _provision;
 
+    /// <summary>Runs in place of the HSM's program. Only tests set it, because their HSMs run in their own process.</summary>
+    public static IHsmCommands? Simulated { get; set; }
+
     public SecretSource Source
     {
         get
@@ -36,7 +39,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
         await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
 
     public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
-        takesPassphrase && Source == SecretSource.Pipe
+        takesPassphrase && Source == SecretSource.Pipe && Simulated is null
             ? (_provision ??= new()).RunAsync([.. arguments, "--passphrase-stdin"], cancel)
             : RunForCodeAsync(arguments, takesPassphrase, cancel);
 
@@ -44,6 +47,11 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
 
     private async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
+        if (Simulated is { } simulated)
+        {
+            return await simulated.ProvisionAsync(arguments, takesPassphrase, cancel);
+        }
+
         if (takesPassphrase && passphraseFile is not null)
         {
             return await ChildProcess.RunAsync(FromFile(arguments, passphraseFile), cancel);
@@ -62,20 +70,10 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
         var start = HsmProgram.StartInfo([]);
         var program = start.FileName;
         start.FileName = "bash";
-        foreach (
-            var word in (string[])
-                [
-                    "-c",
-                    """file=$1; shift; set -- "$0" "$@"; case $1 in *=*) set -- nice -n 0 "$@" ;; esac; exec env -u PWD -u OLDPWD -u SHLVL -u _ "$@" --passphrase-stdin <"$file" """,
-                    program,
-                    passphraseFile,
-                    .. arguments,
-                    .. arguments.First() == "unseal" ? ["--unattended"] : Array.Empty<string>(),
-                ]
-        )
-        {
-            start.ArgumentList.Add(word);
-        }
+        const string Script =
+            """file=$1; shift; set -- "$0" "$@"; case $1 in *=*) set -- nice -n 0 "$@" ;; esac; exec env -u PWD -u OLDPWD -u SHLVL -u _ "$@" --passphrase-stdin <"$file" """;
+        string[] unattended = arguments.First() == "unseal" ? ["--unattended"] : [];
+        Array.ForEach(["-c", Script, program, passphraseFile, .. arguments, .. unattended], start.ArgumentList.Add);
 
         return start;
     }

@@ -17,12 +17,11 @@ internal static class UnsealCommand
     private static readonly Option<bool> Check = new("--require-unsealed") { Description = "exit with 1 if an HSM still waits for more shares" };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "unseal",
             "Unseal the HSMs of DIR, which wait for their passphrase or shares. The HSM's own program asks for them, or reads them from a pipe. Each share counts for all HSMs of its set, and holders can run the command one after the other.",
             "strongroom unseal --dir /srv/strongroom",
             RunAsync,
-            CommandLineOptions.Directory,
             Shares,
             Check
         );
@@ -44,22 +43,28 @@ internal static class UnsealCommand
         }
 
         // An HSM that is down or refuses must not keep the others sealed.
-        var waiting = before.Hsms.Except(zeroized).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
-        await (waiting is [] ? Task.CompletedTask : WarnOfRestoreAsync(layout, cancel));
+        var intact = before.Hsms.Except(zeroized).ToArray();
+        var waiting = Array.FindAll(intact, hsm => hsm.State == HsmRunState.Sealed);
+        if (waiting is not [])
+        {
+            await WarnOfRestoreAsync(layout, waiting.Select(hsm => hsm.Id), cancel);
+        }
+
         var refused = new List<string>();
         var askedSets = new HashSet<string>();
         foreach (var hsm in waiting)
         {
-            var state = layout.Hsm(hsm.Id);
-            var set = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? RootOfTrustFiles.SetOf(state) : null;
-            if (set is not null && !askedSets.Add(set))
+            var stateFolder = layout.Hsm(hsm.Id);
+            var needsShares = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust);
+            var shareSet = needsShares ? RootOfTrustFiles.SetOf(stateFolder) : null;
+            if (shareSet is not null && !askedSets.Add(shareSet))
             {
                 continue;
             }
 
             Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");
-            string[] shares = set is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
-            if (!await new TerminalHsmCommands().RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel))
+            string[] shares = shareSet is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
+            if (!await new TerminalHsmCommands().RunAsync(["unseal", "--state", stateFolder, .. shares], takesPassphrase: true, cancel))
             {
                 refused.Add(hsm.Hsm);
             }
@@ -70,12 +75,12 @@ internal static class UnsealCommand
             throw new RefusalException($"{string.Join(", ", refused)} {(refused.Count == 1 ? "is" : "are")} still sealed; the lines above say why.");
         }
 
-        if (zeroized.Length > 0 && !before.Hsms.Except(zeroized).Any())
+        if (intact is [])
         {
             throw new RefusalException("Nothing was unsealed, because every HSM on this machine was zeroized.");
         }
 
-        if (before.Hsms.Except(zeroized).FirstOrDefault(hsm => hsm.State == HsmRunState.Down) is { } down)
+        if (intact.FirstOrDefault(hsm => hsm.State == HsmRunState.Down) is { } down)
         {
             throw new RefusalException($"{down.Hsm} is down: {down.Cause}", NextCommand.For(layout.Root, down));
         }
@@ -89,18 +94,18 @@ internal static class UnsealCommand
         StatusCommand.Show(after);
 
         // Each holder may run the command separately, and released scripts expect the exit code 0 then.
-        var left = after.Hsms.Except(zeroized).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
-        foreach (var hsm in left)
+        var stillSealed = after.Hsms.ExceptBy(zeroized.Select(hsm => hsm.Hsm), hsm => hsm.Hsm).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
+        foreach (var hsm in stillSealed)
         {
             Screen.Warning($"{hsm.Hsm} is STILL SEALED: {hsm.Cause}");
         }
 
-        return left is not [] && parsed.GetValue(Check) ? 1 : 0;
+        return stillSealed is not [] && parsed.GetValue(Check) ? 1 : 0;
     }
 
-    private static async Task WarnOfRestoreAsync(Layout layout, CancellationToken cancel)
+    private static async Task WarnOfRestoreAsync(Layout layout, IEnumerable<HsmId> sealedHsms, CancellationToken cancel)
     {
-        var findings = await RestoredElsewhere.AwaitAsync(layout, cancel);
+        var findings = await RestoredElsewhere.AwaitAsync(layout, sealedHsms, Screen.Progress, cancel);
         FindingText.Show(findings, Screen.Warning);
         if (findings is not [] && !Console.IsInputRedirected && !Question.Confirm("Unseal anyway?", noTerminal: ""))
         {

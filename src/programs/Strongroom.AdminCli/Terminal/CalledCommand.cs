@@ -17,21 +17,19 @@ internal static class CalledCommand
                 return called;
             }
 
-            if (IsOnPath())
-            {
-                return "strongroom";
-            }
-
-            return InstalledPrograms.Strongroom;
+            return IsOnPath() ? "strongroom" : InstalledPrograms.Strongroom;
         }
     }
 
     /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
     public static string Again(ParseResult parsed, params IEnumerable<string> more)
     {
-        var given = parsed.CommandResult.Children.Where(child => (child as OptionResult)?.Option != CommandLineOptions.Directory);
+        var given = ListGiven(parsed.CommandResult).Where(child => (child as OptionResult)?.Option != CommandLineOptions.Directory);
         return OwnCommand.In(parsed.Layout(), NameOf(parsed.CommandResult), [.. given.SelectMany(WordsOf), .. more]);
     }
+
+    /// <summary>Returns a command's arguments, and then its options. An option with several values would take an argument after it.</summary>
+    public static IEnumerable<SymbolResult> ListGiven(CommandResult command) => command.Children.OrderBy(child => child is OptionResult);
 
     /// <summary>Returns an option or an argument as the user typed it.</summary>
     public static IEnumerable<string> WordsOf(SymbolResult given) =>
@@ -51,12 +49,8 @@ internal static class CalledCommand
             return "";
         }
 
-        if (NameOf(group) is { Length: > 0 } name)
-        {
-            return $"{name} {command.Command.Name}";
-        }
-
-        return command.Command.Name;
+        var groupName = NameOf(group);
+        return groupName is "" ? command.Command.Name : $"{groupName} {command.Command.Name}";
     }
 
     private static bool IsOnPath() =>

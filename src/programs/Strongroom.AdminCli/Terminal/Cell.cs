@@ -19,6 +19,8 @@ internal readonly record struct Cell(string Text, Tone Tone = Tone.Neutral, Json
 
     public static Cell Number(ulong number) => new(number.ToString(CultureInfo.InvariantCulture), Data: JsonValue.Create(number));
 
+    public static Cell Flag(bool value) => new(value ? "yes" : "no", Data: value);
+
     /// <summary>A time in UTC.</summary>
     public static Cell Time(DateTimeOffset time) =>
         new(

@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Quickstart;
 using Strongroom.Deployment.Processes;
@@ -26,31 +27,51 @@ internal static class CommandLineOptions
     /// <summary>The same option for commands that print only JSON, so that scripts can pass it to every command that prints data.</summary>
     public static Option<bool> AlwaysJson { get; } = new("--json") { Description = "changes nothing: this command always prints JSON" };
 
-    /// <summary>Adds the other names of the option for a user. Tools of AWS and CloudHSM use three names for it, and people try all of them.</summary>
-    public static Option<string> WithOtherNames(this Option<string> user)
-    {
-        foreach (var name in new[] { "--user", "--name", "--username" }.Where(name => name != user.Name))
-        {
-            user.Aliases.Add(name);
-        }
-
-        return user;
-    }
-
     public static Layout Layout(this ParseResult parsed) =>
         new(parsed.GetValue(Directory)!) { EtcdUserName = Environment.GetEnvironmentVariable(EtcdUser.Variable) };
 
+    /// <summary>Returns the cluster that --cluster names, or else the deployment's only one.</summary>
+    public static DeployedCluster FindCluster(this ParseResult parsed) => new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
+
+    public static bool WantsJson(this ParseResult parsed) => parsed.GetValue(Json);
+
+    /// <summary>Whether the user has typed the option. A default value does not count.</summary>
+    public static bool IsGiven(this ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+
     /// <summary>Creates a command. Its help shows its purpose, and an example at the end.</summary>
-    public static Command Command(string name, string purpose, string example, Func<ParseResult, CancellationToken, Task<int>> run, params Option[] options)
+    /// <param name="options">Its options and arguments.</param>
+    public static Command Command(string name, string purpose, string example, Func<ParseResult, CancellationToken, Task<int>> run, params Symbol[] options)
     {
         var command = ExampleHelp.Add(new Command(name, purpose), example);
-        foreach (var option in options)
-        {
-            command.Add(option);
-        }
+        Array.ForEach([.. options.OfType<Option>()], command.Add);
+        Array.ForEach([.. options.OfType<Argument>()], command.Add);
 
         command.SetAction(run);
         return command;
+    }
+
+    /// <summary>Creates a command that exits with 0 unless it throws.</summary>
+    public static Command Command(string name, string purpose, string example, Func<ParseResult, CancellationToken, Task> run, params Symbol[] options)
+    {
+        return Command(name, purpose, example, RunWithExitCodeAsync, options);
+
+        async Task<int> RunWithExitCodeAsync(ParseResult parsed, CancellationToken cancel)
+        {
+            await run(parsed, cancel);
+            return 0;
+        }
+    }
+
+    /// <summary>Creates a synchronous command that exits with 0 unless it throws.</summary>
+    public static Command Command(string name, string purpose, string example, Action<ParseResult> run, params Symbol[] options)
+    {
+        return Command(name, purpose, example, RunWithExitCodeAsync, options);
+
+        Task<int> RunWithExitCodeAsync(ParseResult parsed, CancellationToken cancel)
+        {
+            run(parsed);
+            return Task.FromResult(0);
+        }
     }
 
     /// <summary>Returns the directory for a command line that names none.</summary>

@@ -29,8 +29,9 @@ internal static partial class DeploymentOwner
         // Further processes must not take the pipes for their own.
         RootCaller.Open(Environment.GetEnvironmentVariable(RootCaller.Variable));
         Environment.SetEnvironmentVariable(RootCaller.Variable, null);
-        RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.Follows && ServiceHandOver.BeginsWithService(parsed.CommandResult.Command);
-        if (WasRoot && parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory) && IsHidden(parsed.Layout().Root))
+        RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.Follows;
+        var usesDirectory = parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory);
+        if (WasRoot && usesDirectory && IsHidden(parsed.Layout().Root))
         {
             throw new RefusalException(
                 $"{parsed.Layout().Root} belongs to the user {Environment.UserName}, who can't enter the folders above it.",
@@ -38,20 +39,25 @@ internal static partial class DeploymentOwner
             );
         }
 
-        if (!Environment.IsPrivilegedProcess || parsed.Errors.Count > 0 || !parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory))
+        if (!Environment.IsPrivilegedProcess || parsed.Errors.Count > 0 || !usesDirectory)
         {
             return null;
         }
 
         var handOver = ServiceHandOver.For(parsed);
-        await (handOver?.PrepareFolderAsync() ?? Task.CompletedTask);
-        if (Of(parsed.Layout().Root) is not var (user, group) || user == 0)
+        if (handOver is not null)
+        {
+            await handOver.PrepareFolderAsync();
+        }
+
+        if (FindOwner(parsed.Layout().Root) is not var (user, group) || user == 0)
         {
             return null;
         }
 
-        string[] groups = getpwuid(user) == 0 ? ["--clear-groups"] : ["--init-groups"];
-        var start = new ProcessStartInfo("setpriv", [$"--reuid={user}", $"--regid={group}", .. groups, Environment.ProcessPath!, .. arguments]);
+        var hasAccount = getpwuid(user) != 0;
+        var groupsOption = hasAccount ? "--init-groups" : "--clear-groups";
+        var start = new ProcessStartInfo("setpriv", [$"--reuid={user}", $"--regid={group}", groupsOption, Environment.ProcessPath!, .. arguments]);
 
         // Programs store files in their home directory. Such files do not belong in root's home directory.
         start.Environment["HOME"] = parsed.Layout().Root;
@@ -90,14 +96,14 @@ internal static partial class DeploymentOwner
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
 
-    private static bool IsHidden(string folder) => Of(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
+    private static bool IsHidden(string folder) => FindOwner(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 
     // Returns null if the folder does not exist yet.
-    private static (uint User, uint Group)? Of(string folder)
+    internal static (uint User, uint Group)? FindOwner(string folder)
     {
-        Span<byte> found = stackalloc byte[SizeOfStatx];
-        return statx(WorkingDirectory, folder, 0, Owner, ref found[0]) == 0
-            ? (MemoryMarshal.Read<uint>(found[OffsetOfUser..]), MemoryMarshal.Read<uint>(found[OffsetOfGroup..]))
+        Span<byte> fileStatus = stackalloc byte[SizeOfStatx];
+        return statx(WorkingDirectory, folder, 0, Owner, ref fileStatus[0]) == 0
+            ? (MemoryMarshal.Read<uint>(fileStatus[OffsetOfUser..]), MemoryMarshal.Read<uint>(fileStatus[OffsetOfGroup..]))
             : null;
     }
 

@@ -3,14 +3,6 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Options whose value is a length of time, such as 90s, 15m, 24h or 7d.</summary>
 internal static class DurationOption
 {
-    public static Option<string> Of(string name, string description, string usual) =>
-        new(name)
-        {
-            Description = description,
-            HelpName = "TIME",
-            DefaultValueFactory = _ => usual,
-        };
-
     public static TimeSpan Read(ParseResult parsed, Option<string> option, int maxDays)
     {
         var text = parsed.GetValue(option) ?? "";

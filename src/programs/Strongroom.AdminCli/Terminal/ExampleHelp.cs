@@ -16,6 +16,16 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
         return command;
     }
 
+    /// <summary>Creates a group of commands, with the example of the first one.</summary>
+    public static Command Group(string name, string purpose, params Command[] commands) => Group(name, purpose, Examples[commands[0]], commands);
+
+    public static Command Group(string name, string purpose, string example, params Command[] commands)
+    {
+        var group = new Command(name, purpose);
+        Array.ForEach(commands, group.Add);
+        return Add(group, example);
+    }
+
     /// <summary>Makes <c>--help</c> of every command show its example.</summary>
     public static void Install(RootCommand root)
     {
@@ -27,15 +37,16 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
     {
         var output = parseResult.InvocationConfiguration.Output;
         var isRoot = parseResult.CommandResult.Command is RootCommand;
-        using var text = new StringWriter();
-        parseResult.InvocationConfiguration.Output = isRoot ? text : output;
+        using var rootHelp = new StringWriter();
+        parseResult.InvocationConfiguration.Output = isRoot ? rootHelp : output;
         parseResult.CommandResult.Command.Hidden = false; // Otherwise the library prints nothing.
-        var code = usual.Invoke(parseResult);
+        var exitCode = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output = output;
         if (isRoot)
         {
             var visible = parseResult.CommandResult.Command.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
-            output.Write(CommandGroups.Arrange(text.ToString(), visible, isForTerminal: !Console.IsOutputRedirected));
+            var isForTerminal = !Console.IsOutputRedirected;
+            output.Write(CommandGroups.Arrange(rootHelp.ToString(), visible, isForTerminal));
         }
 
         if (Examples.TryGetValue(parseResult.CommandResult.Command, out var example))
@@ -43,6 +54,6 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
             Screen.Line($"Example:\n  {example}\n");
         }
 
-        return code;
+        return exitCode;
     }
 }

@@ -8,7 +8,7 @@ internal static class HelpCommands
     public static IEnumerable<Command> Create(RootCommand root)
     {
         var help = ExampleHelp.Add(new Command("help", "Explain a command.") { About }, "strongroom help cluster create");
-        help.SetAction((parsed, _) => Task.FromResult(Explain(root, TypedCommand.Arrange(root, parsed.GetValue(About) ?? []))));
+        help.SetAction((parsed, _) => Task.FromResult(Explain(root, parsed.GetValue(About) ?? [])));
         yield return help;
 
         var version = ExampleHelp.Add(new Command("version", "Show the version.") { CommandLineOptions.Json }, "strongroom version");
@@ -21,26 +21,25 @@ internal static class HelpCommands
         );
         foreach (var (shell, example, script) in ShellCompletion.Of("strongroom"))
         {
-            completion.Add(CommandLineOptions.Command(shell, $"Completion for {shell}.", example, (_, _) => PrintAsync(script)));
+            var purpose = $"Completion for {shell}.";
+            completion.Add(CommandLineOptions.Command(shell, purpose, example, _ => Screen.Line(script)));
         }
 
         yield return completion;
     }
 
     // With --help, the parser ignores unknown words. So the words are first parsed without it.
-    private static int Explain(RootCommand root, string[] words) =>
-        root.Parse(words) is { UnmatchedTokens.Count: > 0 } misspelt && TypedCommand.Refuse(misspelt) ? 1 : root.Parse([.. words, "--help"]).Invoke();
+    private static int Explain(RootCommand root, string[] words)
+    {
+        var withoutHelp = root.Parse(TypedCommand.Arrange(root, words));
+        var isMisspelt = withoutHelp.UnmatchedTokens.Count > 0 && TypedCommand.Refuse(withoutHelp);
+        return isMisspelt ? 1 : root.Parse(TypedCommand.Arrange(root, [.. words, "--help"])).Invoke();
+    }
 
     private static void ShowVersion(RootCommand root, ParseResult parsed)
     {
         using var version = new StringWriter();
         root.Parse(["--version"]).Invoke(new InvocationConfiguration { Output = version });
         Results.Print(parsed, "version", version.ToString().TrimEnd());
-    }
-
-    private static Task<int> PrintAsync(string script)
-    {
-        Screen.Line(script);
-        return Task.FromResult(0);
     }
 }

@@ -5,8 +5,6 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Finds what a user can do after the control plane has refused a command.</summary>
 internal static class NextStep
 {
-    /// <param name="refusal">The control plane's error.</param>
-    /// <param name="parsed">The command that was refused.</param>
     /// <returns>A command or a sentence. Null if there is no advice.</returns>
     public static string? After(RefusalException refusal, ParseResult parsed) =>
         refusal.Problem switch
@@ -14,14 +12,14 @@ internal static class NextStep
             Problem.NoCluster => OwnCommand.In(parsed.Layout(), "quickstart"),
             Problem.SeveralClusters => "Name one with --cluster.",
             Problem.NoHsm => OwnCommand.In(parsed.Layout(), "cluster create", "--cluster", refusal.Subject),
-            Problem.NotInitialized => OwnCommand.In(parsed.Layout(), "cluster csr", "--cluster", refusal.Subject, "--out", "cluster.csr"),
+            Problem.NotInitialized => OwnCommand.In(parsed.Layout(), "cluster csr show", "--cluster", refusal.Subject, "--out", "cluster.csr"),
             Problem.NoRoots => OwnCommand.Of("ceremony create", "--out", refusal.Subject),
             Problem.RootExists => "Choose another --out, or use that one.",
             Problem.PortsTaken => $"Look for a program that listens on 0.0.0.0:{refusal.Subject}: ss -ltnp",
             Problem.AddressUnusable => "Choose another --address: `ip -brief address` shows those of this machine.",
             Problem.NewerFormat => "Use the newer strongroom that wrote it.",
             Problem.LastHsm =>
-                $"To delete the cluster: {OwnCommand.In(parsed.Layout(), "cluster delete", "--cluster", refusal.Subject)}\nIf it has HSMs on other machines, remove this HSM from one of those.",
+                $"To delete the cluster: {OwnCommand.In(parsed.Layout(), "cluster delete", refusal.Subject)}\nIf it has HSMs on other machines, remove this HSM from one of those.",
             Problem.NoOtherHsmServes => OwnCommand.In(parsed.Layout(), "status"),
             Problem.WrongFile => "Copy it again, and take --sha256 from what the other machine printed.",
             Problem.EtcdMissing => $"As root: apt-get install etcd-server\nOn Ubuntu 22.04, that package is too old. {EtcdVersion.Remedy}",

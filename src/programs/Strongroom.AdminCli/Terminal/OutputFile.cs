@@ -64,18 +64,18 @@ internal sealed partial class OutputFile : IDisposable
     /// <summary>Copies a file to the path that the caller wants. The copy is durable when this method returns.</summary>
     public static async Task WriteAsync(string source, string path, CancellationToken cancel)
     {
-        var inherited = Environment.GetEnvironmentVariable(Descriptor);
-        using var own = inherited is null ? new OutputFile(path) : null;
-        await using var to = own?._draft
-            ?? new FileStream(new SafeFileHandle(nint.Parse(inherited!, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
-        await using (var from = File.OpenRead(source))
+        var inheritedDescriptor = Environment.GetEnvironmentVariable(Descriptor);
+        using var ownFile = inheritedDescriptor is null ? new OutputFile(path) : null;
+        await using var target = ownFile?._draft
+            ?? new FileStream(new SafeFileHandle(nint.Parse(inheritedDescriptor!, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
+        await using (var input = File.OpenRead(source))
         {
-            await from.CopyToAsync(to, cancel);
+            await input.CopyToAsync(target, cancel);
         }
 
-        await to.FlushAsync(cancel);
-        DiskSync.File(to.SafeFileHandle, path);
-        own?.Keep();
+        await target.FlushAsync(cancel);
+        DiskSync.File(target.SafeFileHandle, path);
+        ownFile?.Keep();
     }
 
     /// <summary>Lets a process write to the open file. Call this before the process starts.</summary>

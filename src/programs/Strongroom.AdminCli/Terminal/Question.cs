@@ -4,7 +4,6 @@ namespace Strongroom.AdminCli.Terminal;
 internal static class Question
 {
     /// <summary>Asks a question. If the user only presses Enter, the answer is no.</summary>
-    /// <param name="question">The question, such as "Go on?"</param>
     /// <param name="noTerminal">The error message if there is no terminal to ask on.</param>
     public static bool Confirm(string question, string noTerminal)
     {
@@ -14,6 +13,29 @@ internal static class Question
         }
 
         Console.Error.Write($"{question} [y/N] ");
-        return Console.ReadLine()?.Trim() is "y" or "Y" or "yes";
+        return Parse(Console.ReadLine()) == true;
     }
+
+    /// <summary>Asks until the user types yes or no. Use it if a mistaken no would do harm too.</summary>
+    /// <param name="noAnswer">The error message if the input ends first.</param>
+    public static bool Decide(string question, string noAnswer, TextReader input, TextWriter output)
+    {
+        while (true)
+        {
+            output.Write($"{question} [yes/no] ");
+            var line = input.ReadLine() ?? throw new RefusalException(noAnswer);
+            if (Parse(line) is { } answer)
+            {
+                return answer;
+            }
+        }
+    }
+
+    private static bool? Parse(string? line) =>
+        line?.Trim().ToUpperInvariant() switch
+        {
+            "Y" or "YES" => true,
+            "N" or "NO" => false,
+            _ => null,
+        };
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Strongroom.AdminCli.Terminal;
 
@@ -9,7 +10,7 @@ internal static class Results
 {
     public static void Print(ParseResult parsed, IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Print(ToJson(headings, rows));
         }
@@ -19,16 +20,48 @@ internal static class Results
         }
     }
 
+    public static void Print<T>(ParseResult parsed, string[] headings, IEnumerable<T> items, Func<T, Cell[]> rowOf) =>
+        Print(parsed, headings, [.. items.Select(rowOf)]);
+
+    /// <summary>Like the overload above, but the JSON has the items themselves.</summary>
+    public static void Print<T>(ParseResult parsed, T[] items, JsonTypeInfo<T[]> json, string[] headings, Func<T, Cell[]> rowOf)
+    {
+        if (parsed.WantsJson())
+        {
+            Print(items, json);
+        }
+        else
+        {
+            Screen.Table(headings, items, rowOf);
+        }
+    }
+
+    public static void Print<T>(T value, JsonTypeInfo<T> type) => Screen.Line(JsonSerializer.Serialize(value, type));
+
     /// <summary>Prints a single value: alone in a line, or with <c>--json</c> as the member <paramref name="name"/> of an object.</summary>
     public static void Print(ParseResult parsed, string name, string value)
     {
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (parsed.WantsJson())
         {
             Print(new JsonObject { [name] = value });
         }
         else
         {
             Screen.Line(value);
+        }
+    }
+
+    /// <summary>Prints texts in one line after their title, or with <c>--json</c> as an array.</summary>
+    /// <param name="none">The line for an empty list.</param>
+    public static void PrintList(ParseResult parsed, IReadOnlyList<string> texts, string title, string none)
+    {
+        if (parsed.WantsJson())
+        {
+            Print(new JsonArray([.. texts.Select(text => (JsonNode)text)]));
+        }
+        else
+        {
+            Screen.Line(texts is [] ? none : $"{title}: {string.Join(", ", texts)}");
         }
     }
 

@@ -10,8 +10,8 @@ internal static class Screen
 {
     private const int Gap = 2; // between the columns of a table
 
-    private static readonly IAnsiConsole Results = Unwrapped(Console.Out);
-    private static readonly IAnsiConsole Errors = Unwrapped(Console.Error);
+    internal static readonly IAnsiConsole Results = Unwrapped(Console.Out);
+    internal static readonly IAnsiConsole Errors = Unwrapped(Console.Error);
 
     private static bool IsTerminal => !Console.IsOutputRedirected;
 
@@ -92,6 +92,8 @@ internal static class Screen
         AnsiConsole.Write(table);
     }
 
+    public static void Table<T>(string[] headings, IEnumerable<T> items, Func<T, Cell[]> rowOf) => Table(headings, [.. items.Select(rowOf)]);
+
     private static void Detail(string plain, FormattableString? coloured)
     {
         if (Transcript.Current?.Hides(plain) != true)
@@ -116,9 +118,9 @@ internal static class Screen
     private static void Blocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         var indent = headings.Max(heading => heading.Length) + Gap;
-        foreach (var (at, row) in rows.Index())
+        foreach (var (index, row) in rows.Index())
         {
-            if (at > 0)
+            if (index > 0)
             {
                 Line();
             }

@@ -14,7 +14,6 @@ internal static class SecretInput
     /// <summary>
     /// Reads the first line of <paramref name="file"/>. Without a file, reads a line from the pipe on standard input, or asks the user on a terminal.
     /// </summary>
-    /// <param name="file">The path of a file, or null.</param>
     /// <param name="prompt">The text of the prompt, such as "Password of admin".</param>
     /// <param name="confirm">Whether the user has to type the secret twice, because it is new.</param>
     /// <returns>The secret in UTF-8, without the end of the line.</returns>
@@ -58,23 +57,23 @@ internal static class SecretInput
             return FirstLine(Console.OpenStandardInput(), "standard input", prompt, isNew: confirm);
         }
 
-        var secret = Type(prompt);
+        var secret = ReadTyped(prompt);
         if (confirm)
         {
-            var again = Type(prompt + ", again");
-            var same = CryptographicOperations.FixedTimeEquals(secret, again);
-            CryptographicOperations.ZeroMemory(again);
-            if (!same)
+            var repeated = ReadTyped(prompt + ", again");
+            var areEqual = CryptographicOperations.FixedTimeEquals(secret, repeated);
+            CryptographicOperations.ZeroMemory(repeated);
+            if (!areEqual)
             {
                 CryptographicOperations.ZeroMemory(secret);
                 throw new RefusalException("The two entries differ.", "Nothing was changed; try again.");
             }
         }
 
-        return Forms(secret);
+        return ToFormsAndClear(secret);
     }
 
-    private static byte[][] Forms(byte[] text)
+    private static byte[][] ToFormsAndClear(byte[] text)
     {
         var forms = TypedText.FormsOf(text);
         CryptographicOperations.ZeroMemory(text);
@@ -113,18 +112,18 @@ internal static class SecretInput
             throw new RefusalException($"Cannot read {origin}: {fault}");
         }
 
-        if (isNew && PublicText.Describe(line.Text.Span) is { } what)
+        if (isNew && PublicText.Describe(line.Text.Span) is { } publicKind)
         {
-            throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {what}.", "Put the secret on that line.");
+            throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {publicKind}.", "Put the secret on that line.");
         }
 
         var text = line.Text.ToArray();
         var saved = line.SavedBytes.Span;
         saved = saved.EndsWith("\r"u8) ? saved[..^1] : saved;
-        return saved.SequenceEqual(text) ? Forms(text) : [.. Forms(text), saved.ToArray()];
+        return saved.SequenceEqual(text) ? ToFormsAndClear(text) : [.. ToFormsAndClear(text), saved.ToArray()];
     }
 
-    private static byte[] Type(string prompt)
+    private static byte[] ReadTyped(string prompt)
     {
         _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt + ": ");

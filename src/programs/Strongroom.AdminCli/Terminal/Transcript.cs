@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>
@@ -25,7 +23,7 @@ internal sealed class Transcript : IDisposable
             }
         );
         _showsDetails = showsDetails;
-        Keep(TimeProvider.System.GetUtcNow().ToString("'== 'u", CultureInfo.InvariantCulture));
+        Keep($"== {TimeProvider.System.GetUtcNow():u}");
         Current = this;
     }
 

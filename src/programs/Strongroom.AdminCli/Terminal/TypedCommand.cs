@@ -6,44 +6,48 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Reads the command line as people type it. <c>--dir</c> may also come before the command, and a misspelt word gets a short answer.</summary>
 internal static class TypedCommand
 {
-    // Released scripts use the names on the left.
-    private static readonly Dictionary<string, string> Moved = new()
+    /// <summary>Replaces each <c>@FILE</c> by its words. The parser would do that only after <see cref="Arrange"/>.</summary>
+    public static string[] ExpandFiles(string[] words)
     {
-        ["region"] = "backup region",
-        ["host"] = "hsm host",
-        ["kms epochs"] = "kms domain-keys",
-        ["cluster create-user"] = "user create",
-        ["cluster list-users"] = "user list",
-        ["cluster delete-user"] = "user delete",
-        ["cluster change-password"] = "user change-password",
-    };
+        string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != TypedOption.End)];
+        return [.. wordsBeforeEnd.SelectMany(Expand), .. words[wordsBeforeEnd.Length..]];
 
-    /// <summary>Replaces a command's former name, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
+        // A file that can't be read gives no words. It stays, so that the parser reports it.
+        static IEnumerable<string> Expand(string word) =>
+            word.StartsWith('@') ? new Command("file").Parse([word]).Tokens.Select(token => token.Value).DefaultIfEmpty(word) : [word];
+    }
+
+    /// <summary>Replaces earlier spellings, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
     public static string[] Arrange(Command root, string[] words)
     {
         var command = root;
-        var at = 0;
+        var index = 0;
         List<string> names = [];
-        List<string> directory = [];
-        for (; at < words.Length; at++)
+        List<string> directoryWords = [];
+        for (; index < words.Length; index++)
         {
-            var word = words[at];
-            if (Moved.GetValueOrDefault(string.Join(' ', [.. names, word])) is { } moved)
+            var word = words[index];
+            var path = string.Join(' ', [.. names, word]);
+            if (EarlierSpelling.Synonyms.GetValueOrDefault(path) is { } presentPath)
             {
-                return Arrange(root, [.. moved.Split(' '), .. directory, .. words[(at + 1)..]]);
+                return Arrange(root, [.. presentPath.Split(' '), .. directoryWords, .. words[(index + 1)..]]);
             }
 
-            if (command.Subcommands.FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word)) is { } next)
+            if (command.Subcommands.FirstOrDefault(child => child.Name == word) is { } subcommand)
             {
-                command = next;
+                command = subcommand;
                 names.Add(word);
+            }
+            else if (EarlierSpelling.All.Any(row => row.Earlier == path))
+            {
+                return EarlierSpelling.Rewrite(root, path, [.. directoryWords, .. words[(index + 1)..]]);
             }
             else if (command.Subcommands.Count > 0 && IsDirectory(word))
             {
-                directory.Add(word);
-                if (!word.Contains('=', StringComparison.Ordinal) && at + 1 < words.Length)
+                directoryWords.Add(word);
+                if (!word.AsSpan().ContainsAny("=:") && index + 1 < words.Length)
                 {
-                    directory.Add(words[++at]);
+                    directoryWords.Add(words[++index]);
                 }
             }
             else
@@ -52,42 +56,51 @@ internal static class TypedCommand
             }
         }
 
-        return [.. names, .. directory, .. words[at..]];
+        return EarlierSpelling.Rewrite(root, string.Join(' ', names), [.. directoryWords, .. words[index..]]);
     }
 
     /// <summary>Explains in two lines what is wrong with the command line.</summary>
     /// <returns>False if nothing is wrong. Also false if only a command is missing, because then the standard help is shown.</returns>
     public static bool Refuse(ParseResult parsed)
     {
-        if (
-            parsed.Action is not ParseErrorAction
-            || (parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command is { Subcommands.Count: > 0, Action: null })
-        )
+        string[] unmatched = [.. OptionsTakenAsArguments(parsed), .. parsed.UnmatchedTokens];
+        var command = parsed.CommandResult.Command;
+        var hasErrors = parsed.Action is ParseErrorAction;
+        var isAccepted = unmatched is [] && (!hasErrors || command.Action is null);
+        var asksForHelpOrVersion = !hasErrors && parsed.Action != command.Action;
+        if (isAccepted || asksForHelpOrVersion)
         {
             return false;
         }
 
         var path = CalledCommand.NameOf(parsed.CommandResult);
+        var seeHelp = $"See: {OwnCommand.Of(Join(path, "--help"))}";
         if (HasUselessDirectory(parsed))
         {
-            Screen.Error($"{path} takes no --dir", $"Repeat the command without it. See: {OwnCommand.Of(Join(path, "--help"))}");
+            Screen.Error($"{path} takes no --dir", $"Repeat the command without it. {seeHelp}");
         }
-        else if (parsed.UnmatchedTokens is [var unknown, ..])
+        else if (unmatched is [var unknown, ..])
         {
             var isOption = unknown.StartsWith('-');
-            var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(parsed.CommandResult.Command));
-            var wordFault = parsed.CommandResult.Command.Subcommands.Count > 0 ? $"unknown command {Join(path, unknown)}" : $"unexpected word {unknown}";
-            Screen.Error(
-                isOption ? $"unknown option {unknown}" : wordFault,
-                nearest is null ? $"See: {OwnCommand.Of(Join(path, "--help"))}" : $"Did you mean: {OwnCommand.Of(Join(path, nearest))}"
-            );
+            var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(command));
+            var wordFault = command.Subcommands.Count > 0 ? $"unknown command {Join(path, unknown)}" : $"unexpected word {unknown}";
+            var remedy = nearest is null ? seeHelp : $"Did you mean: {OwnCommand.Of(Join(path, nearest))}";
+            Screen.Error(isOption ? $"unknown option {unknown}" : wordFault, remedy);
         }
         else
         {
-            Screen.Error(parsed.Errors[0].Message, $"See: {OwnCommand.Of(Join(path, "--help"))}");
+            Screen.Error(parsed.Errors[0].Message, seeHelp);
         }
 
         return true;
+    }
+
+    // The parser takes an unknown option as a missing argument. Only `dev` and `help` have arguments that are whole command lines.
+    private static IEnumerable<string> OptionsTakenAsArguments(ParseResult parsed)
+    {
+        var beforeEnd = parsed.Tokens.TakeWhile(word => word.Type != TokenType.DoubleDash).Select(word => word.Value);
+        var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().Where(given => given.Argument.Name != "command");
+        return arguments.SelectMany(CalledCommand.WordsOf).Where(word => word.StartsWith("--", StringComparison.Ordinal) && beforeEnd.Contains(word));
     }
 
     // All words are searched, because the parser may have taken --dir as the command's argument.
@@ -98,17 +111,16 @@ internal static class TypedCommand
 
     private static bool IsDirectory(string word)
     {
-        var name = word.Split('=', 2)[0];
+        var name = word.Split('=', ':')[0];
         return name == CommandLineOptions.Directory.Name || CommandLineOptions.Directory.Aliases.Contains(name);
     }
 
-    private static IEnumerable<string> Commands(Command command) =>
-        command.Subcommands.Where(one => !one.Hidden).SelectMany(one => one.Aliases.Prepend(one.Name));
+    private static IEnumerable<string> Commands(Command command) => command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
 
     private static IEnumerable<string> Options(CommandResult command) =>
         command
-            .Command.Options.Where(one => !one.Hidden)
-            .SelectMany(one => one.Aliases.Prepend(one.Name))
+            .Command.Options.Where(option => !option.Hidden)
+            .SelectMany(option => option.Aliases.Prepend(option.Name))
             .Where(name => name.StartsWith("--", StringComparison.Ordinal));
 
     private static string Join(string path, string word) => path.Length == 0 ? word : $"{path} {word}";

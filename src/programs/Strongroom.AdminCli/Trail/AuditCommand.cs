@@ -15,12 +15,12 @@ internal static class AuditCommand
     // As in `cloudhsm-cli audit`.
     private const int Incomplete = 2;
 
-    private const string Example = "strongroom audit list --operation sign --key web --since 365d";
+    private const string Example = "strongroom audit list --operation sign --hsm-key web --since 365d";
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(12);
 
     private static readonly Option<string?> User = new("--user") { Description = "the user who acted, or who was affected", HelpName = "NAME" };
-    private static readonly Option<string?> Key = new("--key") { Description = "label or reference (0x…) of a key", HelpName = "KEY" };
+    private static readonly Option<string?> Key = new("--hsm-key") { Description = "label or reference (0x…) of a key", HelpName = "KEY" };
     private static readonly Option<string?> Operation = new("--operation") { Description = "such as Sign, Login or GenerateKeyPair", HelpName = "NAME" };
     private static readonly Option<string?> Result = new("--result") { Description = "ok, or a return code such as CKR_PIN_INCORRECT", HelpName = "CKR" };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only refused operations" };
@@ -32,34 +32,32 @@ internal static class AuditCommand
     private static readonly Option<string?> Until = new("--until") { Description = TypedTime.EndHelp, HelpName = "TIME" };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("audit", "Search the HSMs' audit logs, and send them to other servers.")
-            {
-                Jobs.AddReceiverCommand.Create(),
-                CommandLineOptions.Command(
-                    "list",
-                    "Print all matching events, oldest first, also from removed HSMs and the backup repository.",
-                    Example,
-                    ListAsync,
-                    [User, Key, Operation, Result, Failures, Since, Until, CommandLineOptions.JsonLines, .. Actor.Options]
-                ),
-            },
-            Example
+        ExampleHelp.Group(
+            "audit",
+            "Search the HSMs' audit logs, and send them to other servers.",
+            Example,
+            Jobs.AddReceiverCommand.Create(),
+            CommandLineOptions.Command(
+                "list",
+                "Print all matching events, oldest first, also from removed HSMs and the backup repository.",
+                Example,
+                ListAsync,
+                [User, Key, Operation, Result, Failures, Since, Until, CommandLineOptions.JsonLines, .. Actor.Options]
+            )
         );
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var filter = ParseFilter(parsed);
         var isJson = parsed.GetValue(CommandLineOptions.JsonLines);
-        var cluster = new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster;
+        var cluster = parsed.FindCluster().Cluster;
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         await using var reader = await AuditReader.OpenAsync(admin, await ArchivedAuditLogs.ListAsync(parsed.Layout(), cluster, cancel), AnswerWithin, cancel);
         if (parsed.GetValue(Key) is { } key)
         {
-            filter = filter with
-            {
-                Keys = FilterText.TryNumber(key, out var handle) ? [handle] : await FindKeysAsync(admin, reader, key, filter.From, isJson, cancel),
-            };
+            var isReference = FilterText.TryNumber(key, out var handle);
+            var keys = isReference ? [handle] : await FindKeysAsync(admin, reader, key, filter.From, isJson, cancel);
+            filter = filter with { Keys = keys };
         }
 
         await foreach (var entry in reader.ReadAsync(filter, firstOf: null, cancel))
@@ -114,7 +112,7 @@ internal static class AuditCommand
         handles.UnionWith(await reader.FindFormerKeysAsync(key, since, cancel));
         if (handles.Count == 0)
         {
-            throw new RefusalException($"--key: no key has the label {Printable.Text(key)}, or had it in this period.", FilterText.UnknownLabelStep);
+            throw new RefusalException($"--hsm-key: no key has the label {Printable.Text(key)}, or had it in this period.", FilterText.UnknownLabelStep);
         }
 
         var note = FilterText.DescribeLabel(handles);
@@ -125,11 +123,11 @@ internal static class AuditCommand
     // A table would need all events in memory.
     private static string Describe(AuditEntry entry)
     {
-        var e = entry.Event;
+        var logged = entry.Event;
         var user = entry.Subject.User is "" ? "-" : entry.Subject.User;
-        var target = e.Key is { } key ? ClusterKeyList.Reference(key) : e.Target?.Name ?? "-";
+        var target = logged.Key is { } key ? ClusterKeyList.Reference(key) : logged.Target?.Name ?? "-";
         return Printable.Text(
-            $"{e.Time:u}  {entry.Log.Hsm}  {user, -12}  {e.Operation, -16}  {target, -18}  {StandardNames.OfResult(e.Result)}  {e.Detail}".TrimEnd()
+            $"{logged.Time:u}  {entry.Log.Hsm}  {user, -12}  {logged.Operation, -16}  {target, -18}  {StandardNames.OfResult(logged.Result)}  {logged.Detail}".TrimEnd()
         );
     }
 }

@@ -4,22 +4,18 @@ using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 
-/// <summary>The options that select calls. They have the same names as those of <c>cloudhsm-cli audit list</c>.</summary>
+/// <summary>The options that select calls.</summary>
 internal static class CallFilterOptions
 {
-    private static readonly Option<string> User = new Option<string>("--user")
-    {
-        Description = "only calls of this user or role: a name or an ARN",
-        HelpName = "USER",
-    }.WithOtherNames();
-    private static readonly Option<string?> Key = new("--key") { Description = "only calls with this key: an id, an ARN or an alias", HelpName = "KEY" };
+    private static readonly Option<string> User = new("--user") { Description = "only calls of this user or role: a name or an ARN", HelpName = "USER" };
+    private static readonly Option<string?> Key = new("--kms-key") { Description = "only calls with this key: an id, an ARN or an alias", HelpName = "KEY" };
     private static readonly Option<string?> Operation = new("--operation") { Description = "only this operation, such as Decrypt", HelpName = "OPERATION" };
     private static readonly Option<string?> Result = new("--result")
     {
         Description = "only this result: ok, or an error such as AccessDenied",
         HelpName = "RESULT",
     };
-    private static readonly Option<string?> Request = new("--request") { Description = "only the call with this request id", HelpName = "ID" };
+    private static readonly Option<string?> Request = new("--request-id") { Description = "only the call with this request id", HelpName = "ID" };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only calls that were refused" };
     public static readonly Option<string?> Since = new("--since") { Description = $"from this time on: {TypedTime.Forms}", HelpName = "TIME" };
     private static readonly Option<string?> Until = new("--until") { Description = TypedTime.EndHelp, HelpName = "TIME" };
@@ -48,7 +44,7 @@ internal static class CallFilterOptions
             throw new RefusalException($"The period is empty: --since {parsed.GetValue(Since)} is after --until {parsed.GetValue(Until)}.");
         }
 
-        if (parsed.GetValue(Key) is { Length: < CallFilter.ShortId } start && start.All(letter => char.IsAsciiHexDigit(letter) || letter == '-'))
+        if (parsed.GetValue(Key) is { Length: < CallFilter.ShortId } idPrefix && idPrefix.All(letter => char.IsAsciiHexDigit(letter) || letter == '-'))
         {
             Screen.Note($"A key is found only by at least {CallFilter.ShortId} characters of its id.");
         }
@@ -59,8 +55,8 @@ internal static class CallFilterOptions
         }
 
         // The alias can be older than the trail.
-        var present = (await aliases.ReadAsync(cancel)).Where(alias => alias.Name == key.Name || alias.Arn == key.Name);
-        return filter with { Key = key with { KeysOfAlias = [.. present.Select(alias => alias.KeyArn)] } };
+        var matchingAliases = (await aliases.ReadAsync(cancel)).Where(alias => alias.Name == key.Name || alias.Arn == key.Name);
+        return filter with { Key = key with { KeysOfAlias = [.. matchingAliases.Select(alias => alias.KeyArn)] } };
     }
 
     /// <summary>If the filter has an alias, adds its earlier keys, and says what the alias stands for.</summary>
@@ -101,16 +97,30 @@ internal static class CallFilterOptions
     /// <summary>Suggests an operation of the APIs, if a search for a similar name has found nothing.</summary>
     public static void WarnOfMisspelling(CallFilter filter)
     {
-        string[] known = [.. ServiceModel.Kms.Operations.Keys, .. ServiceModel.CloudHsm.Operations.Keys, .. Kmip.Operations.EventNames, "DeleteKmipObject"];
-        if (filter.Operation is { } operation && !known.Contains(operation, StringComparer.OrdinalIgnoreCase))
+        string[] operations =
+        [
+            .. ServiceModel.Kms.Operations.Keys,
+            .. ServiceModel.CloudHsm.Operations.Keys,
+            .. Kmip.Operations.EventNames,
+            "DeleteKmipObject",
+        ];
+        if (filter.Operation is { } operation && !operations.Contains(operation, StringComparer.OrdinalIgnoreCase))
         {
-            Screen.Warning($"No call has the operation {operation}.{(Spelling.Nearest(operation, known) is { } nearest ? $" Did you mean {nearest}?" : "")}");
+            Screen.Warning(
+                $"No call has the operation {operation}.{(Spelling.Nearest(operation, operations) is { } nearest ? $" Did you mean {nearest}?" : "")}"
+            );
         }
     }
 
-    public static DateTimeOffset? Time(ParseResult parsed, Option<string?> option) =>
-        parsed.GetValue(option) is { } text
-            ? (option == Until ? TypedTime.ParseEnd(text, TimeProvider.System.GetUtcNow()) : TypedTime.Parse(text, TimeProvider.System.GetUtcNow()))
-                ?? throw new RefusalException($"{option.Name}: {text} is not a time.", $"Write {TypedTime.Forms}.")
-            : null;
+    public static DateTimeOffset? Time(ParseResult parsed, Option<string?> option)
+    {
+        if (parsed.GetValue(option) is not { } text)
+        {
+            return null;
+        }
+
+        var now = TimeProvider.System.GetUtcNow();
+        var time = option == Until ? TypedTime.ParseEnd(text, now) : TypedTime.Parse(text, now);
+        return time ?? throw new RefusalException($"{option.Name}: {text} is not a time.", $"Write {TypedTime.Forms}.");
+    }
 }

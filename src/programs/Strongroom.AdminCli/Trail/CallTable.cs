@@ -30,7 +30,7 @@ internal static class CallTable
         }
 
         string[] headings = ["time (UTC)", "caller", "operation", "key", "result", "request"];
-        var rows = Rows(call => [.. Named(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), Result(call), call.Request]);
+        var rows = Rows(call => [.. FirstCells(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), Result(call), call.Request]);
         if (Screen.WidthOf(headings, rows) > width)
         {
             headings = headings[..^1];
@@ -39,7 +39,7 @@ internal static class CallTable
 
         if (Screen.WidthOf(headings, rows) > width)
         {
-            rows = Rows(call => [.. Named(call, "MM-dd HH:mm:ss", CallFilter.ShortId), Result(call) with { Text = ShortResult(call) }]);
+            rows = Rows(call => [.. FirstCells(call, "MM-dd HH:mm:ss", CallFilter.ShortId), Result(call) with { Text = ShortResult(call) }]);
         }
 
         return (headings, rows);
@@ -49,13 +49,17 @@ internal static class CallTable
         string? Alias(LoggedCall call) =>
             call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
 
-        Cell[] Named(LoggedCall call, string timeFormat, int idLength) =>
+        Cell[] FirstCells(LoggedCall call, string timeFormat, int idLength) =>
             [Time(call, timeFormat), Printable.Text(Caller(call)), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
     }
 
     // An account is named if it is not the key's account.
-    private static string Caller(LoggedCall call) =>
-        new TrueCaller(call.Caller, call.AssumedBy).NameFor((call.Keys is [var key, ..] ? key : call.Caller).Split(':').ElementAtOrDefault(4) ?? "");
+    private static string Caller(LoggedCall call)
+    {
+        var arn = call.Keys is [var key, ..] ? key : call.Caller;
+        var account = arn.Split(':').ElementAtOrDefault(4) ?? "";
+        return new TrueCaller(call.Caller, call.AssumedBy).NameFor(account);
+    }
 
     // A request that is refused can name a key by any text.
     private static string Key(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);

@@ -8,7 +8,8 @@ using Strongroom.Deployment.Disk.Servers;
 namespace Strongroom.AdminCli.Trail;
 
 /// <summary>Logs the command of this process, with its options, its person and its outcome. Only the listed commands are not logged.</summary>
-internal sealed partial class CommandLog : IDisposable
+/// <param name="logged">The event, which grows while the command runs.</param>
+internal sealed partial class CommandLog(Layout layout, JsonObject logged, string commandName) : IDisposable
 {
     private const int MaxText = 8192;
 
@@ -26,24 +27,14 @@ internal sealed partial class CommandLog : IDisposable
         "serve",
         "dev",
         "console run",
-        "kms domain-keys",
+        "cluster certificate export",
     ];
-    private static readonly string[] Reading = ["list", "describe", "show", "get", "csr", "certificates", "servers", "partners", "snippet", "access"];
+    private static readonly string[] Reading = ["list", "show", "describe"];
 
     // The only option whose value is a secret.
     private const string Token = "--token";
 
-    private readonly Layout _layout;
-    private readonly JsonObject _event;
-    private readonly string _name;
     private FileStream? _file;
-
-    private CommandLog(Layout layout, JsonObject logged, string name)
-    {
-        _layout = layout;
-        _event = logged;
-        _name = name;
-    }
 
     /// <summary>Null while no logged command runs.</summary>
     public static CommandLog? Current { get; private set; }
@@ -59,38 +50,36 @@ internal sealed partial class CommandLog : IDisposable
                 return Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasRoot ? "root" : Environment.UserName);
             }
 
-            return File.ReadLines("/etc/passwd").Select(line => line.Split(':')).FirstOrDefault(user => user.ElementAtOrDefault(2) == id)?[0] ?? $"uid-{id}";
+            var accounts = File.ReadLines("/etc/passwd").Select(line => line.Split(':'));
+            return accounts.FirstOrDefault(fields => fields.ElementAtOrDefault(2) == id)?[0] ?? $"uid-{id}";
         }
     }
 
     public static bool IsLogged(string command) =>
-        !Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal)) && !Reading.Contains(command.Split(' ')[^1].Split('-')[0]);
+        !Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal)) && !Reading.Contains(command.Split(' ')[^1]);
 
     public static CommandLog? Begin(ParseResult parsed)
     {
         var name = CalledCommand.NameOf(parsed.CommandResult);
-        if (
-            parsed.Action != parsed.CommandResult.Command.Action
-            || !parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory)
-            || !IsLogged(name)
-            || parsed.GetValue(Jobs.UpgradeCommand.Check)
-        )
+        var command = parsed.CommandResult.Command;
+        var runsInDeployment = parsed.Action == command.Action && command.Options.Contains(CommandLineOptions.Directory);
+        if (!runsInDeployment || !IsLogged(name) || parsed.GetValue(Jobs.UpgradeCommand.Check))
         {
             return null;
         }
 
         Requester.OfProcess = $"the operator {Person}";
-        var logged = CallLog.EventOf(Person, "Command", NameOf(name), [], TimeProvider.System.GetUtcNow());
-        logged["additionalEventData"] = new JsonObject
+        var newEvent = CallLog.EventOf(Person, "Command", NameOf(EarlierSpelling.NameOf(name)), [], TimeProvider.System.GetUtcNow());
+        newEvent["additionalEventData"] = new JsonObject
         {
             ["command"] = Cut(PasswordInUrl().Replace($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd(), "://…@")),
             ["began"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow()),
             ["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
         };
-        logged["errorCode"] = "OutcomeUnknown";
-        logged["errorMessage"] = "The command was interrupted.";
-        Current = new(parsed.Layout(), logged, $"strongroom {name}");
+        newEvent["errorCode"] = "OutcomeUnknown";
+        newEvent["errorMessage"] = "The command was interrupted.";
+        Current = new(parsed.Layout(), newEvent, $"strongroom {name}");
         Current.Write();
         return Current;
     }
@@ -98,31 +87,31 @@ internal sealed partial class CommandLog : IDisposable
     /// <summary>Gives the event the name and the members of the IAM operation that the command runs.</summary>
     public void Describe(string operation, string? account, Dictionary<string, string> input)
     {
-        _event["eventSource"] = "iam.amazonaws.com";
-        _event["eventName"] = operation;
-        _event["recipientAccountId"] = Cut(account ?? "");
-        _event["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
+        logged["eventSource"] = "iam.amazonaws.com";
+        logged["eventName"] = operation;
+        logged["recipientAccountId"] = Cut(account ?? "");
+        logged["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
     /// <summary>Names the existing user whom the command changes. The event keeps the name even if the command fails halfway.</summary>
-    public void Concern(string user) => _event["requestParameters"] = new JsonObject { ["userName"] = Cut(user) };
+    public void Concern(string user) => logged["requestParameters"] = new JsonObject { ["userName"] = Cut(user) };
 
     public void Answer(Dictionary<string, string> output) =>
-        _event["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
+        logged["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 
     /// <summary>Call this when the command has ended by itself. If it has failed, its options and its error are left out, because they can contain a misplaced secret.</summary>
     public void End(int exitCode)
     {
-        _event.Remove("errorMessage");
-        _event["eventTime"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow());
+        logged.Remove("errorMessage");
+        logged["eventTime"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow());
         if (exitCode == 0)
         {
-            _event.Remove("errorCode");
+            logged.Remove("errorCode");
         }
         else
         {
-            _event["errorCode"] = "CommandFailed";
-            _event["additionalEventData"]!["command"] = _name;
+            logged["errorCode"] = "CommandFailed";
+            logged["additionalEventData"]!["command"] = commandName;
         }
 
         Write();
@@ -141,9 +130,11 @@ internal sealed partial class CommandLog : IDisposable
         new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], (JsonNode?)Cut(member.Value))));
 
     private static IEnumerable<string> WordsOf(CommandResult command) =>
-        command.Children.SelectMany(child =>
-            child is OptionResult { Implicit: false, Option.Name: Token } ? [Token, "…"] : CalledCommand.WordsOf(child).Select(ShellWord.Quote)
-        );
+        CalledCommand
+            .ListGiven(command)
+            .SelectMany(child =>
+                child is OptionResult { Implicit: false, Option.Name: Token } ? [Token, "…"] : CalledCommand.WordsOf(child).Select(ShellWord.Quote)
+            );
 
     // A full disk must not keep anybody from stopping or repairing a deployment. `init` and its like create DIR, so they are logged when they end.
     private void Write()
@@ -152,16 +143,16 @@ internal sealed partial class CommandLog : IDisposable
         {
             if (_file is not null)
             {
-                CommandEvents.Write(_file, _event);
+                CommandEvents.Write(_file, logged);
             }
-            else if (DeploymentFile.Exists(_layout))
+            else if (DeploymentFile.Exists(layout))
             {
-                _file = new CommandEvents(_layout).Begin(_event);
+                _file = new CommandEvents(layout).Begin(logged);
             }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            if (_event["errorCode"] is null)
+            if (logged["errorCode"] is null)
             {
                 Screen.Warning($"This command is not in the trail: {failed.Message}");
             }

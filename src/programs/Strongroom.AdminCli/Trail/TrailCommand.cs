@@ -17,26 +17,25 @@ internal static class TrailCommand
     };
 
     public static Command Create() =>
-        ExampleHelp.Add(
-            new Command("trail", "Read the log of every call and of every command that changes something, with caller, operation, key and result.")
-            {
-                CommandLineOptions.Command(
-                    "list",
-                    "Show the newest calls of all machines. --json prints them in CloudTrail's format.",
-                    "strongroom trail list --user app --key alias/orders --since 24h",
-                    ListAsync,
-                    [CommandLineOptions.Directory, .. CallFilterOptions.All, Lines, CommandLineOptions.JsonLines]
-                ),
-                CommandLineOptions.Command(
-                    "follow",
-                    "Print this machine's new calls in CloudTrail's format, until Ctrl-C.",
-                    "strongroom trail follow --failures",
-                    FollowAsync,
-                    [CommandLineOptions.Directory, .. CallFilterOptions.WithoutTimes, CommandLineOptions.AlwaysJson]
-                ),
-                VerifyTrailCommand.Create(),
-            },
-            "strongroom trail list"
+        ExampleHelp.Group(
+            "trail",
+            "Read the log of every call and of every command that changes something, with caller, operation, key and result.",
+            "strongroom trail list",
+            DeploymentCommand.Create(
+                "list",
+                "Show the newest calls of all machines. --json prints them in CloudTrail's format.",
+                "strongroom trail list --user app --kms-key alias/orders --since 24h",
+                ListAsync,
+                [.. CallFilterOptions.All, Lines, CommandLineOptions.JsonLines]
+            ),
+            DeploymentCommand.Create(
+                "follow",
+                "Print this machine's new calls in CloudTrail's format, until Ctrl-C.",
+                "strongroom trail follow --failures",
+                FollowAsync,
+                [.. CallFilterOptions.WithoutTimes, CommandLineOptions.AlwaysJson]
+            ),
+            VerifyTrailCommand.Create()
         );
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
@@ -44,21 +43,22 @@ internal static class TrailCommand
         RequireDeployment(parsed.Layout());
         var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
-        var asked = TimeProvider.System.GetUtcNow();
+        var requestTime = TimeProvider.System.GetUtcNow();
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
         filter = CallFilterOptions.WithHistory(filter, logs.Read);
         var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
 
         // A full list says nothing about the time before its oldest call.
-        var since = newest.Count > 0 && newest.Count == parsed.GetValue(Lines) ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
+        var isFull = newest.Count == parsed.GetValue(Lines);
+        var since = isFull && newest.Count > 0 ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
         var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
-        var status = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
-        foreach (var gap in gaps.Concat(logs.PendingIn(since, filter.Until, asked)))
+        var exitCode = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
+        foreach (var gap in gaps.Concat(logs.PendingIn(since, filter.Until, requestTime)))
         {
             Screen.Warning(parsed.GetValue(CommandLineOptions.JsonLines) ? gap.ToJsonLine() : gap.Text);
         }
 
-        if (newest.Count == parsed.GetValue(Lines) && parsed.GetResult(Lines) is not { Implicit: false })
+        if (isFull && !parsed.IsGiven(Lines))
         {
             Screen.Warning($"Only the newest {newest.Count} matching calls are shown. For more, add --lines N.");
         }
@@ -76,14 +76,14 @@ internal static class TrailCommand
                 Screen.Line(line);
             }
 
-            return status;
+            return exitCode;
         }
 
         LoggedCall[] calls = [.. newest.Select(LoggedCall.Parse)];
         var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
         var (headings, rows) = CallTable.Of(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
         Screen.Table(headings, rows);
-        return status;
+        return exitCode;
     }
 
     public static void RequireDeployment(Layout layout)
@@ -94,7 +94,7 @@ internal static class TrailCommand
         }
     }
 
-    private static async Task<int> FollowAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task FollowAsync(ParseResult parsed, CancellationToken cancel)
     {
         var folders = new TrailFolders(parsed.Layout());
         if (TrailPart.In(folders.Own) is [])
@@ -114,7 +114,6 @@ internal static class TrailCommand
         }
 
         await LogTail.FollowAsync(() => TrailPart.In(folders.Own)[^1].File, Show, TimeProvider.System, cancel);
-        return 0;
 
         void Show(string line)
         {

@@ -10,31 +10,34 @@ namespace Strongroom.AdminCli.Trail;
 /// <summary><c>strongroom trail verify</c> checks the logs of calls of all machines, or one copied log.</summary>
 internal static class VerifyTrailCommand
 {
-    private static readonly Option<string?> Folder = new("--path") { Description = "a copy of DIR/trail, to verify without a deployment", HelpName = "FOLDER" };
+    private static readonly Option<string?> Folder = new("--folder")
+    {
+        Description = "a copy of DIR/trail, to verify without a deployment",
+        HelpName = "FOLDER",
+    };
     private static readonly Option<string?> Root = new("--root")
     {
-        Description = "with --path: the owner's root certificate, owner-root.crt",
+        Description = "with --folder: the owner's root certificate, owner-root.crt",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Head = new("--head")
     {
-        Description = "with --path: a head that was forwarded or printed earlier, which the log must contain",
+        Description = "with --folder: a head that was forwarded or printed earlier, which the log must contain",
         HelpName = "FILE",
     };
 
-    private static readonly Option<int?> Days = new("--days")
+    private static readonly Option<int?> Days = new("--keep-log-days")
     {
-        Description = "the retention under which old calls were deleted; default: trail_days, or 400 with --path",
+        Description = "the retention under which old calls were deleted; default: trail_days, or 400 with --folder",
         HelpName = "DAYS",
     };
 
     public static Command Create() =>
-        CommandLineOptions.Command(
+        DeploymentCommand.Create(
             "verify",
             "Check that no call in the logs of all machines was changed or removed, by the HSMs' signatures and the cluster's anchors.",
             "strongroom trail verify",
             RunAsync,
-            CommandLineOptions.Directory,
             CallFilterOptions.Since,
             Days,
             Folder,
@@ -50,16 +53,19 @@ internal static class VerifyTrailCommand
         var days = parsed.GetValue(Days);
         if (days is < 1 or > 36500)
         {
-            throw new RefusalException("--days must be from 1 to 36500.");
+            throw new RefusalException("--keep-log-days must be from 1 to 36500.");
         }
 
         TimeSpan? retention = days is null ? null : TimeSpan.FromDays(days.Value);
-        if ((parsed.GetValue(Folder) ?? parsed.GetValue(Root) ?? parsed.GetValue(Head)) is not null)
+        var verifiesCopy = (parsed.GetValue(Folder) ?? parsed.GetValue(Root) ?? parsed.GetValue(Head)) is not null;
+        if (verifiesCopy)
         {
-            var folder =
-                parsed.GetValue(Folder) is { } given && TrailPart.In(given) is not []
-                    ? Path.GetFullPath(given)
-                    : throw new RefusalException("--path must name a folder with a trail.");
+            if (parsed.GetValue(Folder) is not { } namedFolder || TrailPart.In(namedFolder) is [])
+            {
+                throw new RefusalException("--folder must name a folder with a trail.");
+            }
+
+            var folder = Path.GetFullPath(namedFolder);
             var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
             var copy = new TrailSource(folder);
             return Report(
@@ -84,41 +90,39 @@ internal static class VerifyTrailCommand
     {
         try
         {
+            var rootFile = parsed.GetValue(Root) ?? throw new RefusalException("--folder needs --root, with the owner-root.crt of your ceremony.");
             var roots = new X509Certificate2Collection();
-            roots.ImportFromPem(
-                SavedText.ReadPemFile(parsed.GetValue(Root) ?? throw new RefusalException("--path needs --root, with the owner-root.crt of your ceremony."))
-            );
+            roots.ImportFromPem(SavedText.ReadPemFile(rootFile));
             var head = parsed.GetValue(Head) is { } file ? AuditHead.FromJson(SavedText.ReadFile(file)) : null;
             if (roots.Count == 0)
             {
-                throw new RefusalException($"{parsed.GetValue(Root)} has no certificate.");
+                throw new RefusalException($"{rootFile} has no certificate.");
             }
 
             return new(roots) { Anchor = head is null ? null : (head.Sequence, head.Chain) };
         }
         catch (Exception wrong) when (wrong is CryptographicException or AuditFormatException)
         {
-            throw new RefusalException(
-                $"Cannot read {(wrong is AuditFormatException ? parsed.GetValue(Head) : parsed.GetValue(Root))}: {wrong.Message}",
-                inner: wrong
-            );
+            var unreadable = parsed.GetValue(wrong is AuditFormatException ? Head : Root);
+            throw new RefusalException($"Cannot read {unreadable}: {wrong.Message}", inner: wrong);
         }
     }
 
-    private static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, LogGap[] gaps, string? unanchored)
+    internal static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, LogGap[] gaps, string? unanchored)
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
 
         // The signatures decide whether a deletion was allowed. These gaps are calls that the verification could not see.
-        var missing = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
-        if (parsed.GetValue(CommandLineOptions.Json))
+        var unseenCalls = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
+        var fault = broken?.Break ?? unseenCalls;
+        if (parsed.WantsJson())
         {
             Results.Print(
                 new JsonObject
                 {
-                    ["intact"] = (broken?.Break ?? missing) is null,
+                    ["intact"] = fault is null,
                     ["verified_calls"] = logs.Sum(log => log.Verdict.Calls),
-                    ["fault"] = broken?.Break ?? missing,
+                    ["fault"] = fault,
                     ["unsigned_calls"] = logs.Sum(log => log.Verdict.Unsigned),
                     ["anchored"] = unanchored is null,
                     ["gaps"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.Text)]),
@@ -128,15 +132,16 @@ internal static class VerifyTrailCommand
                     ]),
                 }
             );
-            return (broken?.Break ?? missing) is null ? 0 : 1;
+            return fault is null ? 0 : 1;
         }
 
-        Array.ForEach([.. gaps.Where(gap => gap.Text != missing || broken is not null)], gap => Screen.Warning(gap.Text));
-        if (broken is not null || missing is not null)
+        Array.ForEach([.. gaps.Where(gap => gap.Text != unseenCalls || broken is not null)], gap => Screen.Warning(gap.Text));
+        if (fault is not null)
         {
+            var mayStillExist = broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable);
             throw new RefusalException(
-                broken is null ? missing! : $"The trail is not intact: {broken.Break}. The {broken.Calls} calls before that are intact.",
-                broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable)
+                broken is null ? fault : $"The trail is not intact: {broken.Break}. The {broken.Calls} calls before that are intact.",
+                mayStillExist
                     ? "These calls may still exist. Run `strongroom status`, repair what it reports, and verify again."
                     : "To verify only later days, add --since."
             );

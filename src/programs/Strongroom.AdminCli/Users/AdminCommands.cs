@@ -7,11 +7,11 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Users;
 
-/// <summary><c>strongroom admin</c> adds and removes admins. A newcomer first runs <c>create</c> on their own computer, and then an admin runs it with <c>--from</c>.</summary>
+/// <summary><c>strongroom admin</c> adds and removes admins. A newcomer first runs <c>create</c> on their own computer, and then an admin runs it with <c>--from-file</c>.</summary>
 internal static class AdminCommands
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "the admin" };
-    private static readonly Option<string?> From = new("--from")
+    private static readonly Option<string?> From = new("--from-file")
     {
         Description = "as an existing admin: create the admin with the newcomer's file",
         HelpName = "FILE",
@@ -33,59 +33,45 @@ internal static class AdminCommands
     {
         var create = CommandLineOptions.Command(
             "create",
-            "Create an admin who can approve. The newcomer runs this first, and gets NAME.key and NAME.admin. Then an admin runs it with --from.",
-            "strongroom admin create carol --from carol.admin --as alice",
+            "Create an admin who can approve. The newcomer runs this first, and gets NAME.key and NAME.admin. Then an admin runs it with --from-file.",
+            "strongroom admin create carol --from-file carol.admin --as alice",
             (parsed, cancel) => parsed.GetValue(From) is { } file ? CreateAsync(parsed, file, cancel) : PrepareAsync(parsed, cancel),
-            [From, .. CommandApprovals.LoginOptions, .. OfNewcomer]
+            [From, .. CommandApprovals.LoginOptions, .. OfNewcomer, Name]
         );
         var delete = CommandLineOptions.Command(
             "delete",
             "Delete an admin, unless fewer approvers than the quorum would remain.",
             "strongroom admin delete carol --as alice",
             DeleteAsync,
-            CommandApprovals.LoginOptions
+            [.. CommandApprovals.LoginOptions, Name]
         );
-        create.Add(Name);
-        delete.Add(Name);
-        return ExampleHelp.Add(new Command("admin", "Add and remove the admins of a cluster.") { create, delete }, "strongroom admin create carol");
+        return ExampleHelp.Group("admin", "Add and remove the admins of a cluster.", "strongroom admin create carol", create, delete);
     }
 
-    private static async Task<int> PrepareAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task PrepareAsync(ParseResult parsed, CancellationToken cancel)
     {
         RefuseAny(parsed, [.. CommandApprovals.Options, Clusters.SecondFactorLogin.Token], $"needs {From.Name}");
         var files = new NewAdminFiles(parsed.GetValue(Name)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {files.Name}", confirm: true);
-        try
-        {
-            var fingerprint = "";
-            await BundleOptions.UseClusterAsync(
-                parsed,
-                parsed.GetValue(BundleFile) ?? (File.Exists(Bundle.OfAdmins) ? Bundle.OfAdmins : null),
-                async (client, cluster) =>
-                    fingerprint = await NewAdmins.PrepareAsync(
-                        client,
-                        cluster,
-                        files,
-                        password,
-                        () => SecretInput.ReadExisting(null, $"Passphrase of {files.Key}"),
-                        cancel
-                    ),
-                cancel
-            );
-            Screen.Done($"wrote {files.Encrypted} with the fingerprint {fingerprint}");
-            Screen.Line(
-                $"Keep {files.Key}, your approval key. Tell the approvers the fingerprint. Give {files.Encrypted} to an admin, who runs within seven days:"
-            );
-            Screen.Command($"strongroom admin create {files.Name} --from {files.Encrypted} --as ADMIN");
-            return 0;
-        }
-        finally
-        {
-            System.Security.Cryptography.CryptographicOperations.ZeroMemory(password);
-        }
+        using var clearedOnExit = new ClearedBytes(password);
+        var bundle = parsed.GetValue(BundleFile) ?? (File.Exists(Bundle.OfAdmins) ? Bundle.OfAdmins : null);
+        var fingerprint = "";
+        await BundleOptions.UseClusterAsync(
+            parsed,
+            bundle,
+            async (client, cluster) => fingerprint = await NewAdmins.PrepareAsync(client, cluster, files, password, AskPassphrase, cancel),
+            cancel
+        );
+        Screen.Done($"wrote {files.Encrypted} with the fingerprint {fingerprint}");
+        Screen.Line(
+            $"Keep {files.Key}, your approval key. Tell the approvers the fingerprint. Give {files.Encrypted} to an admin, who runs within seven days:"
+        );
+        Screen.Command($"strongroom admin create {files.Name} --from-file {files.Encrypted} --as ADMIN");
+
+        byte[][] AskPassphrase() => SecretInput.ReadExisting(null, $"Passphrase of {files.Key}");
     }
 
-    private static async Task<int> CreateAsync(ParseResult parsed, string file, CancellationToken cancel)
+    private static async Task CreateAsync(ParseResult parsed, string file, CancellationToken cancel)
     {
         RefuseAny(parsed, OfNewcomer, $"is for the newcomer, and can't be combined with {From.Name}");
         var request = new CreateAdminRequest(new NewAdminFiles(parsed.GetValue(Name)!).Name, NewAdminFiles.Read(file));
@@ -93,10 +79,9 @@ internal static class AdminCommands
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         await approvals.RunRequestedAsync(() => admin.CallAsync<CreateAdminRequest, CreateAdminReply>(request, cancel), cancel);
         Screen.Done($"{request.Name} is an admin, and can approve");
-        return 0;
     }
 
-    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         var name = parsed.GetValue(Name)!.ToLowerInvariant();
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
@@ -104,12 +89,11 @@ internal static class AdminCommands
         await NewAdmins.RequireDeletableAsync(admin, name, cancel);
         await approvals.RunRequestedAsync(() => admin.DeleteUserAsync(name, Role.Admin, cancel), cancel);
         Screen.Done($"deleted the admin {name}");
-        return 0;
     }
 
     private static void RefuseAny(ParseResult parsed, Option[] options, string cause)
     {
-        if (Array.Find(options, option => parsed.GetResult(option) is { Implicit: false }) is { } misplaced)
+        if (Array.Find(options, parsed.IsGiven) is { } misplaced)
         {
             throw new RefusalException($"{misplaced.Name} {cause}.");
         }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Credentials;
@@ -14,12 +13,7 @@ namespace Strongroom.AdminCli.Users;
 /// </summary>
 internal static class UserCommands
 {
-    private static readonly Option<string> Name = new Option<string>("--name")
-    {
-        Description = "the user",
-        HelpName = "USER",
-        Required = true,
-    }.WithOtherNames();
+    private static readonly Argument<string> Name = new("NAME") { Description = "the user" };
     private static readonly Option<string> UserRole = MakeRole("--role", "the user's role", "crypto-user");
     private static readonly Option<string> AsRole = MakeRole("--as-role", "the role of the acting user", "admin");
     private static readonly Option<string?> NewOwner = new("--new-owner")
@@ -33,53 +27,44 @@ internal static class UserCommands
         HelpName = "FILE",
     };
 
-    public static Command Create()
-    {
-        var command = new Command("user", "Manage the crypto users, auditors and admins of a cluster. For the users of AWS's APIs, see `strongroom iam`.");
-        foreach (var one in Subcommands())
-        {
-            command.Add(one);
-        }
+    private static Option[] ActorOptions => [.. CommandApprovals.LoginOptions, AsRole];
 
-        return ExampleHelp.Add(command, "strongroom user list");
-    }
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "user",
+            "Manage the crypto users, auditors and admins of a cluster. For the users of AWS's APIs, see `strongroom iam`.",
+            "strongroom user list",
+            CommandLineOptions.Command(
+                "create",
+                "Create a user. Needs an admin.",
+                "strongroom user create app --role crypto-user",
+                CreateAsync,
+                [.. ActorOptions, Name, UserRole, PasswordFile]
+            ),
+            DeploymentCommand.Create(
+                "list",
+                "List the users. Needs no login.",
+                "strongroom user list --json",
+                ListAsync,
+                [ClusterCommand.Cluster, CommandLineOptions.Json]
+            ),
+            CommandLineOptions.Command(
+                "delete",
+                "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
+                "strongroom user delete app --role crypto-user",
+                DeleteAsync,
+                [.. ActorOptions, Name, UserRole, NewOwner]
+            ),
+            CommandLineOptions.Command(
+                "change-password",
+                "Set a user's password, which ends the user's logins. Needs an admin, or the same user (--as).",
+                "strongroom user change-password app --role crypto-user",
+                ChangePasswordAsync,
+                [.. ActorOptions, Name, UserRole, PasswordFile]
+            )
+        );
 
-    private static IEnumerable<Command> Subcommands()
-    {
-        Option[] actor = [.. CommandApprovals.LoginOptions, AsRole];
-        yield return CommandLineOptions.Command(
-            "create",
-            "Create a user. Needs an admin.",
-            "strongroom user create --name app --role crypto-user",
-            CreateAsync,
-            [.. actor, Name, UserRole, PasswordFile]
-        );
-        yield return CommandLineOptions.Command(
-            "list",
-            "List the users. Needs no login.",
-            "strongroom user list --json",
-            ListAsync,
-            CommandLineOptions.Directory,
-            ClusterCommand.Cluster,
-            CommandLineOptions.Json
-        );
-        yield return CommandLineOptions.Command(
-            "delete",
-            "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
-            "strongroom user delete --name app --role crypto-user",
-            DeleteAsync,
-            [.. actor, Name, UserRole, NewOwner]
-        );
-        yield return CommandLineOptions.Command(
-            "change-password",
-            "Set a user's password, which ends the user's logins. Needs an admin, or the same user (--as).",
-            "strongroom user change-password --name app --role crypto-user",
-            ChangePasswordAsync,
-            [.. actor, Name, UserRole, PasswordFile]
-        );
-    }
-
-    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         await using var users = await LoginAsync(parsed, approvals, cancel);
@@ -93,10 +78,9 @@ internal static class UserCommands
             cancel
         );
         Screen.Done($"created the {role} {name}");
-        return 0;
     }
 
-    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         await using var users = await LoginAsync(parsed, approvals, cancel);
@@ -112,7 +96,7 @@ internal static class UserCommands
             );
             Screen.Done($"deleted the {role} {name}");
             await NameOtherCredentialsAsync(parsed, "delete", cancel);
-            return 0;
+            return;
         }
 
         if (RoleName.Parse(role) != Role.CryptoUser)
@@ -120,35 +104,34 @@ internal static class UserCommands
             throw new RefusalException("--new-owner is for crypto-users: admins own no keys.");
         }
 
-        string? shown = null;
+        string? shownConflict = null;
         await WarnOfConflictAsync();
-        var given = 0L;
+        var handedOver = 0L;
         await approvals.RunInLoginAsync(
             users.Approvals,
             new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser),
             async () =>
             {
                 await WarnOfConflictAsync();
-                given = await users.DeleteAsync(name, newOwner, cancel);
+                handedOver = await users.DeleteAsync(name, newOwner, cancel);
             },
             cancel
         );
-        Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} {(given == 1 ? "key or other object" : "keys and other objects")}");
+        Screen.Done($"deleted the {role} {name}; {newOwner} has got {handedOver} {(handedOver == 1 ? "key or other object" : "keys and other objects")}");
         await NameOtherCredentialsAsync(parsed, "delete", cancel);
-        return 0;
 
         // Both users can create keys while the command waits for admins.
         async Task WarnOfConflictAsync()
         {
-            if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict && conflict != shown)
+            if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict && conflict != shownConflict)
             {
                 Screen.Warning(conflict);
-                shown = conflict;
+                shownConflict = conflict;
             }
         }
     }
 
-    private static async Task<int> ChangePasswordAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ChangePasswordAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         await using var users = await LoginAsync(parsed, approvals, cancel);
@@ -163,7 +146,6 @@ internal static class UserCommands
         );
         Screen.Done($"changed the password of the {role} {name}; its logins have ended");
         await NameOtherCredentialsAsync(parsed, "revoke", cancel);
-        return 0;
     }
 
     private static async Task NameOtherCredentialsAsync(ParseResult parsed, string verb, CancellationToken cancel)
@@ -175,7 +157,7 @@ internal static class UserCommands
 
         var layout = parsed.Layout();
         var name = parsed.GetValue(Name)!;
-        var list = new ApplicationList(layout, Apps.AppOptions.ClusterOf(parsed));
+        var list = new ApplicationList(layout, parsed.FindCluster());
         if (await new AppDescription(layout).NameOthersAsync(list, name, cancel) is { } others)
         {
             Screen.Warning($"The application {name} has other credentials, which still work: {others}. To end them, run:");
@@ -183,34 +165,18 @@ internal static class UserCommands
         }
     }
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var clusters = new ClusterControl(parsed.Layout());
-        await using var users = await ClusterUsers.AnonymousAsync(clusters, clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
+        await using var users = await ClusterUsers.AnonymousAsync(new(parsed.Layout()), parsed.FindCluster(), cancel);
         var list = await users.ListAsync(cancel);
-        if (parsed.GetValue(CommandLineOptions.Json))
-        {
-            Screen.Line(JsonSerializer.Serialize(list, PrintedJson.Default.UserDescriptionArray));
-        }
-        else
-        {
-            Screen.Table(
-                ["user", "role", "locked"],
-                [.. list.Select(user => new Cell[] { user.Name, user.Role, new(user.Locked ? "yes" : "no", user.Locked ? Tone.Bad : Tone.Neutral) })]
-            );
-        }
-
-        return 0;
+        Results.Print(parsed, list, PrintedJson.Default.UserDescriptionArray, ["user", "role", "locked"], user =>
+            [user.Name, user.Role, user.Locked ? new Cell("yes", Tone.Bad) : new Cell("no")]
+        );
     }
 
     private static async Task<ClusterUsers> LoginAsync(ParseResult parsed, CommandApprovals approvals, CancellationToken cancel) =>
         new(await approvals.LoginAsync(RoleName.Parse(parsed.GetValue(AsRole)!), cancel));
 
-    private static Option<string> MakeRole(string name, string description, string usual) =>
-        new Option<string>(name)
-        {
-            Description = description,
-            HelpName = "ROLE",
-            DefaultValueFactory = _ => usual,
-        }.AcceptOnlyFromAmong(RoleName.All);
+    private static Option<string> MakeRole(string name, string description, string defaultRole) =>
+        NewOption.WithDefault(name, description, "ROLE", defaultRole).AcceptOnlyFromAmong(RoleName.All);
 }

@@ -35,7 +35,13 @@ internal static class AttestCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var filter = KeyFilter.Parse(call.Get(Filter) is { Length: > 0 } terms ? terms : throw new CommandRefusedException("Option '--filter' is required."));
+        var terms = call.Get(Filter) ?? [];
+        if (terms is [])
+        {
+            throw new CommandRefusedException("Option '--filter' is required.");
+        }
+
+        var filter = KeyFilter.Parse(terms);
         var folder = call.Get(Path) ?? throw new CommandRefusedException("Option '--path' is required.");
         var nonce = AttestationChecks.ParseNonce(call.Get(Nonce), MaxNonce);
         var session = await call.SessionAsync();

@@ -32,9 +32,9 @@ internal static class AttestationChecks
             chain.ChainPolicy.DisableCertificateDownloads = true;
             foreach (var root in roots)
             {
-                (
-                    root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData) ? chain.ChainPolicy.CustomTrustStore : chain.ChainPolicy.ExtraStore
-                ).Add(root);
+                var isSelfSigned = root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData);
+                var store = isSelfSigned ? chain.ChainPolicy.CustomTrustStore : chain.ChainPolicy.ExtraStore;
+                store.Add(root);
             }
 
             if (chain.Build(certificate))
@@ -55,11 +55,11 @@ internal static class AttestationChecks
         );
     }
 
-    public static void Require(bool holds, string otherwise)
+    public static void Require(bool condition, string failure)
     {
-        if (!holds)
+        if (!condition)
         {
-            throw new CommandRefusedException($"Attestation verification failed: {otherwise}");
+            throw new CommandRefusedException($"Attestation verification failed: {failure}");
         }
     }
 }

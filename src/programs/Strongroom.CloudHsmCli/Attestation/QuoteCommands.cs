@@ -48,14 +48,14 @@ internal static class QuoteCommands
         var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(MaxNonceLength);
         var maker = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
         var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync();
-        var chosen = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel);
+        var hsm = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel);
         var answer = new JsonObject
         {
-            ["hsm-id"] = chosen.Name,
+            ["hsm-id"] = hsm.Name,
             ["nonce"] = Convert.ToHexStringLower(nonce),
             ["path"] = call.Need(Folder),
         };
-        var client = maker is null ? cluster.Single(chosen.Address) : cluster.Client.At(chosen.Address.Resolve(), TpmMakerCheck.AnswerWithin);
+        var client = maker is null ? cluster.Single(hsm.Address) : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
         await using (client)
         {
             var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
@@ -70,10 +70,12 @@ internal static class QuoteCommands
         return answer;
     }
 
-    private static Task<JsonNode> Verify(Call call) =>
-        Task.FromResult<JsonNode>(
-            new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call)) }
-        );
+    private static Task<JsonNode> Verify(Call call)
+    {
+        var quote = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call));
+        var answer = new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = quote };
+        return Task.FromResult<JsonNode>(answer);
+    }
 
     private static byte[]? NonceOf(Call call) => AttestationChecks.ParseNonce(call.Get(Nonce), MaxNonceLength);
 }

@@ -39,7 +39,7 @@ internal sealed class QuoteFiles(string folder)
     {
         var identity = LogCertificates.Read(Certificates);
         RequireOneKey(identity);
-        Require(identity.All(one => one.Subject == identity[0].Subject), "the identity's certificates have different subjects");
+        Require(identity.All(certificate => certificate.Subject == identity[0].Subject), "the identity's certificates have different subjects");
         RequireValid(identity, LogCertificates.Read(rootFile), "the HSM's identity", rootFile);
 
         using var key = ReadKey();
@@ -53,14 +53,14 @@ internal sealed class QuoteFiles(string folder)
         );
 
         var bytes = AttestationFiles.Read(Quote);
-        var values = AttestationFiles.Read(Pcrs);
+        var pcrValues = AttestationFiles.Read(Pcrs);
         Require(
             key.VerifyData(bytes, AttestationFiles.Read(Signature), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence),
             $"the signature in {Signature} was not made by the TPM for this quote"
         );
         var quote = QuoteStatement.Parse(bytes) ?? throw new CommandRefusedException($"{Quote} is not a quote of a TPM");
         Require(
-            values.Length == quote.Pcrs.Length * PcrSize && SHA256.HashData(values).AsSpan().SequenceEqual(quote.PcrDigest),
+            pcrValues.Length == quote.Pcrs.Length * PcrSize && SHA256.HashData(pcrValues).AsSpan().SequenceEqual(quote.PcrDigest),
             $"{Pcrs} does not contain the values that the TPM has signed"
         );
         Require(nonce is null || nonce.AsSpan().SequenceEqual(quote.Nonce), "the quote has another nonce");
@@ -70,7 +70,7 @@ internal sealed class QuoteFiles(string folder)
             ["tpm-key-sha256"] = keySha256,
             ["nonce"] = Convert.ToHexStringLower(quote.Nonce),
             ["pcrs"] = new JsonObject(
-                quote.Pcrs.Zip(values.Chunk(PcrSize), (pcr, value) => KeyValuePair.Create<string, JsonNode?>($"{pcr}", Convert.ToHexStringLower(value)))
+                quote.Pcrs.Zip(pcrValues.Chunk(PcrSize), (pcr, value) => KeyValuePair.Create<string, JsonNode?>($"{pcr}", Convert.ToHexStringLower(value)))
             ),
         };
     }

@@ -15,14 +15,15 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
         // A restricted key signs data with this beginning only if the TPM has produced the data.
         if (
             bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest]
-            || !TryTake(ref rest, out _)
-            || !TryTake(ref rest, out var nonce)
+            || !TryTakeSized(ref rest, out _)
+            || !TryTakeSized(ref rest, out var nonce)
             || rest.Length < ClockAndFirmware
         )
         {
             return null;
         }
 
+        // One bank (4 bytes), SHA-256 (0x000B), a PCR mask of 3 bytes, and a digest of 32 bytes.
         if (rest[ClockAndFirmware..] is not [0, 0, 0, 1, 0, 0x0B, 3, var low, var middle, var high, 0, 32, .. { Length: 32 } digest])
         {
             return null;
@@ -32,7 +33,7 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
         return new QuoteStatement(nonce, [.. Enumerable.Range(0, 24).Where(pcr => (selected & (1 << pcr)) != 0)], digest.ToArray());
     }
 
-    private static bool TryTake(ref ReadOnlySpan<byte> rest, out byte[] content)
+    private static bool TryTakeSized(ref ReadOnlySpan<byte> rest, out byte[] content)
     {
         var isWhole = BinaryPrimitives.TryReadUInt16BigEndian(rest, out var length) && rest.Length >= 2 + length;
         content = isWhole ? rest.Slice(2, length).ToArray() : [];

@@ -93,8 +93,8 @@ internal sealed class TpmMakerCheck(string caFile)
 
             // After its header, the file has two fields that each begin with their length.
             var fields = (await File.ReadAllBytesAsync(Path.Combine(folder, "out"), cancel)).AsMemory(HeaderSize);
-            var end = 2 + BinaryPrimitives.ReadUInt16BigEndian(fields.Span);
-            return new OpenTpmChallengeRequest(fields[2..end], fields[(end + 2)..]);
+            var firstEnd = 2 + BinaryPrimitives.ReadUInt16BigEndian(fields.Span);
+            return new OpenTpmChallengeRequest(fields[2..firstEnd], fields[(firstEnd + 2)..]);
         }
         catch (Win32Exception missing)
         {

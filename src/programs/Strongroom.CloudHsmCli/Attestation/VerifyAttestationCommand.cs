@@ -53,11 +53,10 @@ internal static class VerifyAttestationCommand
 
         if (call.Get(Nonce) is { } nonce)
         {
-            Require(
-                statement["nonce"] is { } given
-                    && AttributeValue.ParseHex("nonce", (string)given!).AsSpan().SequenceEqual(AttributeValue.ParseHex("--nonce", nonce)),
-                "the statement has another nonce"
-            );
+            var hasSameNonce =
+                statement["nonce"] is { } stated
+                && AttributeValue.ParseHex("nonce", (string)stated!).AsSpan().SequenceEqual(AttributeValue.ParseHex("--nonce", nonce));
+            Require(hasSameNonce, "the statement has another nonce");
         }
 
         return Task.FromResult<JsonNode>(new JsonObject { ["message"] = "Attestation verified successfully", ["statement"] = statement });

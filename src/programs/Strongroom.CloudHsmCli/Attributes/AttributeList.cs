@@ -55,11 +55,11 @@ internal sealed class AttributeList
     /// <summary>Sets attributes that the user gave as NAME=VALUE. Giving the same name twice is an error.</summary>
     public AttributeList Set(IReadOnlyList<string> assignments)
     {
-        var seen = new HashSet<string>();
+        var givenNames = new HashSet<string>();
         foreach (var assignment in assignments)
         {
             var (attribute, value) = Split(assignment);
-            if (!seen.Add(attribute.Name))
+            if (!givenNames.Add(attribute.Name))
             {
                 throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
             }

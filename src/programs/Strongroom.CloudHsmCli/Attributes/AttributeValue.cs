@@ -27,22 +27,27 @@ internal static class AttributeValue
     public static ulong ReadNumber(ReadOnlySpan<byte> value) => value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value) : 0;
 
     /// <summary>Returns the value in the form that commands print.</summary>
-    public static JsonNode Print(KeyAttribute attribute, ReadOnlySpan<byte> value) =>
-        attribute.Form switch
+    public static JsonNode Print(KeyAttribute attribute, ReadOnlySpan<byte> value)
+    {
+        var number = ReadNumber(value);
+        return attribute.Form switch
         {
             AttributeForm.Flag => JsonValue.Create(value is [not 0]),
             AttributeForm.Text => JsonValue.Create(Encoding.UTF8.GetString(value)),
             AttributeForm.Bytes => JsonValue.Create(Hex(value)),
-            AttributeForm.Number => JsonValue.Create(ReadNumber(value)),
-            AttributeForm.Class => JsonValue.Create(NameOf(KeyClass.All.FirstOrDefault(Is(value, (KeyClass c) => c.Number))?.Name, value)),
-            AttributeForm.KeyType => JsonValue.Create(NameOf(KeyKind.Of(ReadNumber(value))?.Name, value)),
+            AttributeForm.Number => JsonValue.Create(number),
+            AttributeForm.Class => NameOrNumber(KeyClass.All.FirstOrDefault(row => row.Number == number)?.Name),
+            AttributeForm.KeyType => NameOrNumber(KeyKind.Of(number)?.Name),
             AttributeForm.Curve => JsonValue.Create(Curve.Of(value)?.Names[0] ?? Hex(value)),
             AttributeForm.Point => JsonValue.Create(Hex(WithoutOctetString(value))),
             AttributeForm.Mechanisms => JsonValue.Create(MechanismList.Print(value)),
             AttributeForm.Date => JsonValue.Create(Encoding.ASCII.GetString(value)),
-            AttributeForm.ParameterSet => JsonValue.Create(NameOf(MlDsaParameters.All.FirstOrDefault(Is(value, (MlDsaParameters p) => p.Number))?.Name, value)),
+            AttributeForm.ParameterSet => NameOrNumber(MlDsaParameters.All.FirstOrDefault(row => row.Number == number)?.Name),
             _ => throw new ArgumentOutOfRangeException(nameof(attribute)),
         };
+
+        JsonValue NameOrNumber(string? name) => JsonValue.Create(name ?? $"0x{number:x}");
+    }
 
     /// <summary>Returns 0x and lower-case hexadecimal digits. Returns only 0x if there are no bytes.</summary>
     public static string Hex(ReadOnlySpan<byte> value) => "0x" + Convert.ToHexStringLower(value);
@@ -77,7 +82,7 @@ internal static class AttributeValue
     /// </summary>
     public static byte[][] Choices(KeyAttribute attribute, string text) =>
         attribute.Form == AttributeForm.KeyType
-            ? [.. (KeyKind.All.FirstOrDefault(k => k.Name == text) ?? throw Unknown(attribute, text, KeyKind.All.Select(k => k.Name))).Numbers.Select(Encode)]
+            ? [.. Named(KeyKind.All, kind => kind.Name, attribute, text).Numbers.Select(Encode)]
             : [Encode(attribute, text)];
 
     /// <summary>Reads a template, for example for CKA_UNWRAP_TEMPLATE: one or more NAME=VALUE, separated by spaces or commas.</summary>
@@ -90,8 +95,9 @@ internal static class AttributeValue
         var json = new JsonObject();
         foreach (var member in members)
         {
-            var known = KeyAttribute.All.FirstOrDefault(attribute => attribute.Type == member.Type);
-            json[known?.Name ?? $"0x{member.Type:x}"] = known is null ? Hex((member.Value ?? default).Span) : Print(known, (member.Value ?? default).Span);
+            var definition = KeyAttribute.All.FirstOrDefault(attribute => attribute.Type == member.Type);
+            var value = (member.Value ?? default).Span;
+            json[definition?.Name ?? $"0x{member.Type:x}"] = definition is null ? Hex(value) : Print(definition, value);
         }
 
         return json;
@@ -110,19 +116,13 @@ internal static class AttributeValue
             AttributeForm.Text => Encoding.UTF8.GetBytes(text),
             AttributeForm.Bytes => ParseHex(attribute.Name, text),
             AttributeForm.Number => Encode(ParseNumber(attribute.Name, text)),
-            AttributeForm.Class => Encode(
-                KeyClass.All.FirstOrDefault(c => c.Name == text)?.Number ?? throw Unknown(attribute, text, KeyClass.All.Select(c => c.Name))
-            ),
-            AttributeForm.KeyType => Encode(
-                KeyKind.All.FirstOrDefault(k => k.Name == text)?.Number ?? throw Unknown(attribute, text, KeyKind.All.Select(k => k.Name))
-            ),
+            AttributeForm.Class => Encode(Named(KeyClass.All, keyClass => keyClass.Name, attribute, text).Number),
+            AttributeForm.KeyType => Encode(Named(KeyKind.All, kind => kind.Name, attribute, text).Number),
             AttributeForm.Curve => Curve.Named(text).Parameters,
             AttributeForm.Point => WithOctetString(ParseHex(attribute.Name, text)),
             AttributeForm.Mechanisms => [.. MechanismList.Parse(text).SelectMany(number => Encode(number))],
             AttributeForm.Date => ParseDate(attribute.Name, text),
-            AttributeForm.ParameterSet => Encode(
-                MlDsaParameters.All.FirstOrDefault(p => p.Name == text)?.Number ?? throw Unknown(attribute, text, MlDsaParameters.All.Select(p => p.Name))
-            ),
+            AttributeForm.ParameterSet => Encode(Named(MlDsaParameters.All, set => set.Name, attribute, text).Number),
             AttributeForm.Template => throw new CommandRefusedException($"{attribute.Name} can't be searched for"),
             _ => throw new ArgumentOutOfRangeException(nameof(attribute)),
         };
@@ -152,19 +152,12 @@ internal static class AttributeValue
     private static byte[] ParseDate(string name, string text)
     {
         var digits = text.Replace("-", "", StringComparison.Ordinal);
-        return text.Length == 0 || (digits.Length == 8 && digits.All(char.IsAsciiDigit))
-            ? Encoding.ASCII.GetBytes(digits)
-            : throw new CommandRefusedException($"{name} is a date, YYYY-MM-DD, not {text}");
+        var isDate = digits.Length == 8 && digits.All(char.IsAsciiDigit);
+        return text.Length == 0 || isDate ? Encoding.ASCII.GetBytes(digits) : throw new CommandRefusedException($"{name} is a date, YYYY-MM-DD, not {text}");
     }
 
-    private static Func<T, bool> Is<T>(ReadOnlySpan<byte> value, Func<T, ulong> number)
-    {
-        var wanted = ReadNumber(value);
-        return item => number(item) == wanted;
-    }
-
-    private static string NameOf(string? name, ReadOnlySpan<byte> value) => name ?? $"0x{ReadNumber(value):x}";
-
-    private static CommandRefusedException Unknown(KeyAttribute attribute, string text, IEnumerable<string> known) =>
-        new($"{attribute.Name} can't be {text}. Allowed values: {string.Join(", ", known)}");
+    private static T Named<T>(IReadOnlyList<T> choices, Func<T, string> nameOf, KeyAttribute attribute, string text)
+        where T : class =>
+        choices.FirstOrDefault(choice => nameOf(choice) == text)
+        ?? throw new CommandRefusedException($"{attribute.Name} can't be {text}. Allowed values: {string.Join(", ", choices.Select(nameOf))}");
 }

@@ -1,9 +1,7 @@
 namespace Strongroom.CloudHsmCli.Attributes;
 
 /// <summary>An attribute of a key, with its name in CloudHSM.</summary>
-/// <param name="Name">The name on the command line and in JSON.</param>
 /// <param name="Type">The CKA_ number.</param>
-/// <param name="Form">How the value is written as text.</param>
 /// <param name="MayBeAbsent">Whether an empty value is not printed.</param>
 internal sealed partial record KeyAttribute(string Name, ulong Type, AttributeForm Form, bool MayBeAbsent = false)
 {

@@ -41,21 +41,26 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     public static async Task<ClusterLogs> OpenAsync(Call call)
     {
         var link = await call.LoggedInAsync();
-        var wanted = call.Get(Hsm);
-        var hsms = await EveryHsm.FindAsync(link, wanted, call.Cancel);
+        var wantedHsm = call.Get(Hsm);
+        var hsms = await EveryHsm.FindAsync(link, wantedHsm, call.Cancel);
         var logs = new ClusterLogs(call, link) { IsOfOnlyHsm = hsms.Count == 1 };
-        foreach (var hsm in hsms.Where(hsm => wanted is null || hsm.Hsm == wanted))
+        foreach (var hsm in hsms.Where(hsm => wantedHsm is null || hsm.Hsm == wantedHsm))
         {
             logs.Add(hsm.Name, hsm.Address);
             if (hsm.Cause is { } cause)
             {
-                logs.Miss(hsm.Name, wanted is null ? cause : throw new CommandRefusedException($"{wanted} does not answer: {cause}"));
+                if (wantedHsm is not null)
+                {
+                    throw new CommandRefusedException($"{wantedHsm} does not answer: {cause}");
+                }
+
+                logs.Miss(hsm.Name, cause);
             }
         }
 
         return logs._logs.Count > 0
             ? logs
-            : throw new CommandRefusedException($"--hsm: the cluster has no HSM {wanted}. It has: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
+            : throw new CommandRefusedException($"--hsm: the cluster has no HSM {wantedHsm}. It has: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
     }
 
     /// <summary>Records that the events of an HSM are missing from the answer.</summary>
@@ -82,7 +87,9 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         if (!_missing.IsEmpty)
         {
             answer["missing_hsms"] = new JsonArray([
-                .. _missing.OrderBy(one => one.Key, StringComparer.Ordinal).Select(one => new JsonObject { ["hsm"] = one.Key, ["cause"] = one.Value }),
+                .. _missing
+                    .OrderBy(missing => missing.Key, StringComparer.Ordinal)
+                    .Select(missing => new JsonObject { ["hsm"] = missing.Key, ["cause"] = missing.Value }),
             ]);
         }
 
@@ -109,13 +116,8 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         try
         {
             var places = call.Get(Hsm) is null ? (await link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
-            return
-            [
-                .. places
-                    .Where(place => _logs.All(log => log.Hsm != place.Hsm))
-                    .ToArray()
-                    .Select(place => Add(place.Hsm, new HostAndPort(place.Address, (int)place.Port))),
-            ];
+            var newPlaces = places.Where(place => _logs.All(log => log.Hsm != place.Hsm)).ToArray();
+            return [.. newPlaces.Select(place => Add(place.Hsm, new HostAndPort(place.Address, (int)place.Port)))];
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
         {

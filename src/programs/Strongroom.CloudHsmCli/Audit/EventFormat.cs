@@ -10,7 +10,6 @@ internal static class EventFormat
     public const string AwsName = "aws";
 
     /// <summary>Returns the function that writes an event in this format.</summary>
-    /// <param name="name">"json" or "aws".</param>
     public static Action<TextWriter, AuditEntry> Writer(string name) =>
         name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(JsonLines.ToText(entry));
 

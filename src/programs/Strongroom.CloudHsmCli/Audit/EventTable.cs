@@ -14,18 +14,19 @@ internal static class EventTable
     public static async Task<JsonArray> RowsAsync(Call call, IReadOnlyCollection<AuditEntry> entries)
     {
         var labels = await LabelsAsync(call, entries.Select(entry => entry.Event.Key).OfType<ulong>().Distinct());
-        return new JsonArray([
-            .. entries.Select(entry =>
+        var rows = new JsonArray();
+        foreach (var entry in entries)
+        {
+            var row = JsonNode.Parse(JsonLines.ToText(entry))!.AsObject();
+            if (entry.Event.Key is { } key && labels.TryGetValue(key, out var label))
             {
-                var row = JsonNode.Parse(JsonLines.ToText(entry))!.AsObject();
-                if (entry.Event.Key is { } key && labels.TryGetValue(key, out var label))
-                {
-                    row["keyLabel"] = label;
-                }
+                row["keyLabel"] = label;
+            }
 
-                return Shorten(row);
-            }),
-        ]);
+            rows.Add((JsonNode)Shorten(row));
+        }
+
+        return rows;
     }
 
     private static JsonObject Shorten(JsonObject row)

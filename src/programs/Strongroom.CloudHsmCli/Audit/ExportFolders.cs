@@ -16,8 +16,9 @@ internal static class ExportFolders
     /// <param name="isOnly">Whether the cluster has no other HSM.</param>
     public static string Of(string directory, string hsm, bool isOnly)
     {
-        var own = Path.Combine(directory, hsm);
-        return !Directory.Exists(own) && (isOnly || End(directory)?.Hsm == hsm) ? directory : own;
+        var subfolder = Path.Combine(directory, hsm);
+        var usesOwnFolder = !Directory.Exists(subfolder) && (isOnly || End(directory)?.Hsm == hsm);
+        return usesOwnFolder ? directory : subfolder;
     }
 
     /// <summary>Returns the folders that contain a log. If there are none, returns the export's own folder.</summary>

@@ -35,7 +35,7 @@ internal static class ExportLogCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var directory = call.Need(Directory);
-        var text = call.Need(Text);
+        var format = call.Need(Text);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var isOnly = logs.All.Count == 1;
         var exported = new List<JsonObject>();
@@ -70,17 +70,17 @@ internal static class ExportLogCommand
                 ["hsms"] = new JsonArray([.. exported]),
                 ["path"] = directory,
             };
-        if (text == EventFormat.JsonLinesName)
+        if (format == EventFormat.JsonLinesName)
         {
             var ofHsms = ExportFolders.All(directory).Select(EventsIn);
-            answer["text"] = await WriteEventsAsync(Path.Combine(directory, "events.jsonl"), text, EventOrder.MergeAsync(ofHsms, call.Cancel));
+            answer["text"] = await WriteEventsAsync(Path.Combine(directory, "events.jsonl"), format, EventOrder.MergeAsync(ofHsms, call.Cancel));
         }
-        else if (text == EventFormat.AwsName)
+        else if (format == EventFormat.AwsName)
         {
             // CloudHSM has a separate text stream for each HSM.
             foreach (var hsm in exported)
             {
-                hsm["text"] = await WriteEventsAsync(Path.Combine(directory, (string)hsm["hsm"]! + ".log"), text, EventsIn((string)hsm["path"]!));
+                hsm["text"] = await WriteEventsAsync(Path.Combine(directory, (string)hsm["hsm"]! + ".log"), format, EventsIn((string)hsm["path"]!));
             }
         }
 
@@ -105,7 +105,7 @@ internal static class ExportLogCommand
             )
         );
         await using var reader = new AuditReader(hsms, archive);
-        await reader.ReadAsync(new(), firstOf: null, call.Cancel).LongCountAsync(call.Cancel);
+        await reader.ReadAsync(new(), firstOf: null, call.Cancel).LongCountAsync(call.Cancel); // Reading finds the gaps.
         return reader.Gaps;
     }
 
@@ -115,9 +115,9 @@ internal static class ExportLogCommand
         var listed = await source.ListAsync(cancel);
         PrivateFiles.CreateDirectory(directory);
         var newest = AuditHead.FromJson(listed.Head);
-        var before = Earlier(directory, newest);
+        var earlierEnd = ReadEarlierEnd(directory, newest);
 
-        foreach (var segment in listed.Segments.Where(s => !IsThere(directory, s)))
+        foreach (var segment in listed.Segments.Where(segment => !IsCopied(directory, segment)))
         {
             await CopyAsync(source, segment, directory, cancel);
         }
@@ -130,36 +130,33 @@ internal static class ExportLogCommand
         }
 
         await WriteAsync(Path.Combine(directory, LogFiles.End), to => to.WriteLineAsync(listed.Head));
-        var answer = VerifyLogCommand.Verify(directory, certificates, before is null ? [newest] : [newest, before]);
+        AuditHead[] anchors = earlierEnd is null ? [newest] : [newest, earlierEnd];
+        var answer = VerifyLogCommand.Verify(directory, certificates, anchors);
         answer["path"] = directory;
         return answer;
     }
 
-    private static AuditHead? Earlier(string directory, AuditHead newest)
+    private static AuditHead? ReadEarlierEnd(string directory, AuditHead newest)
     {
-        if (ExportFolders.End(directory) is not { } before)
+        if (ExportFolders.End(directory) is not { } earlierEnd)
         {
             return LogFiles.Segments(directory).Count == 0
                 ? null
                 : throw new CommandRefusedException($"{directory} is not an export: it has segments of a log, but no {LogFiles.End}");
         }
 
-        return (before.Cluster, before.Hsm) == (newest.Cluster, newest.Hsm)
-            ? before
-            : throw new CommandRefusedException($"{directory} already contains an export of {before.Hsm} of {before.Cluster}");
+        return (earlierEnd.Cluster, earlierEnd.Hsm) == (newest.Cluster, newest.Hsm)
+            ? earlierEnd
+            : throw new CommandRefusedException($"{directory} already contains an export of {earlierEnd.Hsm} of {earlierEnd.Cluster}");
     }
 
     // A finished segment changes only when it is compressed, so an earlier copy is still valid.
-    private static bool IsThere(string directory, WireAuditSegment segment) =>
-        segment.Finished
-        && (
-            File.Exists(PathOf(directory, segment, compressed: true))
-            || (
-                !segment.Compressed
-                && new FileInfo(PathOf(directory, segment, compressed: false)) is { Exists: true } plain
-                && (ulong)plain.Length == segment.Bytes
-            )
-        );
+    private static bool IsCopied(string directory, WireAuditSegment segment)
+    {
+        var plain = new FileInfo(PathOf(directory, segment, compressed: false));
+        var hasPlainCopy = !segment.Compressed && plain.Exists && (ulong)plain.Length == segment.Bytes;
+        return segment.Finished && (hasPlainCopy || File.Exists(PathOf(directory, segment, compressed: true)));
+    }
 
     private static async Task CopyAsync(AuditSource source, WireAuditSegment segment, string directory, CancellationToken cancel)
     {

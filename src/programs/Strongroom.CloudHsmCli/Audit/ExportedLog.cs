@@ -23,19 +23,18 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
                 $"--hsm: there is no log of {hsm} in {directory}. It has the logs of {string.Join(", ", all.Select(log => log.Hsm ?? "an HSM that is not named"))}"
             );
 
-        ExportedLog Of(string folder, bool isWhole)
+        ExportedLog Of(string folder, bool isTopFolder)
         {
             var end = ExportFolders.End(folder);
-            return new ExportedLog(folder, isWhole ? end?.Hsm : Path.GetFileName(folder), end, certificateFile);
+            return new ExportedLog(folder, isTopFolder ? end?.Hsm : Path.GetFileName(folder), end, certificateFile);
         }
     }
 
-    /// <summary>Returns the HSM's certificates.</summary>
     /// <exception cref="CommandRefusedException">The file does not contain a certificate.</exception>
     public X509Certificate2[] Certificates()
     {
         var all = LogCertificates.Read(CertificateFile ?? Path.Combine(Directory, LogFiles.Certificates));
-        X509Certificate2[] own = [.. all.Where(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Hsm}")];
-        return own.Length > 0 ? own : all;
+        X509Certificate2[] ofThisHsm = [.. all.Where(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Hsm}")];
+        return ofThisHsm.Length > 0 ? ofThisHsm : all;
     }
 }

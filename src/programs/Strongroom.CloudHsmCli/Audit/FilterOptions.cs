@@ -44,12 +44,14 @@ internal static class FilterOptions
     public static async Task<EntryFilter> ReadAsync(Call call, Action<string>? takeNote = null, bool onlyNewEvents = false)
     {
         var filter = Read(call);
-        return call.Get(Key) is { } key
-            ? filter with
-            {
-                Keys = await KeysAsync(call, key, filter.From ?? (onlyNewEvents ? DateTimeOffset.UtcNow : null), takeNote ?? PrintNote),
-            }
-            : filter;
+        if (call.Get(Key) is not { } key)
+        {
+            return filter;
+        }
+
+        var since = filter.From ?? (onlyNewEvents ? DateTimeOffset.UtcNow : null);
+        var keys = await KeysAsync(call, key, since, takeNote ?? PrintNote);
+        return filter with { Keys = keys };
     }
 
     private static EntryFilter Read(Call call)

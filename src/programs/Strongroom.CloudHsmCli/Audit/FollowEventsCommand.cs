@@ -52,30 +52,30 @@ internal static class FollowEventsCommand
 
     private static async Task FollowAsync(Call call, ClusterLogs logs, List<FollowedLog> followed, EntryFilter filter, Action<TextWriter, AuditEntry> write)
     {
-        var left = call.Get(MaxItems) ?? int.MaxValue;
-        var searched = Stopwatch.GetTimestamp();
-        for (var round = 0; left > 0; round++)
+        var eventsLeft = call.Get(MaxItems) ?? int.MaxValue;
+        var lastSearch = Stopwatch.GetTimestamp();
+        for (var round = 0; eventsLeft > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));
             await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(MaxWait, call.Cancel));
             call.Cancel.ThrowIfCancellationRequested();
             foreach (var log in followed)
             {
-                var before = log.Trouble;
+                var earlierTrouble = log.Trouble;
                 log.Collect(round, filter, isOnly: followed.Count == 1);
-                Report(log, before);
+                Report(log, earlierTrouble);
             }
 
-            foreach (var entry in InOrder(followed, round).Take(left))
+            foreach (var entry in InOrder(followed, round).Take(eventsLeft))
             {
                 write(call.Shell.Output, entry);
-                left--;
+                eventsLeft--;
             }
 
             await call.Shell.Output.FlushAsync(call.Cancel);
-            if (Stopwatch.GetElapsedTime(searched) > SearchInterval)
+            if (Stopwatch.GetElapsedTime(lastSearch) > SearchInterval)
             {
-                searched = Stopwatch.GetTimestamp();
+                lastSearch = Stopwatch.GetTimestamp();
                 followed.AddRange((await logs.FindNewAsync(call.Cancel)).Select(log => new FollowedLog(log, DateTimeOffset.MinValue)));
             }
 
@@ -90,26 +90,27 @@ internal static class FollowEventsCommand
         var answering = followed.Where(log => log.Trouble is null).ToList();
         var upTo = answering.Count > 0 ? answering.Min(log => log.UpTo) : DateTimeOffset.MaxValue;
         var areAtEnd = answering.TrueForAll(log => log.IsAtEnd);
-        while (followed.Where(log => log.Next is not null).MinBy(log => log.Next!.Value.Entry.Event.Time) is { } first)
+        while (followed.Where(log => log.Next is not null).MinBy(log => log.Next!.Value.Entry.Event.Time) is { } earliest)
         {
-            var (entry, read) = first.Next!.Value;
-            if (entry.Event.Time > upTo && !(areAtEnd && read < round))
+            var (entry, readInRound) = earliest.Next!.Value;
+            var hasWaitedOneRound = areAtEnd && readInRound < round;
+            if (entry.Event.Time > upTo && !hasWaitedOneRound)
             {
                 yield break;
             }
 
-            first.Take();
+            earliest.Take();
             yield return entry;
         }
     }
 
-    private static void Report(FollowedLog log, string? before)
+    private static void Report(FollowedLog log, string? earlierTrouble)
     {
-        if (log.Trouble is { } cause && before is null)
+        if (log.Trouble is { } cause && earlierTrouble is null)
         {
             Console.Error.WriteLine($"{log.Hsm} does not answer; its events follow when it is back: {cause}");
         }
-        else if (log.Trouble is null && before is not null)
+        else if (log.Trouble is null && earlierTrouble is not null)
         {
             Console.Error.WriteLine($"{log.Hsm} answers again");
         }

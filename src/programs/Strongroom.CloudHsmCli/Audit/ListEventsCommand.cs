@@ -27,35 +27,35 @@ internal static class ListEventsCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var count = call.Get(MaxItems);
-        var last = call.Get(Last);
+        var listsNewest = call.Get(Last);
         if (count < 1)
         {
             throw new CommandRefusedException("--max-items must be at least 1");
         }
 
-        if (call.Get(Json) && call.Get(CommonOptions.Output) == CommonOptions.Table)
+        var isTable = call.Get(CommonOptions.Output) == CommonOptions.Table;
+        if (call.Get(Json) && isTable)
         {
             throw new CommandRefusedException("Give either --json or --output table");
         }
 
         string? note = null;
-        var isTable = call.Get(CommonOptions.Output) == CommonOptions.Table;
         var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note = text);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         await using var reader = await logs.OpenReaderAsync();
-        var (page, next) = last
+        var (page, nextToken) = listsNewest
             ? (await reader.ReadNewestAsync(filter, _ => true, count, position.Of, call.Cancel), null)
             : await ReadPageAsync(reader.ReadAsync(filter, position.Of, call.Cancel), count, position);
-        var gaps = last ? reader.GapsAmong(page, count) : reader.Gaps;
+        var gaps = listsNewest ? reader.GapsAmong(page, count) : reader.Gaps;
         var answer = new JsonObject
         {
-            ["events"] = isTable ? await EventTable.RowsAsync(call, page) : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
+            ["events"] = isTable ? await EventTable.RowsAsync(call, page) : new JsonArray([.. page.Select(entry => JsonNode.Parse(JsonLines.ToText(entry)))]),
             ["returned_event_count"] = page.Count,
         };
-        if (next is not null)
+        if (nextToken is not null)
         {
-            answer["next_token"] = next;
+            answer["next_token"] = nextToken;
         }
 
         if (note is not null)

@@ -26,7 +26,7 @@ internal sealed class ListPosition
             var (hsm, number) = part.Split('=') switch
             {
                 [var only] when hsms.Count == 1 => (hsms[0], only),
-                [var one, var its] => (one, its),
+                [var id, var sequence] => (id, sequence),
                 _ => ("", ""),
             };
             if (!ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var next))
@@ -54,5 +54,5 @@ internal sealed class ListPosition
     public override string ToString() =>
         _next.Count == 1
             ? _next.Values.Single().ToString(CultureInfo.InvariantCulture)
-            : string.Join(',', _next.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Key}={one.Value}")));
+            : string.Join(',', _next.Select(next => string.Create(CultureInfo.InvariantCulture, $"{next.Key}={next.Value}")));
 }

@@ -61,21 +61,21 @@ internal static class VerifyLogCommand
             throw new CommandRefusedException($"{directory}: there is no such folder");
         }
 
-        var named = call.Get(Anchor) ?? [];
-        var anchors = named.Where(anchor => anchor != LiveAnchor).Select(Read).ToList();
-        var found = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
-        if (found.Count > 1 && anchors.Find(anchor => found.All(log => log.Hsm != anchor.Hsm)) is { } stray)
+        var anchorNames = call.Get(Anchor) ?? [];
+        var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).Select(Read).ToList();
+        var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
+        if (copies.Count > 1 && anchors.Find(anchor => copies.All(log => log.Hsm != anchor.Hsm)) is { } strayAnchor)
         {
-            throw new CommandRefusedException($"--anchor: the head belongs to {stray.Hsm}, whose log is not in {directory}");
+            throw new CommandRefusedException($"--anchor: the head belongs to {strayAnchor.Hsm}, whose log is not in {directory}");
         }
 
-        var answers = VerifyAll(found, anchors);
+        var answers = VerifyAll(copies, anchors);
         foreach (var gap in answers.Select(answer => answer[Uncovered]).OfType<JsonArray>().SelectMany(gaps => gaps))
         {
             await Console.Error.WriteLineAsync($"INCOMPLETE: {gap!["text"]}");
         }
 
-        return named.Contains(LiveAnchor) ? await CompareAsync(call, found, answers, anchors) : Join(answers);
+        return anchorNames.Contains(LiveAnchor) ? await CompareAsync(call, copies, answers, anchors) : Join(answers);
     }
 
     // Verifies all logs, even after one has failed, so that every change is reported.
@@ -107,9 +107,12 @@ internal static class VerifyLogCommand
         }
 
         answer["path"] = log.Directory;
-        return log.Hsm is not null && (string?)answer["hsm"] is { } hsm && hsm != log.Hsm
-            ? throw new CommandRefusedException($"NOT INTACT: the log of {hsm} is in the folder of {log.Hsm}")
-            : answer;
+        if (log.Hsm is not null && (string?)answer["hsm"] is { } hsm && hsm != log.Hsm)
+        {
+            throw new CommandRefusedException($"NOT INTACT: the log of {hsm} is in the folder of {log.Hsm}");
+        }
+
+        return answer;
     }
 
     private static JsonObject Join(List<JsonObject> answers)
@@ -132,13 +135,14 @@ internal static class VerifyLogCommand
 
     // The live log is always longer than the copy, because it also contains this login. The events that are missing in the copy are only
     // counted. If the live log is not longer, verification with its head as an anchor shows whether it is another log.
-    private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> found, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
+    private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> copies, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
     {
         await using var logs = await ClusterLogs.OpenAsync(call);
         foreach (var log in logs.Reachable.ToArray())
         {
             // If there is only one copy and one HSM, the verifier checks whether they belong together.
-            var index = found.Count == 1 && logs.All.Count == 1 ? 0 : answers.FindIndex(answer => (string?)answer["hsm"] == log.Hsm);
+            var isOnlyLog = copies.Count == 1 && logs.All.Count == 1;
+            var index = isOnlyLog ? 0 : answers.FindIndex(answer => (string?)answer["hsm"] == log.Hsm);
             if (index < 0)
             {
                 logs.Miss(log.Hsm, $"its log is not in {call.Need(Directory)}");
@@ -147,13 +151,16 @@ internal static class VerifyLogCommand
 
             try
             {
-                var live = AuditHead.FromJson((await log.Source.ListAsync(call.Cancel)).Head);
-                var last = answers[index]["last_event"]!.GetValue<ulong>();
-                answers[index] =
-                    live.Sequence > last && (string?)answers[index]["hsm"] == live.Hsm
-                        ? answers[index]
-                        : Verify(found[index], [.. anchors.Where(anchor => found.Count == 1 || anchor.Hsm == live.Hsm), live]);
-                answers[index]["behind_live"] = live.Sequence - Math.Min(last, live.Sequence);
+                var liveHead = AuditHead.FromJson((await log.Source.ListAsync(call.Cancel)).Head);
+                var lastCopied = answers[index]["last_event"]!.GetValue<ulong>();
+                var isBehindSameLog = liveHead.Sequence > lastCopied && (string?)answers[index]["hsm"] == liveHead.Hsm;
+                if (!isBehindSameLog)
+                {
+                    var ofThisHsm = anchors.Where(anchor => copies.Count == 1 || anchor.Hsm == liveHead.Hsm);
+                    answers[index] = Verify(copies[index], [.. ofThisHsm, liveHead]);
+                }
+
+                answers[index]["behind_live"] = liveHead.Sequence - Math.Min(lastCopied, liveHead.Sequence);
             }
             catch (HsmUnreachableException e) when (logs.All.Count > 1)
             {

@@ -1,6 +1,6 @@
-using System.Security.Cryptography;
 using System.Text;
 using Strongroom.CloudHsmCli.Logins;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
@@ -32,16 +32,10 @@ internal static class ActivateCommand
         var given = call.Get(Code) ?? call.Shell.Variable(CodeVariable);
         var code = given is null ? call.Prompt.Password("Enter the one-time activation code") : Encoding.UTF8.GetBytes(given);
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
-        try
-        {
-            await cluster.Client.ActivateAsync(code, password, call.Cancel);
-            await Console.Error.WriteLineAsync(HealthCommand.OnlyAdmin);
-            return JsonValue.Create("Cluster activation successful");
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(code);
-            CryptographicOperations.ZeroMemory(password);
-        }
+        using var clearedCode = new ClearedBytes(code);
+        using var clearedPassword = new ClearedBytes(password);
+        await cluster.Client.ActivateAsync(code, password, call.Cancel);
+        await Console.Error.WriteLineAsync(HealthCommand.OnlyAdmin);
+        return JsonValue.Create("Cluster activation successful");
     }
 }

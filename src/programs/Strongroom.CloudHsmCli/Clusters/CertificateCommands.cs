@@ -62,10 +62,10 @@ internal static class CertificateCommands
     private static async Task<JsonNode> RequestAsync(Call call)
     {
         var cluster = await LoggedInAsync(call);
-        if (call.Parsed.GetValue(NextKey))
+        if (call.Get(NextKey))
         {
             var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel);
-            if (!call.Parsed.GetValue(NoWait))
+            if (!call.Get(NoWait))
             {
                 await WaitForClientsAsync(call.Cancel);
             }

@@ -27,7 +27,8 @@ internal static class EveryHsm
         try
         {
             var hsms = await AskAsync(cluster, IdOf, Within, cancel);
-            if (!triesAgain || !hsms.Any(hsm => hsm.Cause is not null && (needed is null || hsm.Hsm == needed)))
+            var lacksNeededHsm = hsms.Any(hsm => hsm.Cause is not null && (needed is null || hsm.Hsm == needed));
+            if (!triesAgain || !lacksNeededHsm)
             {
                 return hsms;
             }
@@ -44,8 +45,9 @@ internal static class EveryHsm
     public static async Task<HsmAnswer<string>> ChooseAsync(ClusterLink cluster, string? name, CancellationToken cancel)
     {
         var hsms = await FindAsync(cluster, name, cancel);
-        return hsms.Where(hsm => name is null || hsm.Hsm == name).ToArray() is [var chosen]
-            ? chosen
+        var matching = hsms.Where(hsm => name is null || hsm.Hsm == name).ToArray();
+        return matching.Length == 1
+            ? matching[0]
             : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
     }
 
@@ -75,18 +77,17 @@ internal static class EveryHsm
             if ((await reply).Places is { Length: > 0 } listed)
             {
                 places = listed;
-                var known = configured.Select(hsm => hsm.TryResolve()).ToHashSet();
-                replies.AddRange(
-                    listed.Select(AddressOf).Where(hsm => !known.Contains(hsm.Resolve())).Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))
-                );
+                var asked = configured.Select(hsm => hsm.TryResolve()).ToHashSet();
+                var unasked = listed.Select(AddressOf).Where(hsm => !asked.Contains(hsm.Resolve()));
+                replies.AddRange(unasked.Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel)));
                 break;
             }
         }
 
-        var all = await Task.WhenAll(replies);
-        return all.Any(reply => reply.Value is not null)
-            ? [.. Merge(all, places).OrderBy(hsm => hsm.Name, StringComparer.Ordinal)]
-            : throw new CommandRefusedException(string.Join("; ", all.Select(reply => reply.Cause).Distinct()));
+        var answers = await Task.WhenAll(replies);
+        return answers.Any(reply => reply.Value is not null)
+            ? [.. Merge(answers, places).OrderBy(hsm => hsm.Name, StringComparer.Ordinal)]
+            : throw new CommandRefusedException(string.Join("; ", answers.Select(reply => reply.Cause).Distinct()));
     }
 
     // Returns one answer for each HSM. An HSM may have been asked at two addresses: the one in the configuration, and the one that the HSM
@@ -96,18 +97,15 @@ internal static class EveryHsm
     {
         foreach (var place in places)
         {
-            var at = AddressOf(place).Resolve();
-            var reply = replies.FirstOrDefault(reply => reply.Hsm == place.Hsm) ?? replies.First(reply => at.Equals(reply.Address.TryResolve()));
+            var endpoint = AddressOf(place).Resolve();
+            var reply = replies.FirstOrDefault(reply => reply.Hsm == place.Hsm) ?? replies.First(reply => endpoint.Equals(reply.Address.TryResolve()));
             yield return new HsmAnswer<T>(reply.Address, place.Hsm, place.Zone, reply.Value, reply.Cause);
         }
 
         // HSMs of the first release do not name the others. If the cluster has named its HSMs, then an address in the configuration that
         // does not answer does not belong to any of them.
-        foreach (
-            var reply in replies
-                .Where(reply => places.Length == 0 || (reply.Value is not null && places.All(place => place.Hsm != reply.Hsm)))
-                .DistinctBy(reply => reply.Hsm ?? reply.Address.ToString())
-        )
+        var unlisted = replies.Where(reply => places.Length == 0 || (reply.Value is not null && places.All(place => place.Hsm != reply.Hsm)));
+        foreach (var reply in unlisted.DistinctBy(reply => reply.Hsm ?? reply.Address.ToString()))
         {
             yield return new HsmAnswer<T>(reply.Address, reply.Hsm, null, reply.Value, reply.Cause);
         }

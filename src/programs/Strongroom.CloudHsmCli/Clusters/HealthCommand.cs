@@ -33,14 +33,16 @@ internal static class HealthCommand
         var cluster = call.Cluster();
         var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
-        var settings = answers.Select(answer => answer.Settings).FirstOrDefault(known => known.Length > 0)
-            ?? await SettingsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel);
-        var admins = await CountAdminsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel);
+        var answering = hsms.First(hsm => hsm.Value is not null).Address;
+        var settings = answers.Select(answer => answer.Settings).FirstOrDefault(sent => sent.Length > 0)
+            ?? await SettingsAsync(cluster, answering, call.Cancel);
+        var admins = await CountAdminsAsync(cluster, answering, call.Cancel);
         string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
+        var isDegraded = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true });
         return new JsonObject
         {
             ["cluster-id"] = answers[0].Health.Cluster,
-            ["status"] = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true }) ? "degraded" : StatusOf(warnings),
+            ["status"] = isDegraded ? "degraded" : StatusOf(warnings),
             ["hsms"] = new JsonArray([
                 .. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOf(Trouble(hsm, hsms.Count, settings)))),
             ]),
@@ -62,14 +64,14 @@ internal static class HealthCommand
     private static string StatusOf(IEnumerable<string> warnings) => warnings.Any() ? "warning" : "ok";
 
     // Recommendations are not faults, so they do not change the status.
-    private static IEnumerable<string> Recommendations(WireSetting[] settings, int hsms)
+    private static IEnumerable<string> Recommendations(WireSetting[] settings, int hsmCount)
     {
         if (Value(settings, WrapWithTrusted) == "off")
         {
             yield return $"An application can export the extractable keys that it owns. If no application needs that, run: cluster setting set --{WrapWithTrusted} on";
         }
 
-        if (hsms > 1 && Value(settings, RevocationWithin) is { } time and not DefaultRevocation)
+        if (hsmCount > 1 && Value(settings, RevocationWithin) is { } time and not DefaultRevocation)
         {
             yield return $"A deleted key, a changed password or a locked user may still work on some HSMs for {time}. In return, HSMs keep serving that long while the store is unavailable. To go back to the default, run: cluster setting set --{RevocationWithin} {DefaultRevocation}";
         }
@@ -93,7 +95,7 @@ internal static class HealthCommand
             .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 })
             .Select(answer =>
                 answer.EarlierGcm!.Value.Complete
-                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/security/advisories.md"
+                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/reference/advisories.md"
                     : $"{answer.Health.Hsm} is still looking in its audit log for keys that an earlier release used with CKM_AES_GCM. Ask again in some minutes"
             );
 
@@ -128,7 +130,7 @@ internal static class HealthCommand
         }
     }
 
-    private static IEnumerable<string> Trouble(HsmAnswer<HsmHealth> hsm, int hsms, WireSetting[] settings)
+    private static IEnumerable<string> Trouble(HsmAnswer<HsmHealth> hsm, int hsmCount, WireSetting[] settings)
     {
         if (hsm.Value is not { Health: var health } answer)
         {
@@ -140,14 +142,14 @@ internal static class HealthCommand
             ];
         }
 
-        var meanwhile =
-            hsms == 1
+        var consequence =
+            hsmCount == 1
                 ? "keys are used, but changes are refused until it is back"
                 : $"keys are used for {Value(settings, RevocationWithin) ?? DefaultRevocation} after it became unavailable, then everything is refused until it is back";
         return
         [
             .. health.State == (ulong)HsmState.Active ? [] : new[] { $"{health.Hsm}: the cluster is not activated" },
-            .. answer.IsStoreAway ? new[] { $"{health.Hsm} can't read the cluster's store: {meanwhile}. On its machine, `strongroom status` says why" } : [],
+            .. answer.IsStoreAway ? new[] { $"{health.Hsm} can't read the cluster's store: {consequence}. On its machine, `strongroom status` says why" } : [],
             .. answer.IsStoreAway
                 ? []
                 : answer.LostStoreMembers.Select(member =>
@@ -158,13 +160,10 @@ internal static class HealthCommand
             .. answer.FullDisks.Select(disk => $"{health.Hsm}: the disk of its {disk} is full; keys are used, but changes are refused until there is room"),
             .. health
                 .Certificates.Where(life => life.Warning > 0)
-                .Select(life =>
-                    Ends(
-                        $"{(hsms == 1 || life.Name.StartsWith(OfHardware, StringComparison.Ordinal) ? $"{health.Hsm}: " : "")}the {life.Name} certificate",
-                        DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter)
-                    )
-                ),
+                .Select(life => Ends($"{OwnerOf(life.Name)}the {life.Name} certificate", DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter))),
         ];
+
+        string OwnerOf(string name) => hsmCount == 1 || name.StartsWith(OfHardware, StringComparison.Ordinal) ? $"{health.Hsm}: " : "";
     }
 
     // Checks the CA that this client uses to verify the cluster, and the certificate that this client presents to the cluster.
@@ -186,8 +185,8 @@ internal static class HealthCommand
     private static string Ends(string what, DateTimeOffset when)
     {
         var left = when - DateTimeOffset.UtcNow;
-        var soon = WarningDays.FirstOrDefault(days => left < TimeSpan.FromDays(days));
-        return left < TimeSpan.Zero ? $"{what} has ended on {Day(when)}" : $"{what} ends within {soon} days, on {Day(when)}";
+        var withinDays = WarningDays.FirstOrDefault(days => left < TimeSpan.FromDays(days));
+        return left < TimeSpan.Zero ? $"{what} has ended on {Day(when)}" : $"{what} ends within {withinDays} days, on {Day(when)}";
     }
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

@@ -3,7 +3,6 @@ using Strongroom.CloudHsmCli.Configuration;
 namespace Strongroom.CloudHsmCli.Clusters;
 
 /// <summary>The answer of one HSM of the cluster.</summary>
-/// <param name="Address">The address at which the HSM was asked.</param>
 /// <param name="Hsm">The HSM's id. Null if neither this HSM nor another one has reported it.</param>
 /// <param name="Zone">The HSM's availability zone. Null if no HSM has reported it.</param>
 /// <param name="Value">The answer. Null if the HSM did not answer.</param>

@@ -5,7 +5,6 @@ namespace Strongroom.CloudHsmCli.Clusters;
 
 /// <summary>The health of one HSM, as the HSM reports it.</summary>
 /// <param name="Health">The state, position and certificates.</param>
-/// <param name="FullDisks">The names of the HSM's disks that are full.</param>
 /// <param name="IsStoreAway">Whether the HSM can't read the cluster's store.</param>
 /// <param name="Unerased">HSMs that were removed from the cluster without a proof that they were erased.</param>
 /// <param name="Settings">The settings that can be read without a login.</param>
@@ -28,7 +27,6 @@ internal sealed record HsmHealth(
 {
     private const string ClusterCertificate = "cluster";
 
-    /// <summary>The root of trust that unseals the HSM.</summary>
     public string? RootOfTrust { get; private init; }
 
     /// <summary>The time at which the certificate that the HSM presents to clients expires.</summary>

@@ -32,7 +32,7 @@ internal static class HsmInfoCommand
 
     private static JsonObject Describe(HsmAnswer<Description> hsm, ulong? behind)
     {
-        var json = hsm.Value is { } known ? Describe(known.Info, known.Token) : [];
+        var json = hsm.Value is { } description ? Describe(description.Info, description.Token) : [];
         if (hsm.Value?.Fips is { } fips)
         {
             json["fips-module"] = new JsonObject
@@ -46,14 +46,15 @@ internal static class HsmInfoCommand
         json["hsm-id"] = hsm.Hsm;
         json["address"] = hsm.Address.ToString();
         json["zone"] = hsm.Zone;
-        json["state"] = hsm.Value is { } answer ? ((HsmState)answer.Info.State).ToString().ToLowerInvariant() : "unreachable";
-        if (hsm.Value is { } there)
+        if (hsm.Value is { } answer)
         {
+            json["state"] = ((HsmState)answer.Info.State).ToString().ToLowerInvariant();
             json["commits-behind"] = behind;
-            json["certificate-ends"] = there.Health.CertificateEnds is { } ends ? HsmHealth.Text(ends) : null;
+            json["certificate-ends"] = answer.Health.CertificateEnds is { } ends ? HsmHealth.Text(ends) : null;
         }
         else
         {
+            json["state"] = "unreachable";
             json["cause"] = hsm.Cause;
         }
 

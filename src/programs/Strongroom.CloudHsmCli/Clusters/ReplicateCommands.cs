@@ -42,10 +42,10 @@ internal static class ReplicateCommands
         var filter = KeyFilter.Parse(call.Need(Filter));
         var source = await call.LoggedInAsync();
         var key = await filter.FindOneAsync(await source.SessionAsync(call.Cancel), call.Cancel);
-        return await CopyAsync(call, source, new SendReplicaRequest(key, 0, ""), async (there, handle) =>
+        return await CopyAsync(call, source, new SendReplicaRequest(key, 0, ""), async (destination, handle) =>
             new JsonObject
             {
-                ["key"] = await KeyView.ReadAsync(await there.SessionAsync(call.Cancel), handle, call.Cancel),
+                ["key"] = await KeyView.ReadAsync(await destination.SessionAsync(call.Cancel), handle, call.Cancel),
                 ["message"] = "Successfully replicated key",
             }
         );
@@ -70,19 +70,19 @@ internal static class ReplicateCommands
         }
 
         var path = call.Need(Destination);
-        var other = new CommandShell(call.Prompt, call.Shell.Output, name =>
+        var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, name =>
             name == CliConfiguration.Variable ? path : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name)
         );
-        await using (other)
+        await using (destinationShell)
         {
-            var there = await other.LoggedInAsync(null, call.Cancel);
+            var destination = await destinationShell.LoggedInAsync(null, call.Cancel);
             await ApprovalFile.ShowAsync(call, Approval);
             var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
-            var taken = await ExplainAsync(
+            var received = await ExplainAsync(
                 "destination",
-                there.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
+                destination.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
             );
-            return await answer(there, taken.Key);
+            return await answer(destination, received.Key);
         }
     }
 

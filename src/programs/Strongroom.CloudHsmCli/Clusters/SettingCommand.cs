@@ -100,12 +100,7 @@ internal static class SettingCommand
             (_, info, _) => Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : ""),
             cancel
         );
-        if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } obstacle)
-        {
-            throw new CommandRefusedException(
-                $"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. Every HSM must run with a FIPS provider: docs/security/fips.md"
-            );
-        }
+        RefuseObstacle(hsms, "Every HSM must run with a FIPS provider: docs/security/fips.md");
     }
 
     // An HSM stops at a setting that it does not know. Some HSMs that read record format 10 don't know this one.
@@ -116,9 +111,15 @@ internal static class SettingCommand
             async (hsm, _, within) => (await hsm.ListSettingsAsync(within)).Any(setting => setting.Name == name) ? "" : $"does not know {name}",
             cancel
         );
+        RefuseObstacle(hsms, "Upgrade and start every HSM.");
+    }
+
+    // Each answer is an HSM's obstacle, or empty if it has none.
+    private static void RefuseObstacle(IEnumerable<HsmAnswer<string>> hsms, string remedy)
+    {
         if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } obstacle)
         {
-            throw new CommandRefusedException($"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. Upgrade and start every HSM.");
+            throw new CommandRefusedException($"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. {remedy}");
         }
     }
 

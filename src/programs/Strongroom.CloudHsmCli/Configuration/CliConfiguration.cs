@@ -48,12 +48,13 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         {
             var document = SavedJson.ReadNode(path);
             var clusters = document?["clusters"]?.AsArray() ?? throw new JsonException("it has no \"clusters\"");
-            return clusters.Count is > 0 and <= MaxClusters
-                ? new CliConfiguration(path, [.. clusters.Select(entry => ReadFollowed(path, entry ?? throw new JsonException("a cluster is null")))])
-                {
-                    Log = LogSettings.Of(document!),
-                }
-                : throw new JsonException($"it has {clusters.Count} clusters; 1 to {MaxClusters} are possible");
+            if (clusters.Count is 0 or > MaxClusters)
+            {
+                throw new JsonException($"it has {clusters.Count} clusters; 1 to {MaxClusters} are possible");
+            }
+
+            var configured = clusters.Select(entry => ReadFollowed(path, entry ?? throw new JsonException("a cluster is null")));
+            return new CliConfiguration(path, [.. configured]) { Log = LogSettings.Of(document!) };
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or InvalidDataException)
         {
@@ -66,11 +67,10 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
     {
         if (id is null)
         {
+            var names = Clusters.Select(cluster => cluster.ClusterId ?? $"({cluster.Hsms[0].Host}, without cluster_id)");
             return Clusters.Count == 1
                 ? Clusters[0]
-                : throw new CommandRefusedException(
-                    $"Several clusters are configured; choose one by --cluster-id: {string.Join(", ", Clusters.Select(cluster => cluster.ClusterId ?? $"({cluster.Hsms[0].Host}, without cluster_id)"))}"
-                );
+                : throw new CommandRefusedException($"Several clusters are configured; choose one by --cluster-id: {string.Join(", ", names)}");
         }
 
         // If the file does not contain the cluster's id, use the given id. The client then refuses an HSM of any other cluster.
@@ -99,29 +99,32 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
 
     private static ClusterConfiguration Read(JsonNode entry)
     {
-        var ours = entry["hsms"] is not null;
-        var cluster = ours ? entry : entry["cluster"] ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
-        var hsms = (ours ? cluster["hsms"] : cluster["servers"])?.AsArray() ?? throw new JsonException("a cluster has no \"servers\"");
-        HostAndPort[] addresses =
+        var isLibraryFormat = entry["hsms"] is not null;
+        var cluster = isLibraryFormat ? entry : entry["cluster"] ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
+        var hsms = (isLibraryFormat ? cluster["hsms"] : cluster["servers"])?.AsArray() ?? throw new JsonException("a cluster has no \"servers\"");
+        var addresses = ReadAddresses(hsms, isLibraryFormat);
+        if (addresses.Length is 0 or > MaxHsms)
+        {
+            throw new JsonException($"a cluster has {addresses.Length} HSMs; 1 to {MaxHsms} are allowed");
+        }
+
+        var clusterId = (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null;
+        var caFile = Text(cluster, isLibraryFormat ? "ca_file" : "hsm_ca_file");
+        return new ClusterConfiguration(clusterId, caFile, (string?)cluster[ConfiguredKeys.Present], addresses)
+        {
+            NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
+            Client = MtlsFiles.Of(cluster),
+            Zone = (string?)cluster["zone"],
+            TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
+        };
+    }
+
+    /// <summary>Returns the addresses of the enabled HSMs.</summary>
+    internal static HostAndPort[] ReadAddresses(JsonArray hsms, bool isLibraryFormat) =>
         [
             .. hsms.Where(hsm => (bool?)hsm?["enable"] ?? true)
-                .Select(hsm => ReadAddress(hsm ?? throw new JsonException("an HSM is null"), ours ? "address" : "hostname")),
+                .Select(hsm => ReadAddress(hsm ?? throw new JsonException("an HSM is null"), isLibraryFormat ? "address" : "hostname")),
         ];
-        return addresses.Length is > 0 and <= MaxHsms
-            ? new ClusterConfiguration(
-                (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null,
-                Text(cluster, ours ? "ca_file" : "hsm_ca_file"),
-                (string?)cluster[ConfiguredKeys.Present],
-                addresses
-            )
-            {
-                NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
-                Client = MtlsFiles.Of(cluster),
-                Zone = (string?)cluster["zone"],
-                TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
-            }
-            : throw new JsonException($"a cluster has {addresses.Length} HSMs; 1 to {MaxHsms} are allowed");
-    }
 
     private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
         new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.DefaultPort);

@@ -23,9 +23,8 @@ internal static class ClusterDirectory
     public static async Task<HostAndPort[]> AddressesAsync(string clusterId, string? region, string? endpoint, CancellationToken cancel)
     {
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1";
-        endpoint ??= string.Equals(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true", StringComparison.OrdinalIgnoreCase)
-            ? null
-            : Variable("AWS_ENDPOINT_URL_CLOUDHSM_V2") ?? Variable("AWS_ENDPOINT_URL");
+        var ignoresVariables = string.Equals(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true", StringComparison.OrdinalIgnoreCase);
+        endpoint ??= ignoresVariables ? null : Variable("AWS_ENDPOINT_URL_CLOUDHSM_V2") ?? Variable("AWS_ENDPOINT_URL");
         if (!Uri.TryCreate(endpoint ?? $"https://cloudhsmv2.{region}.amazonaws.com", UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
             throw new CommandRefusedException(
@@ -75,7 +74,7 @@ internal static class ClusterDirectory
 
     private static HostAndPort[] Read(string clusterId, JsonNode? answer)
     {
-        var cluster = answer?["Clusters"]?.AsArray().FirstOrDefault(one => (string?)one?["ClusterId"] == clusterId)
+        var cluster = answer?["Clusters"]?.AsArray().FirstOrDefault(entry => (string?)entry?["ClusterId"] == clusterId)
             ?? throw new CommandRefusedException($"The CloudHSM API knows no cluster {clusterId}");
         HostAndPort[] addresses =
         [

@@ -17,7 +17,7 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     public bool IsNew => isNew;
 
     /// <summary>The clusters. Each is the JSON object that contains cluster_id.</summary>
-    public IReadOnlyList<JsonObject> Clusters => [.. Entries.OfType<JsonObject>().Select(Inner)];
+    public IReadOnlyList<JsonObject> Clusters => [.. Entries.OfType<JsonObject>().Select(ClusterIn)];
 
     private JsonArray Entries => (JsonArray)document["clusters"]!;
 
@@ -65,8 +65,7 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
         return cluster;
     }
 
-    /// <summary>Removes one of <see cref="Clusters"/>.</summary>
-    public void Remove(JsonObject cluster) => Entries.Remove(Entries.OfType<JsonObject>().First(entry => Inner(entry) == cluster));
+    public void Remove(JsonObject cluster) => Entries.Remove(Entries.OfType<JsonObject>().First(entry => ClusterIn(entry) == cluster));
 
     /// <summary>
     /// Changes settings of the log. If the file has none, the defaults are added. The file that DIR/env names has log settings in its own
@@ -75,21 +74,21 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     /// <param name="changes">The settings to change, with their new values.</param>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {
-        var own = document["log"] as JsonObject;
-        if (own is not null && changes.Count == 0)
+        var libraryLog = document["log"] as JsonObject;
+        if (libraryLog is not null && changes.Count == 0)
         {
             return;
         }
 
         if (document["logging"] is not JsonObject logging)
         {
-            var ownType = own?["file"] is null ? "term" : "file";
+            var libraryLogType = libraryLog?["file"] is null ? "term" : "file";
             logging = new JsonObject
             {
-                ["log_type"] = own is null ? component.DefaultLogType : ownType,
-                ["log_file"] = (string?)own?["file"] ?? component.DefaultLog,
-                ["log_level"] = (string?)own?["level"] ?? "info",
-                ["log_interval"] = own is null ? "daily" : "never",
+                ["log_type"] = libraryLog is null ? component.DefaultLogType : libraryLogType,
+                ["log_file"] = (string?)libraryLog?["file"] ?? component.DefaultLog,
+                ["log_level"] = (string?)libraryLog?["level"] ?? "info",
+                ["log_interval"] = libraryLog is null ? "daily" : "never",
             };
             document["logging"] = logging;
         }
@@ -110,5 +109,5 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
         return Task.CompletedTask;
     }
 
-    private static JsonObject Inner(JsonObject entry) => entry["cluster"] as JsonObject ?? entry;
+    private static JsonObject ClusterIn(JsonObject entry) => entry["cluster"] as JsonObject ?? entry;
 }

@@ -67,7 +67,7 @@ internal static class ConfigureOptions
 
     /// <summary>Returns the --enable and --disable options of a component.</summary>
     public static IReadOnlyList<ConfigureSwitch> Switches(Component component) =>
-        [.. ConfigureSwitch.All.Where(one => one.OnlyFor is null || one.OnlyFor.Contains(component))];
+        [.. ConfigureSwitch.All.Where(pair => pair.OnlyFor is null || pair.OnlyFor.Contains(component))];
 
     /// <summary>Returns all options that describe a cluster.</summary>
     public static IEnumerable<Option> OfCluster(Component component) =>
@@ -82,17 +82,16 @@ internal static class ConfigureOptions
             ClientKey,
             RetryMode,
             .. component == Component.Pkcs11 ? [KeyTypes] : Array.Empty<Option>(),
-            .. Switches(component).SelectMany(one => one.Options),
+            .. Switches(component).SelectMany(pair => pair.Options),
         ];
 
-    /// <summary>The options that describe the component's log.</summary>
     public static IEnumerable<Option> OfLog => [LogFile, LogLevel, LogType, LogRotation];
 
     /// <summary>Returns the log settings that the options change, with their names in the file.</summary>
     public static IReadOnlyDictionary<string, string> LogChanges(ParseResult parsed) =>
-        new[] { ("log_type", LogType), ("log_file", LogFile), ("log_level", LogLevel), ("log_interval", LogRotation) }
-            .Where(setting => parsed.GetValue(setting.Item2) is not null)
-            .ToDictionary(setting => setting.Item1, setting => parsed.GetValue(setting.Item2)!);
+        new (string Name, Option<string?> Option)[] { ("log_type", LogType), ("log_file", LogFile), ("log_level", LogLevel), ("log_interval", LogRotation) }
+            .Where(setting => parsed.GetValue(setting.Option) is not null)
+            .ToDictionary(setting => setting.Name, setting => parsed.GetValue(setting.Option)!);
 
     private static Option<string?> Text(string name, string description, string helpName) => new(name) { Description = description, HelpName = helpName };
 

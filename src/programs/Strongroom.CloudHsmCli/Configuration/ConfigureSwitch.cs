@@ -12,7 +12,6 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <param name="Name">The name without "enable" and "disable".</param>
 /// <param name="Setting">The name of the setting in the file, under "options".</param>
 /// <param name="Enabled">The value of the setting when it is enabled.</param>
-/// <param name="Description">The text for --help.</param>
 /// <param name="OnlyFor">The only components that have these options, or null if all have them.</param>
 internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled, string Description, Component[]? OnlyFor = null)
 {

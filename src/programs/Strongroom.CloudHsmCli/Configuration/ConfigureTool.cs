@@ -10,23 +10,18 @@ internal static class ConfigureTool
     public static async Task<int> RunAsync(Component component, string[] args)
     {
         Option[] options = [.. ConfigureOptions.OfCluster(component), .. ConfigureOptions.OfLog, ConfigureOptions.File];
-        var root = With(
-            new RootCommand($"Write the configuration of {component.Name}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt")
-            {
-                HelpName = OperatingSystem.IsWindows() ? component.Tool : null,
-            },
-            options
-        );
+        var root = new RootCommand($"Write the configuration of {component.Name}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt")
+        {
+            HelpName = OperatingSystem.IsWindows() ? component.Tool : null,
+        };
+        Array.ForEach(options, root.Add);
         root.SetAction((parsed, cancel) => SetAsync(component, parsed, cancel));
-        var add = With(
-            new Command("add-cluster", $"Add a cluster. Example: {component.Tool} add-cluster --cluster-id cluster-1234567abcd -a 10.0.0.9"),
-            [.. ConfigureOptions.OfCluster(component), ConfigureOptions.File]
-        );
+        var add = new Command("add-cluster", $"Add a cluster. Example: {component.Tool} add-cluster --cluster-id cluster-1234567abcd -a 10.0.0.9");
+        Array.ForEach<Option>([.. ConfigureOptions.OfCluster(component), ConfigureOptions.File], add.Add);
         add.SetAction((parsed, cancel) => AddAsync(component, parsed, cancel));
-        var remove = With(
-            new Command("remove-cluster", $"Remove a cluster. Example: {component.Tool} remove-cluster --cluster-id cluster-1234567abcd"),
-            [ConfigureOptions.ClusterId, ConfigureOptions.File]
-        );
+        var remove = new Command("remove-cluster", $"Remove a cluster. Example: {component.Tool} remove-cluster --cluster-id cluster-1234567abcd");
+        remove.Add(ConfigureOptions.ClusterId);
+        remove.Add(ConfigureOptions.File);
         remove.SetAction((parsed, cancel) => RemoveAsync(component, parsed, cancel));
         root.Add(add);
         root.Add(remove);
@@ -35,40 +30,25 @@ internal static class ConfigureTool
         {
             return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
         }
-        catch (Exception e)
-            when (e
-                    is CommandRefusedException
-                        or HsmUnreachableException
-                        or HsmNotTrustedException
-                        or IOException
-                        or UnauthorizedAccessException
-                        or PlatformNotSupportedException
-            )
+        catch (Exception e) when (IsExpected(e))
         {
             await Console.Error.WriteLineAsync($"{component.Tool}: {e.Message}");
             return 1;
         }
     }
 
-    private static Command With(Command command, IEnumerable<Option> options)
-    {
-        foreach (var option in options)
-        {
-            command.Add(option);
-        }
-
-        return command;
-    }
+    private static bool IsExpected(Exception failure) =>
+        failure is CommandRefusedException or HsmUnreachableException or HsmNotTrustedException
+        || failure is IOException or UnauthorizedAccessException or PlatformNotSupportedException or System.Text.Json.JsonException;
 
     // If the file contains one cluster, the given cluster replaces it. If the file contains several clusters, the given cluster must be one
     // of them.
     private static async Task<int> SetAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
         var (path, file) = Open(component, parsed);
-        if (
-            parsed.GetValue(ConfigureOptions.ClusterId) is null
-            && (parsed.GetValue(ConfigureOptions.Region) ?? parsed.GetValue(ConfigureOptions.Endpoint)) is not null
-        )
+        var clusterId = parsed.GetValue(ConfigureOptions.ClusterId);
+        var namesApi = (parsed.GetValue(ConfigureOptions.Region) ?? parsed.GetValue(ConfigureOptions.Endpoint)) is not null;
+        if (clusterId is null && namesApi)
         {
             throw new CommandRefusedException(
                 $"{ConfigureOptions.Region.Name} and {ConfigureOptions.Endpoint.Name} say where to ask for a cluster's addresses: name the cluster with {ConfigureOptions.ClusterId.Name} ID"
@@ -80,8 +60,7 @@ internal static class ConfigureTool
             return await ChangeSettingsAsync(component, parsed, path, file, cancel);
         }
 
-        var wanted = parsed.GetValue(ConfigureOptions.ClusterId);
-        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(wanted) ?? file.Find(null), cancel);
+        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(null), cancel);
         var cluster = file.Find(found.Id);
         if (cluster is null && file.Clusters.Count > 1)
         {
@@ -110,9 +89,13 @@ internal static class ConfigureTool
     private static async Task<int> AddAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
         var (path, file) = Open(component, parsed);
-        var found = ConfiguredCluster.IsAddressed(parsed)
-            ? await ConfiguredCluster.FindAsync(parsed, parsed.GetValue(ConfigureOptions.ClusterId) is { } wanted ? file.Find(wanted) : null, cancel)
-            : throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
+        if (!ConfiguredCluster.IsAddressed(parsed))
+        {
+            throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
+        }
+
+        var existing = parsed.GetValue(ConfigureOptions.ClusterId) is { } wanted ? file.Find(wanted) : null;
+        var found = await ConfiguredCluster.FindAsync(parsed, existing, cancel);
         found.WriteTo(file.Find(found.Id) ?? file.Add(found.Id), component, parsed);
         file.ChangeLog(component, new Dictionary<string, string>());
         return await SaveAsync(path, file, found, cancel);

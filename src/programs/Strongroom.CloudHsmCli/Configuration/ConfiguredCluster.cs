@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using Strongroom.Files;
@@ -15,30 +16,33 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } || parsed.GetValue(ConfigureOptions.ClusterId) is not null;
 
     /// <summary>Asks the HSMs that the options describe.</summary>
-    /// <param name="present">The existing configuration of the cluster, or null. Its CA and client certificate are used if the options do
+    /// <param name="configured">The existing configuration of the cluster, or null. Its CA and client certificate are used if the options do
     /// not contain others.</param>
     /// <exception cref="CommandRefusedException">The HSM belongs to another cluster than the one in the options.</exception>
-    public static async Task<ConfiguredCluster> FindAsync(ParseResult parsed, JsonObject? present, CancellationToken cancel)
+    public static async Task<ConfiguredCluster> FindAsync(ParseResult parsed, JsonObject? configured, CancellationToken cancel)
     {
-        var wanted = parsed.GetValue(ConfigureOptions.ClusterId);
+        var clusterId = parsed.GetValue(ConfigureOptions.ClusterId);
         var addresses = parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } given
             ? [.. given.Select(ParseAddress)]
-            : await ClusterDirectory.AddressesAsync(wanted!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
+            : await ClusterDirectory.AddressesAsync(clusterId!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
         var caFile = Path.GetFullPath(
-            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? DefaultPaths.CustomerCa
+            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)configured?["hsm_ca_file"] ?? (string?)configured?["ca_file"] ?? DefaultPaths.CustomerCa
         );
         var trust = new ClusterConfiguration(null, caFile, null, addresses).Trust();
-        var client = ClientCertificate(parsed, present);
+        var client = ClientCertificate(parsed, configured);
         var probe = await ProbeAsync(addresses, trust, client, cancel);
-        return wanted is null || wanted == probe.ClusterId
-            ? new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, [.. addresses, .. await FindOthersAsync(addresses, trust, client, cancel)])
-            : throw new CommandRefusedException($"The HSM serves {probe.ClusterId}, not {wanted}");
+        if (clusterId is not null && clusterId != probe.ClusterId)
+        {
+            throw new CommandRefusedException($"The HSM serves {probe.ClusterId}, not {clusterId}");
+        }
+
+        var others = await FindOthersAsync(addresses, trust, client, cancel);
+        return new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, [.. addresses, .. others]);
     }
 
     /// <summary>Whether a configured cluster without an id can be this cluster. It can't if another key is pinned.</summary>
     public bool CanBe(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accept(KeySha256);
 
-    /// <summary>Writes the cluster into its JSON object in the file.</summary>
     public void WriteTo(JsonObject cluster, Component component, ParseResult parsed)
     {
         var keys = ConfiguredKeys.Of(cluster);
@@ -54,12 +58,12 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
 
         // There are two formats. In the file that DIR/env names, the cluster's object is an element of the array itself. In CloudHSM's
         // format, the element contains the cluster's object.
-        string[] others;
         if (cluster.Parent is JsonArray)
         {
             cluster["ca_file"] = CaFile;
             cluster["hsms"] = new JsonArray([.. Hsms.Select(address => new JsonObject { ["address"] = address.Host, ["port"] = address.Port })]);
-            others = ["hsm_ca_file", "servers"];
+            cluster.Remove("hsm_ca_file");
+            cluster.Remove("servers");
         }
         else
         {
@@ -72,10 +76,9 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
                     ["enable"] = true,
                 }),
             ]);
-            others = ["ca_file", "hsms"];
+            cluster.Remove("ca_file");
+            cluster.Remove("hsms");
         }
-
-        Array.ForEach(others, other => cluster.Remove(other));
 
         ChangeSettings(cluster, component, parsed);
     }
@@ -89,24 +92,12 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         if (parsed.GetValue(ConfigureOptions.CaFile) is { } given)
         {
             var caFile = Path.GetFullPath(given);
-            var isOurs = cluster["hsms"] is not null;
-            HostAndPort[] hsms =
-            [
-                .. ((isOurs ? cluster["hsms"] : cluster["servers"]) as JsonArray ?? []).Select(hsm => new HostAndPort(
-                    (string)hsm![isOurs ? "address" : "hostname"]!,
-                    (int?)hsm["port"] ?? HostAndPort.DefaultPort
-                )),
-            ];
-            _ = await ProbeAsync(
-                hsms,
-                new ClusterConfiguration(null, caFile, (string?)cluster[ConfiguredKeys.Present], hsms)
-                {
-                    NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
-                }.Trust(),
-                ClientCertificate(parsed, cluster),
-                cancel
-            );
-            cluster[isOurs ? "ca_file" : "hsm_ca_file"] = caFile;
+            var isLibraryFormat = cluster["hsms"] is not null;
+            var hsms = CliConfiguration.ReadAddresses(cluster[isLibraryFormat ? "hsms" : "servers"] as JsonArray ?? [], isLibraryFormat);
+            var keys = ConfiguredKeys.Of(cluster);
+            var configuration = new ClusterConfiguration(null, caFile, keys.PresentKey, hsms) { NextKeySha256 = keys.NextKey };
+            await ProbeAsync(hsms, configuration.Trust(), ClientCertificate(parsed, cluster), cancel);
+            cluster[isLibraryFormat ? "ca_file" : "hsm_ca_file"] = caFile;
         }
 
         ChangeSettings(cluster, component, parsed);
@@ -114,25 +105,15 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
 
     private static void ChangeSettings(JsonObject cluster, Component component, ParseResult parsed)
     {
-        if (parsed.GetValue(ConfigureOptions.ClientCertificate) is not null != parsed.GetValue(ConfigureOptions.ClientKey) is not null)
+        var hasCertificate = parsed.GetValue(ConfigureOptions.ClientCertificate) is not null;
+        var hasKey = parsed.GetValue(ConfigureOptions.ClientKey) is not null;
+        if (hasCertificate != hasKey)
         {
             throw new CommandRefusedException($"{ConfigureOptions.ClientCertificate.Name} and {ConfigureOptions.ClientKey.Name} go together");
         }
 
-        foreach (
-            var (setting, other, option) in new[]
-            {
-                ("client_cert_path", "client_cert_hsm_tls_path", ConfigureOptions.ClientCertificate),
-                ("client_key_path", "client_key_hsm_tls_path", ConfigureOptions.ClientKey),
-            }
-        )
-        {
-            if (parsed.GetValue(option) is { } path)
-            {
-                cluster[setting] = File.Exists(path) ? Path.GetFullPath(path) : throw new CommandRefusedException($"{option.Name}: there is no file {path}");
-                cluster.Remove(other);
-            }
-        }
+        SetFile(ConfigureOptions.ClientCertificate, "client_cert_path", otherName: "client_cert_hsm_tls_path");
+        SetFile(ConfigureOptions.ClientKey, "client_key_path", otherName: "client_key_hsm_tls_path");
 
         if (parsed.GetValue(ConfigureOptions.NextKey) is { } next)
         {
@@ -145,9 +126,9 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             cluster["options"] = options;
         }
 
-        foreach (var one in ConfigureOptions.Switches(component))
+        foreach (var pair in ConfigureOptions.Switches(component))
         {
-            one.Apply(parsed, options);
+            pair.Apply(parsed, options);
         }
 
         if (parsed.GetValue(ConfigureOptions.RetryMode) is { } mode)
@@ -161,6 +142,15 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             if (!types.Contains("ALL"))
             {
                 cluster["key_types"] = new JsonArray([.. types.Select(type => (JsonNode)type)]);
+            }
+        }
+
+        void SetFile(Option<string?> option, string setting, string otherName)
+        {
+            if (parsed.GetValue(option) is { } path)
+            {
+                cluster[setting] = File.Exists(path) ? Path.GetFullPath(path) : throw new CommandRefusedException($"{option.Name}: there is no file {path}");
+                cluster.Remove(otherName);
             }
         }
     }
@@ -184,7 +174,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         CancellationToken cancel
     )
     {
-        HsmUnreachableException? last = null;
+        HsmUnreachableException? lastFailure = null;
         foreach (var address in HostAndPort.ResolveAny(addresses))
         {
             try
@@ -193,11 +183,11 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             }
             catch (HsmUnreachableException e)
             {
-                last = e;
+                lastFailure = e;
             }
         }
 
-        throw last ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
+        throw lastFailure ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
     }
 
     // A program learns the other HSMs only after it has reached one. So the file names them all, and programs start while the given ones are down.
@@ -243,11 +233,11 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         }
 
         var colon = text.LastIndexOf(':');
-        return
-            colon > 0
-            && ushort.TryParse(text.AsSpan(colon + 1), System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var port)
-            && port > 0
-            ? new HostAndPort(text[..colon], port)
-            : new HostAndPort(text, HostAndPort.DefaultPort);
+        if (colon > 0 && ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0)
+        {
+            return new HostAndPort(text[..colon], port);
+        }
+
+        return new HostAndPort(text, HostAndPort.DefaultPort);
     }
 }

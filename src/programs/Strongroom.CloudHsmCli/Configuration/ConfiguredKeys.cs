@@ -43,10 +43,12 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
             );
         }
 
-        cluster[Next] =
-            key.Length == HexDigits && key.All(char.IsAsciiHexDigit)
-                ? key.ToLowerInvariant()
-                : throw new CommandRefusedException($"{ConfigureOptions.NextKey.Name}: {key} is not {HexDigits} hexadecimal digits");
+        if (key.Length != HexDigits || !key.All(char.IsAsciiHexDigit))
+        {
+            throw new CommandRefusedException($"{ConfigureOptions.NextKey.Name}: {key} is not {HexDigits} hexadecimal digits");
+        }
+
+        cluster[Next] = key.ToLowerInvariant();
     }
 
     public override string ToString() => NextKey is null ? $"{PresentKey}" : $"{PresentKey} or {NextKey}";

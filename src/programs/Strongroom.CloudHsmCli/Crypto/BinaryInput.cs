@@ -19,18 +19,13 @@ internal sealed class BinaryInput(string name, string what)
             _ => throw new CommandRefusedException($"Give either {_text.Name} or {_path.Name}"),
         };
 
-    /// <summary>Returns the bytes, at most 1 MiB.</summary>
+    /// <summary>Returns the bytes, at most 1 MiB. The file can be a pipe.</summary>
     public byte[] Read(Call call)
     {
         using var stream = Open(call);
-        if (stream.Length > MaxFile)
-        {
-            throw new CommandRefusedException($"{_path.Name}: the file is larger than {MaxFile} bytes");
-        }
-
-        var bytes = new byte[stream.Length];
-        stream.ReadExactly(bytes);
-        return bytes;
+        var bytes = new byte[MaxFile + 1];
+        var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        return length <= MaxFile ? bytes[..length] : throw new CommandRefusedException($"{_path.Name}: the file is larger than {MaxFile} bytes");
     }
 
     private byte[] Decode(string text)

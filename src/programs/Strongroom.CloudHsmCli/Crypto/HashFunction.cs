@@ -4,7 +4,6 @@ using Strongroom.Pkcs11;
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>A hash of the SHA family (FIPS 180-4), with its name in CloudHSM.</summary>
-/// <param name="Name">The name, sha1 to sha512.</param>
 /// <param name="Mechanism">The CKM_ number.</param>
 /// <param name="Mgf">The CKG_MGF1_ number of the mask generation function with this hash.</param>
 /// <param name="Size">The length of a digest in bytes.</param>
@@ -29,10 +28,8 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
 
     public static Option<string> MgfOption { get; } = CommonOptions.OneOf("--mgf", "mask generation function", "MGF", [.. All.Select(hash => hash.MgfName)]);
 
-    /// <summary>The name of the mask generation function with this hash.</summary>
     public string MgfName => $"mgf1-{Name}";
 
-    /// <summary>Returns the hash of a mask generation function.</summary>
     public static HashFunction OfMgf(string name) => All.First(hash => hash.MgfName == name);
 
     public static HashFunction Named(string name) => All.First(hash => hash.Name == name);
@@ -50,7 +47,8 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
         const ulong use = (ulong)Use.Digest;
         await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, use, Mechanisms.Plain(Mechanism), 0), cancel);
         var buffer = new byte[Chunk];
-        for (int read; (read = await data.ReadAsync(buffer, cancel)) > 0; )
+        int read;
+        while ((read = await data.ReadAsync(buffer, cancel)) > 0)
         {
             await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, use, buffer.AsMemory(0, read), null), cancel);
         }

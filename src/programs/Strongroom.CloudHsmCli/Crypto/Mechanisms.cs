@@ -7,7 +7,6 @@ internal static class Mechanisms
 {
     private const ulong TemporaryKeyBits = 256;
 
-    /// <summary>Returns a mechanism without a parameter.</summary>
     public static WireMechanism Plain(ulong number) => new(number, (ulong)Shape.None);
 
     /// <summary>Returns RSASSA-PSS, which signs a digest.</summary>

@@ -3,7 +3,6 @@ using Strongroom.Pkcs11;
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>A signature algorithm of `crypto sign` and `crypto verify`.</summary>
-/// <param name="Description">The text for --help.</param>
 /// <param name="Options">The options in addition to key and data.</param>
 /// <param name="Plan">Reads the options.</param>
 internal sealed record SignatureAlgorithm(string Name, string Description, Option[] Options, Func<Call, SignaturePlan> Plan)

@@ -114,8 +114,9 @@ internal static class ImportKeyCommands
             answer["public_key"] = await KeyView.ReadAsync(session, publicKey, call.Cancel);
         }
 
-        string[] ofKey = [.. key.Notes, .. await importer.DescribeOthersAsync(stored.Key)];
-        if ((stored.IsNew ? ofKey : ["the HSM already had this key with this label", .. ofKey]) is [_, ..] notes)
+        string[] existed = stored.IsNew ? [] : ["the HSM already had this key with this label"];
+        string[] notes = [.. existed, .. key.Notes, .. await importer.DescribeOthersAsync(stored.Key)];
+        if (notes is not [])
         {
             answer["notes"] = new JsonArray([.. notes.Select(note => JsonValue.Create(note))]);
         }

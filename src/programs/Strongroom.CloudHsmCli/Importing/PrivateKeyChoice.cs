@@ -14,14 +14,17 @@ internal static class PrivateKeyChoice
         contents.Read(path, file);
 
         // A part that can't be read may be the key that the user means.
-        var failure = skipped.Find(entry => entry.Kind is not ("certificate" or "entry")) is { } unread
-            ? ReasonOf(unread)
-            : contents.Keys.DistinctBy(key => Convert.ToHexString(key.PublicKey)).ToArray() switch
-            {
-                [] => "it contains no private key. `strongroom migrate files` imports certificates",
-                [var only] => only.Obstacle,
-                var several => $"it contains {several.Length} private keys. Save each in its own file, or import all with `strongroom migrate files`",
-            };
+        if (skipped.Find(entry => entry.Kind is not ("certificate" or "entry")) is { } unread)
+        {
+            throw new KeyFileException($"{path}: {ReasonOf(unread)}");
+        }
+
+        var failure = contents.Keys.DistinctBy(key => Convert.ToHexString(key.PublicKey)).ToArray() switch
+        {
+            [] => "it contains no private key. `strongroom migrate files` imports certificates",
+            [var only] => only.Obstacle,
+            var several => $"it contains {several.Length} private keys. Save each in its own file, or import all with `strongroom migrate files`",
+        };
         var others = skipped
             .Select(entry => $"{entry.Kind} {entry.Name}: {ReasonOf(entry)}")
             .Concat(contents.Certificates.Select(certificate => $"the certificate {certificate.Subject}"));

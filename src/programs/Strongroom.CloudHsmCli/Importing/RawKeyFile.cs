@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Security.Cryptography;
 using System.Text.Unicode;
 using Strongroom.Files;
 
@@ -25,34 +24,29 @@ internal static class RawKeyFile
     public static string[] Check(string path, ReadOnlySpan<byte> file, string kind, bool keepsText = false)
     {
         var saved = SavedText.ToUtf8(file);
-        try
-        {
-            // A generic secret can have any bytes and any length.
-            if (Lengths.TryGetValue(kind, out var lengths))
-            {
-                if (!keepsText)
-                {
-                    RefuseEncodedKey(path, file.Length, saved, lengths);
-                }
+        using var clearedOnExit = new ClearedBytes(saved);
 
-                RequireLength(path, file.Length, kind, lengths);
+        // A generic secret can have any bytes and any length.
+        if (Lengths.TryGetValue(kind, out var lengths))
+        {
+            if (!keepsText)
+            {
+                RefuseEncodedKey(path, file.Length, saved, lengths);
             }
 
-            if (!IsText(file.TrimEnd((byte)0), saved.AsSpan().TrimEnd((byte)0)))
-            {
-                return [];
-            }
+            RequireLength(path, file.Length, kind, lengths);
+        }
 
-            var lineEnd = saved is [.., (byte)'\n' or (byte)'\r'] ? ", including its line end" : "";
-            return
-            [
-                $"{path} is text, and was not decoded: the key is all its {file.Length} bytes{lineEnd}. If the text encodes the key, delete this key and import the decoded bytes",
-            ];
-        }
-        finally
+        if (!IsText(file.TrimEnd((byte)0), saved.AsSpan().TrimEnd((byte)0)))
         {
-            CryptographicOperations.ZeroMemory(saved);
+            return [];
         }
+
+        var lineEnd = saved is [.., (byte)'\n' or (byte)'\r'] ? ", including its line end" : "";
+        return
+        [
+            $"{path} is text, and was not decoded: the key is all its {file.Length} bytes{lineEnd}. If the text encodes the key, delete this key and import the decoded bytes",
+        ];
     }
 
     // A random key practically never consists only of these characters.

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.Files;
 using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
 
@@ -19,7 +20,6 @@ internal static class SecureImport
     private const int AesKeySize = 32;
     private static readonly byte[] SharedInfo = "strongroom key import v1"u8.ToArray();
 
-    /// <summary>Imports a key.</summary>
     /// <param name="cancel">Cancels the import. The key may then exist.</param>
     /// <returns>The handle of the new key.</returns>
     public static async Task<ulong> RunAsync(HsmSession session, ClearKey key, WireAttribute[] template, CancellationToken cancel)
@@ -33,9 +33,9 @@ internal static class SecureImport
         var temporary = new List<ulong> { pair.PublicHandle, pair.PrivateHandle };
         try
         {
-            var read = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel);
-            var (mine, wrapped) = Wrap(AttributeValue.WithoutOctetString((read[0].Value ?? default).Span), key.Bytes);
-            var agreed = await session.DeriveKeyAsync(Mechanisms.EcdhX963Sha256(mine, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
+            var attributes = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel);
+            var (ownPoint, wrapped) = Wrap(AttributeValue.WithoutOctetString((attributes[0].Value ?? default).Span), key.Bytes);
+            var agreed = await session.DeriveKeyAsync(Mechanisms.EcdhX963Sha256(ownPoint, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
             temporary.Add(agreed);
             return await session.UnwrapKeyAsync(Mechanisms.Plain(Ckm.AesKeyWrapKwp), agreed, wrapped, template, cancel);
         }
@@ -62,8 +62,8 @@ internal static class SecureImport
     private static (byte[] Point, byte[] Wrapped) Wrap(ReadOnlySpan<byte> hsmPoint, ReadOnlySpan<byte> key)
     {
         var half = (hsmPoint.Length - 1) / 2;
-        using var mine = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        using var theirs = ECDiffieHellman.Create(
+        using var ownKey = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        using var hsmKey = ECDiffieHellman.Create(
             new ECParameters
             {
                 Curve = ECCurve.NamedCurves.nistP256,
@@ -72,17 +72,11 @@ internal static class SecureImport
         );
 
         // The key derivation function of X9.63 with one block: the SHA-256 of the shared secret, a counter of 1, and the shared info.
-        var agreed = mine.DeriveKeyFromHash(theirs.PublicKey, HashAlgorithmName.SHA256, null, [0, 0, 0, 1, .. SharedInfo]);
-        try
-        {
-            using var aes = Aes.Create();
-            aes.SetKey(agreed);
-            var point = mine.ExportParameters(includePrivateParameters: false).Q;
-            return ([4, .. point.X!, .. point.Y!], aes.EncryptKeyWrapPadded(key));
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(agreed);
-        }
+        var agreed = ownKey.DeriveKeyFromHash(hsmKey.PublicKey, HashAlgorithmName.SHA256, null, [0, 0, 0, 1, .. SharedInfo]);
+        using var clearedOnExit = new ClearedBytes(agreed);
+        using var aes = Aes.Create();
+        aes.SetKey(agreed);
+        var point = ownKey.ExportParameters(includePrivateParameters: false).Q;
+        return ([4, .. point.X!, .. point.Y!], aes.EncryptKeyWrapPadded(key));
     }
 }

@@ -6,7 +6,7 @@ namespace Strongroom.CloudHsmCli.Interactive;
 /// </summary>
 internal sealed class EditedLine(History history)
 {
-    private int _recalled = history.Count;
+    private int _historyIndex = history.Count;
     private string _draft = "";
 
     public string Text { get; private set; } = "";
@@ -44,10 +44,10 @@ internal sealed class EditedLine(History history)
                 Cursor = Text.Length;
                 return true;
             case ConsoleKey.UpArrow:
-                Recall(_recalled - 1);
+                Recall(_historyIndex - 1);
                 return true;
             case ConsoleKey.DownArrow:
-                Recall(_recalled + 1);
+                Recall(_historyIndex + 1);
                 return true;
             case ConsoleKey.U when control:
                 Replace(Text[Cursor..], 0);
@@ -64,7 +64,6 @@ internal sealed class EditedLine(History history)
         }
     }
 
-    /// <summary>Inserts text at the cursor.</summary>
     public bool Insert(string text)
     {
         Replace(Text.Insert(Cursor, text), Cursor + text.Length);
@@ -84,12 +83,12 @@ internal sealed class EditedLine(History history)
             return;
         }
 
-        if (_recalled == history.Count)
+        if (_historyIndex == history.Count)
         {
             _draft = Text;
         }
 
-        _recalled = index;
+        _historyIndex = index;
         var text = index == history.Count ? _draft : history[index];
         Replace(text, text.Length);
     }

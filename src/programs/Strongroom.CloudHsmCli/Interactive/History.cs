@@ -15,11 +15,8 @@ internal sealed class History
 
     public void Add(string line)
     {
-        if (
-            string.IsNullOrWhiteSpace(line)
-            || SecretOptions.Any(option => line.Contains(option, StringComparison.Ordinal))
-            || (_lines.Count > 0 && _lines[^1] == line)
-        )
+        var hasSecret = SecretOptions.Any(option => line.Contains(option, StringComparison.Ordinal));
+        if (string.IsNullOrWhiteSpace(line) || hasSecret || _lines.LastOrDefault() == line)
         {
             return;
         }

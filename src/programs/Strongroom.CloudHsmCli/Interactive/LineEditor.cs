@@ -59,9 +59,9 @@ internal sealed class LineEditor(History history, Func<string, IReadOnlyList<str
             return;
         }
 
-        var common = choices.Aggregate(static (a, b) => a[..a.AsSpan().CommonPrefixLength(b)]);
-        line.Insert(common[typed.Length..] + (choices.Length == 1 ? " " : ""));
-        if (choices.Length > 1 && common.Length == typed.Length)
+        var commonPrefix = choices.Aggregate(static (a, b) => a[..a.AsSpan().CommonPrefixLength(b)]);
+        line.Insert(commonPrefix[typed.Length..] + (choices.Length == 1 ? " " : ""));
+        if (choices.Length > 1 && commonPrefix.Length == typed.Length)
         {
             Console.Out.WriteLine();
             Console.Out.WriteLine(string.Join("  ", choices));

@@ -31,31 +31,33 @@ internal static class WordSplitter
         var quote = '\0';
         for (var i = 0; i < line.Length; i++)
         {
-            var c = line[i];
-            if (c == '\\' && !OperatingSystem.IsWindows() && quote != '\'' && i + 1 < line.Length && (quote == '\0' || line[i + 1] is '"' or '\\'))
+            var letter = line[i];
+            var isBackslash = letter == '\\' && !OperatingSystem.IsWindows() && i + 1 < line.Length;
+            var escapesNext = isBackslash && (quote == '\0' || (quote == '"' && line[i + 1] is '"' or '\\'));
+            if (escapesNext)
             {
                 word.Append(line[++i]);
                 inWord = true;
             }
             else if (quote != '\0')
             {
-                if (c == quote)
+                if (letter == quote)
                 {
                     quote = '\0';
                 }
                 else
                 {
-                    word.Append(c);
+                    word.Append(letter);
                 }
             }
-            else if (c is '"' or '\'')
+            else if (letter is '"' or '\'')
             {
-                quote = c;
+                quote = letter;
                 inWord = true;
             }
-            else if (!char.IsWhiteSpace(c))
+            else if (!char.IsWhiteSpace(letter))
             {
-                word.Append(c);
+                word.Append(letter);
                 inWord = true;
             }
             else if (inWord)

@@ -22,7 +22,8 @@ internal static class ConditionTokens
         }
 
         var tokens = new List<string>();
-        for (var i = 0; i < text.Length; )
+        var i = 0;
+        while (i < text.Length)
         {
             if (char.IsWhiteSpace(text[i]))
             {
@@ -30,11 +31,12 @@ internal static class ConditionTokens
             }
             else if (text[i] is '\'' or '"')
             {
-                tokens.Add(Quote(text, ref i));
+                tokens.Add(ReadQuoted(text, ref i));
             }
             else if (Signs.Contains(text[i], StringComparison.Ordinal))
             {
-                var length = (text[i] is '=' or '!' or '<' or '>') && i + 1 < text.Length && text[i + 1] == '=' ? 2 : 1;
+                var isTwoSigns = (text[i] is '=' or '!' or '<' or '>') && text.AsSpan(i + 1).StartsWith('=');
+                var length = isTwoSigns ? 2 : 1;
                 tokens.Add(text.Substring(i, length));
                 i += length;
             }
@@ -54,7 +56,7 @@ internal static class ConditionTokens
     }
 
     // Two quotation marks within a quoted value mean one quotation mark.
-    private static string Quote(string text, ref int at)
+    private static string ReadQuoted(string text, ref int at)
     {
         var mark = text[at++];
         var value = new StringBuilder().Append(Quoted);

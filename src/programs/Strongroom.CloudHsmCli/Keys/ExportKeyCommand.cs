@@ -46,23 +46,23 @@ internal static class ExportKeyCommand
         var filter = KeyFilter.Parse(call.Need(Filter));
         var wrappingTerms = call.Get(Wrapping) is { Length: > 0 } terms ? terms : null;
         var recipient = call.Get(Recipient);
-        if (wrappingTerms is null == recipient is null)
+        if ((wrappingTerms is null) == (recipient is null))
         {
             throw new CommandRefusedException($"Give either {Recipient.Name} or {Wrapping.Name}");
         }
 
-        var components = recipient is null ? null : SecretFile.ReadPublicKey(recipient, [Ckk.Rsa]);
+        var recipientKey = recipient is null ? null : SecretFile.ReadPublicKey(recipient, [Ckk.Rsa]);
         var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
-        var wrapping = components is null
+        var wrappingKey = recipientKey is null
             ? await KeyFilter.Parse(wrappingTerms!).FindOneAsync(session, call.Cancel)
-            : await session.CreateObjectAsync(Temporary(components), call.Cancel);
+            : await session.CreateObjectAsync(SessionKeyTemplate(recipientKey), call.Cancel);
         try
         {
-            var (name, mechanism) = await ChooseAsync(session, wrapping, HashFunction.Named(call.Need(Hash)), call.Cancel);
+            var (name, mechanism) = await ChooseAsync(session, wrappingKey, HashFunction.Named(call.Need(Hash)), call.Cancel);
             await ApprovalFile.ShowAsync(call, WrappingApproval);
             await ApprovalFile.ShowAsync(call);
-            var reply = await session.WrapKeyAsync(mechanism, wrapping, key, call.Cancel);
+            var reply = await session.WrapKeyAsync(mechanism, wrappingKey, key, call.Cancel);
             DurableFile.WriteOutput(call.Need(Path), reply.Wrapped.Span); // The user may delete the key next, so the file must be safely on disk.
             return new JsonObject
             {
@@ -74,9 +74,9 @@ internal static class ExportKeyCommand
         }
         finally
         {
-            if (components is not null)
+            if (recipientKey is not null)
             {
-                await session.DestroyObjectAsync(wrapping, CancellationToken.None);
+                await session.DestroyObjectAsync(wrappingKey, CancellationToken.None);
             }
         }
     }
@@ -88,8 +88,8 @@ internal static class ExportKeyCommand
         CancellationToken cancel
     )
     {
-        var read = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
-        return AttributeValue.ReadNumber((read[0].Value ?? default).Span) switch
+        var attributes = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
+        return AttributeValue.ReadNumber((attributes[0].Value ?? default).Span) switch
         {
             Ckk.Rsa => ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf)),
             Ckk.Aes => ("aes-zero-pad", Mechanisms.Plain(Ckm.AesKeyWrapKwp)),
@@ -97,6 +97,6 @@ internal static class ExportKeyCommand
         };
     }
 
-    private static WireAttribute[] Temporary(WireAttribute[] components) =>
+    private static WireAttribute[] SessionKeyTemplate(WireAttribute[] components) =>
         new AttributeList().Set(Cka.Class, KeyClass.Public.Number).Set(Cka.Token, false).Set(Cka.Wrap, true).Set(components).ToArray();
 }

@@ -88,21 +88,23 @@ internal static class GenerateFileCommand
     private static async Task<string> UriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
         var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel);
-        ReadOnlyMemory<byte> Value(int index) => results[index].Value ?? default;
         CheckPrivate(key, results);
-        if (Value(1).IsEmpty && Value(2).IsEmpty)
+        var label = results[1].Value ?? default;
+        var id = results[2].Value ?? default;
+        var publicKeyInfo = results[3].Value ?? default;
+        if (label.IsEmpty && id.IsEmpty)
         {
             throw new CommandRefusedException($"The key {KeyReference.Text(key)} has neither label nor id, so a reference can't name it");
         }
 
         // The label and id may not be unique, because other users can share keys with any label and id.
-        WireAttribute[] named =
+        WireAttribute[] namesTemplate =
         [
             AttributeValue.Number(Cka.Class, KeyClass.Private.Number),
-            .. Value(1).IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Label, Value(1).ToArray()) },
-            .. Value(2).IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Id, Value(2).ToArray()) },
+            .. label.IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Label, label.ToArray()) },
+            .. id.IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Id, id.ToArray()) },
         ];
-        if (await session.FindAsync(named, cancel) is { Count: > 1 } several)
+        if (await session.FindAsync(namesTemplate, cancel) is { Count: > 1 } several)
         {
             throw new CommandRefusedException(
                 $"{several.Count} private keys have this label and id, and programs would take any of them for the key that the reference names. Give the key an id of its own: key set-attribute --filter key-reference={KeyReference.Text(key)} --name id --value 0x…"
@@ -114,12 +116,12 @@ internal static class GenerateFileCommand
         [
             $"token={Escape(System.Text.Encoding.UTF8.GetBytes(token.Label.TrimEnd()))}",
             $"serial={Escape(System.Text.Encoding.UTF8.GetBytes(token.Serial.TrimEnd()))}",
-            .. Value(2).IsEmpty ? [] : new[] { $"id={Escape(Value(2).Span, all: true)}" },
-            .. Value(1).IsEmpty ? [] : new[] { $"object={Escape(Value(1).Span)}" },
+            .. id.IsEmpty ? [] : new[] { $"id={Escape(id.Span, all: true)}" },
+            .. label.IsEmpty ? [] : new[] { $"object={Escape(label.Span)}" },
             "type=private",
         ];
         var uri = "pkcs11:" + string.Join(';', parts);
-        var reference = Value(3).IsEmpty ? "" : KeyReferencePem.Write(key, Value(3).Span);
+        var reference = publicKeyInfo.IsEmpty ? "" : KeyReferencePem.Write(key, publicKeyInfo.Span);
         return $"{uri}\n{PemEncoding.WriteString("PKCS#11 PROVIDER URI", Encoded(uri))}\n{reference}";
     }
 
@@ -140,11 +142,10 @@ internal static class GenerateFileCommand
     private static string Escape(ReadOnlySpan<byte> bytes, bool all = false)
     {
         var text = new System.Text.StringBuilder();
-        foreach (var b in bytes)
+        foreach (var value in bytes)
         {
-            text.Append(
-                !all && (char.IsAsciiLetterOrDigit((char)b) || b is (byte)'-' or (byte)'.' or (byte)'_' or (byte)'~') ? ((char)b).ToString() : $"%{b:X2}"
-            );
+            var isUnreserved = char.IsAsciiLetterOrDigit((char)value) || (char)value is '-' or '.' or '_' or '~';
+            text.Append(isUnreserved && !all ? ((char)value).ToString() : $"%{value:X2}");
         }
 
         return text.ToString();

@@ -81,7 +81,8 @@ internal static class GeneratePairCommand
     // CKA_PUBLIC_EXPONENT is a big-endian integer without leading zeros.
     private static byte[] ParseExponent(string text)
     {
-        if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var exponent) || exponent < MinExponent || exponent % 2 == 0)
+        var isNumber = ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var exponent);
+        if (!isNumber || exponent < MinExponent || exponent % 2 == 0)
         {
             throw new CommandRefusedException($"--public-exponent must be an odd number of at least {MinExponent}, not {text}");
         }

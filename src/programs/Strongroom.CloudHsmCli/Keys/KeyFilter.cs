@@ -28,17 +28,17 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         }
 
         var query = new QueryBuilder();
-        var seen = new HashSet<string>();
+        var givenNames = new HashSet<string>();
         foreach (var term in terms)
         {
             var (attribute, value) = AttributeList.Split(AttributeTerm(term));
-            if (!seen.Add(attribute.Name))
+            if (!givenNames.Add(attribute.Name))
             {
                 throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
             }
 
             query.Equal(attribute, value);
-            if (seen.Count > 1)
+            if (givenNames.Count > 1)
             {
                 query.And();
             }
@@ -58,10 +58,15 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         CancellationToken cancel
     )
     {
-        var found = await (
-            handle is { } reference ? FindReferenceAsync(session, reference, skip, count, types, cancel) : SearchAsync(session, skip, count, types, cancel)
-        );
-        return await session.IsLoggedInAsync(cancel) ? found : throw new CommandRefusedException("Your login has ended. Run logout, and log in again.");
+        var found = handle is { } reference
+            ? await FindReferenceAsync(session, reference, skip, count, types, cancel)
+            : await SearchAsync(session, skip, count, types, cancel);
+        if (!await session.IsLoggedInAsync(cancel))
+        {
+            throw new CommandRefusedException("Your login has ended. Run logout, and log in again.");
+        }
+
+        return found;
     }
 
     /// <summary>Returns the only key that matches.</summary>
@@ -82,12 +87,12 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         CancellationToken cancel
     )
     {
-        var page = await session.SearchAsync(query, 0, (ulong)skip, Page(count), count: true, types, cancel);
+        var page = await session.SearchAsync(query, 0, (ulong)skip, PageSize(count), count: true, types, cancel);
         var total = (long)page.Total;
         var keys = page.Keys.ToList();
         while (page.More && keys.Count < count && page.Keys.Length > 0)
         {
-            page = await session.SearchAsync(query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
+            page = await session.SearchAsync(query, keys[^1].Handle, 0, PageSize(count - keys.Count), count: false, types, cancel);
             keys.AddRange(page.Keys);
         }
 
@@ -109,7 +114,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         return (found.Length, [.. found.Skip(skip).Take(count)]);
     }
 
-    private static ulong Page(int count) => (ulong)Math.Min(count, ClusterLimits.MaxSearchPage);
+    private static ulong PageSize(int count) => (ulong)Math.Min(count, ClusterLimits.MaxSearchPage);
 
     private static string AttributeTerm(string term) =>
         term.StartsWith(AttributePrefix, StringComparison.Ordinal)

@@ -31,18 +31,18 @@ internal static class KeyLength
 
         if (read(Cka.EcParams) is { Length: > 0 } curve)
         {
-            var point = AttributeValue.WithoutOctetString(read(Cka.EcPoint).Span).Length;
-            if (point == 0)
+            var pointLength = AttributeValue.WithoutOctetString(read(Cka.EcPoint).Span).Length;
+            if (pointLength == 0)
             {
                 return null;
             }
 
             if (!isPrivate)
             {
-                return point;
+                return pointLength;
             }
 
-            return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Span, point);
+            return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Span, pointLength);
         }
 
         if (read(Cka.ParameterSet) is { Length: > 0 } set && MlDsa.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes))

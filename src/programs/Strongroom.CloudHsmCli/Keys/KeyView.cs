@@ -18,8 +18,8 @@ internal static class KeyView
     /// <summary>Returns all details of a key.</summary>
     public static async Task<JsonObject> ReadAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
-        var attributes = session.GetAttributesAsync(handle, Types, cancel);
-        return await WholeAsync(session, new WireFoundKey(handle, await attributes), cancel);
+        var attributes = await session.GetAttributesAsync(handle, Types, cancel);
+        return await WholeAsync(session, new WireFoundKey(handle, attributes), cancel);
     }
 
     /// <summary>Returns all details of keys whose <see cref="Types"/> have already been read.</summary>

@@ -38,12 +38,12 @@ internal static class ListKeysCommand
         }
 
         var session = await call.SessionAsync();
-        var isWhole = call.Get(Verbose);
-        var (total, keys) = await filter.FindAsync(session, start, count, isWhole ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
+        var showsDetails = call.Get(Verbose);
+        var (total, keys) = await filter.FindAsync(session, start, count, showsDetails ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
 
         // An older HSM hides most attributes from admins. They must not be printed as false.
-        isWhole &= keys.All(key => key.Attributes.Any(result => result is { Type: Cka.Local, Value: not null }));
-        var shown = isWhole ? await KeyView.WholeAsync(session, keys, call.Cancel) : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
+        showsDetails &= keys.All(key => key.Attributes.Any(result => result is { Type: Cka.Local, Value: not null }));
+        var shown = showsDetails ? await KeyView.WholeAsync(session, keys, call.Cancel) : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
         var answer = new JsonObject
         {
             ["matched_keys"] = new JsonArray([.. shown]),

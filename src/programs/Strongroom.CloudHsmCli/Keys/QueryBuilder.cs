@@ -20,7 +20,9 @@ internal sealed class QueryBuilder
         }
 
         // KeyView also prints flags that a key does not have. A search for the printed value must find these keys too.
-        return attribute.Form == AttributeForm.Flag && choices[0] is [not 0] == KeyView.OfAbsent(attribute) ? Present(attribute).Not().Or() : this;
+        var isTrue = choices[0] is [not 0];
+        var matchesAbsent = attribute.Form == AttributeForm.Flag && isTrue == KeyView.OfAbsent(attribute);
+        return matchesAbsent ? Present(attribute).Not().Or() : this;
     }
 
     /// <summary>Matches keys whose attribute matches a pattern with * and ?.</summary>

@@ -104,12 +104,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
                 break;
             case "like":
                 _next++;
-                _query.Like(
-                    attribute.Form == AttributeForm.Text
-                        ? attribute
-                        : throw new CommandRefusedException($"{attribute.Name} is not text. Only label can be compared with like"),
-                    Value()
-                );
+                _query.Like(Textual(attribute), Value());
                 break;
             case "in":
                 _next++;
@@ -137,6 +132,11 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
         attribute.Form is AttributeForm.Number or AttributeForm.Date
             ? attribute
             : throw new CommandRefusedException($"{attribute.Name} has no order. Only numbers and dates can be compared with < and >");
+
+    private static KeyAttribute Textual(KeyAttribute attribute) =>
+        attribute.Form == AttributeForm.Text
+            ? attribute
+            : throw new CommandRefusedException($"{attribute.Name} is not text. Only label can be compared with like");
 
     private string? Peek() => _next < tokens.Count ? tokens[_next] : null;
 

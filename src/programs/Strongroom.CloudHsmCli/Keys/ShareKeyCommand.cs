@@ -12,15 +12,14 @@ internal static class ShareKeyCommand
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.OneOf("--role", "the user's role", "ROLE", CommonOptions.CryptoUserRole);
 
+    private static Option[] Options => [Filter, Username, Role, ApprovalFile.Option];
+
     public static Command Share(CommandShell shell) =>
         shell.Define(
             "share",
             "Let another crypto user use a key",
             call => RunAsync(call, "shared", (client, key, user) => client.ShareKeyAsync(key, user, call.Cancel)),
-            Filter,
-            Username,
-            Role,
-            ApprovalFile.Option
+            Options
         );
 
     public static Command Unshare(CommandShell shell) =>
@@ -28,10 +27,7 @@ internal static class ShareKeyCommand
             "unshare",
             "Stop sharing a key with a crypto user",
             call => RunAsync(call, "unshared", (client, key, user) => client.UnshareKeyAsync(key, user, call.Cancel)),
-            Filter,
-            Username,
-            Role,
-            ApprovalFile.Option
+            Options
         );
 
     private static async Task<JsonNode> RunAsync(Call call, string done, Func<HsmClient, ulong, string, Task> change)

@@ -5,7 +5,6 @@ using Strongroom.Pkcs11;
 namespace Strongroom.CloudHsmCli.Keys;
 
 /// <summary>A method to wrap keys. Each is a subcommand of `key wrap` and of `key unwrap`.</summary>
-/// <param name="Description">The text for --help.</param>
 /// <param name="Options">The additional options of both subcommands.</param>
 /// <param name="Mechanism">Returns the mechanism for wrapping and unwrapping.</param>
 /// <param name="IvIsApart">Whether the IV has its own field in the answer. The HSM returns it before the wrapped key.</param>
@@ -43,7 +42,6 @@ internal sealed record WrapMethod(
         ),
     ];
 
-    /// <summary>The options of `key unwrap`.</summary>
     public Option[] UnwrapOptions => IvIsApart ? [.. Options, Iv] : Options;
 
     /// <summary>Returns the bytes that the HSM must unwrap.</summary>

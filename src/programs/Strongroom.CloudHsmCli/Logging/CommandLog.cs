@@ -26,12 +26,8 @@ internal static class CommandLog
             return;
         }
 
-        var options =
-            settings.Level >= LogLevel.Debug
-                ? string.Concat(
-                    command.CommandResult.Children.OfType<OptionResult>().Where(option => !option.Implicit).Select(option => " " + option.Option.Name)
-                )
-                : "";
+        var given = command.CommandResult.Children.OfType<OptionResult>().Where(option => !option.Implicit);
+        var options = settings.Level >= LogLevel.Debug ? string.Concat(given.Select(option => " " + option.Option.Name)) : "";
         var time = settings.Level >= LogLevel.Trace ? string.Create(CultureInfo.InvariantCulture, $" ({took.TotalMilliseconds:0} ms)") : "";
         var now = DateTime.UtcNow;
         var line = string.Create(

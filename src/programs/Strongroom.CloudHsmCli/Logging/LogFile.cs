@@ -17,10 +17,10 @@ internal static class LogFile
     {
         if (interval != LogInterval.Never && new FileInfo(path) is { Exists: true, Length: > 0 } file)
         {
-            var old = Beginning(interval, file.LastWriteTimeUtc);
-            if (old != Beginning(interval, now))
+            var oldPeriod = Beginning(interval, file.LastWriteTimeUtc);
+            if (oldPeriod != Beginning(interval, now))
             {
-                Rename(path, $"{path}.{old.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
+                Rename(path, $"{path}.{oldPeriod.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
             }
         }
 

@@ -5,15 +5,17 @@ namespace Strongroom.CloudHsmCli.Logging;
 internal sealed record LogSettings(string? File, LogLevel Level, LogInterval Interval)
 {
     /// <summary>Reads the settings. Returns null if the file has none. Then nothing is logged.</summary>
-    public static LogSettings? Of(JsonNode document) =>
-        document["logging"] is not JsonObject logging
-            ? null
-            : new LogSettings(
-                (string?)logging["log_type"] == "term" ? null : (string?)logging["log_file"],
-                Choice((string?)logging["log_level"], LogLevel.Info),
-                Choice((string?)logging["log_interval"], LogInterval.Never)
-            );
+    public static LogSettings? Of(JsonNode document)
+    {
+        if (document["logging"] is not JsonObject logging)
+        {
+            return null;
+        }
 
-    private static T Choice<T>(string? name, T usual)
-        where T : struct, Enum => Enum.TryParse(name, ignoreCase: true, out T value) ? value : usual;
+        var file = (string?)logging["log_type"] == "term" ? null : (string?)logging["log_file"];
+        return new LogSettings(file, Choice((string?)logging["log_level"], LogLevel.Info), Choice((string?)logging["log_interval"], LogInterval.Never));
+    }
+
+    private static T Choice<T>(string? name, T defaultValue)
+        where T : struct, Enum => Enum.TryParse(name, ignoreCase: true, out T value) ? value : defaultValue;
 }

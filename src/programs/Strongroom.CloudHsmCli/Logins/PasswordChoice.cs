@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
@@ -15,25 +14,19 @@ internal static class PasswordChoice
     public static byte[] New(Prompt prompt, string? given)
     {
         var password = given is null ? prompt.NewPassword() : Encoding.UTF8.GetBytes(given);
-        try
+        using var clearedOnExit = new ClearedBytes(password);
+        if (TypedText.HasLostLetters(password))
         {
-            if (TypedText.HasLostLetters(password))
-            {
-                throw new CommandRefusedException(
-                    "The password is not UTF-8, so some of its letters can't be read. Set the terminal or the file to UTF-8 and try again"
-                );
-            }
-
-            if (password.Length > 0 && PublicText.Describe(password) is { } text)
-            {
-                throw new CommandRefusedException($"The new password is {text}. Choose a secret one");
-            }
-
-            return TypedText.Normalize(password);
+            throw new CommandRefusedException(
+                "The password is not UTF-8, so some of its letters can't be read. Set the terminal or the file to UTF-8 and try again"
+            );
         }
-        finally
+
+        if (password.Length > 0 && PublicText.Describe(password) is { } text)
         {
-            CryptographicOperations.ZeroMemory(password);
+            throw new CommandRefusedException($"The new password is {text}. Choose a secret one");
         }
+
+        return TypedText.Normalize(password);
     }
 }

@@ -26,11 +26,8 @@ internal static class GenerateTokenCommand
         var name = call.Need(ServiceName);
         var path = call.Need(Token);
         var cluster = await call.LoggedInAsync();
-        await QuorumTokenFile.WriteAsync(
-            path,
-            name == Service.Registration ? await RegistrationAsync(call, cluster) : await TokenAsync(call, cluster, Service.Named(name)),
-            call.Cancel
-        );
+        var content = name == Service.Registration ? await RegistrationAsync(call, cluster) : await TokenAsync(call, cluster, Service.Named(name));
+        await QuorumTokenFile.WriteAsync(path, content, call.Cancel);
         return new JsonObject { ["path"] = path };
     }
 
@@ -45,11 +42,9 @@ internal static class GenerateTokenCommand
         ulong? key = null;
         if (service.IsOfKeys)
         {
-            var filter = KeyFilter.Parse(
-                call.Get(Filter) is { Length: > 0 } terms
-                    ? terms
-                    : throw new CommandRefusedException($"The service {service.Name} applies to one key. Name the key with --filter")
-            );
+            var filter = call.Get(Filter) is { Length: > 0 } terms
+                ? KeyFilter.Parse(terms)
+                : throw new CommandRefusedException($"The service {service.Name} applies to one key. Name the key with --filter");
             key = await filter.FindOneAsync(await cluster.SessionAsync(call.Cancel), call.Cancel);
         }
 

@@ -64,7 +64,7 @@ internal static class SettingsCommands
     {
         var generated = call.Get(Generated);
         var approved = call.Get(Approved);
-        if ((generated, approved) == (null, null))
+        if (generated is null && approved is null)
         {
             throw new CommandRefusedException($"Give {Generated.Name} or {Approved.Name}");
         }

@@ -12,12 +12,11 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     // An HSM that does not answer within this time counts as down. The limit is short because a person or a script is waiting.
     private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5);
 
-    private readonly HsmClient _client = new(Options(configuration, configuration.Hsms));
     private HsmSession? _session;
 
     public ClusterConfiguration Configuration { get; } = configuration;
 
-    public HsmClient Client => _client;
+    public HsmClient Client { get; } = new(Options(configuration, configuration.Hsms));
 
     /// <summary>The user who is logged in. Null if nobody is.</summary>
     public Identity? Login { get; private set; }
@@ -28,11 +27,11 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         new(Options(Configuration, [hsm]) with { FollowCluster = false, ReachWithin = reachWithin ?? ReachWithin });
 
     /// <summary>Returns the read-write session in which this program manages keys.</summary>
-    public async Task<HsmSession> SessionAsync(CancellationToken cancel) => _session ??= await _client.OpenSessionAsync(readWrite: true, cancel);
+    public async Task<HsmSession> SessionAsync(CancellationToken cancel) => _session ??= await Client.OpenSessionAsync(readWrite: true, cancel);
 
     public async Task LogInAsync(Credentials credentials, CancellationToken cancel)
     {
-        await InOneFormAsync(credentials, password => _client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
+        await InOneFormAsync(credentials, password => Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
         Login = credentials.Identity;
     }
 
@@ -40,7 +39,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     {
         await InOneFormAsync(
             credentials,
-            password => _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel),
+            password => Client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel),
             cancel
         );
         Login = credentials.Identity;
@@ -50,18 +49,18 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     {
         Login = null;
         _session = null;
-        await _client.LogoutAsync(cancel);
+        await Client.LogoutAsync(cancel);
     }
 
     // Closing the connection also ends the session and the login.
-    public ValueTask DisposeAsync() => _client.DisposeAsync();
+    public ValueTask DisposeAsync() => Client.DisposeAsync();
 
     private async Task InOneFormAsync(Credentials credentials, Func<byte[], Task> login, CancellationToken cancel)
     {
         var forms = TypedText.FormsOf(credentials.Password.Span);
         try
         {
-            await PasswordForms.TryAsync(_client, forms, TypedText.FormsOf, login, cancel);
+            await PasswordForms.TryAsync(Client, forms, TypedText.FormsOf, login, cancel);
         }
         finally
         {

@@ -18,7 +18,6 @@ internal static class CommandLineRun
         return await RunAsync(CommandTree.Create(shell), shell, args);
     }
 
-    /// <summary>Runs one command line.</summary>
     /// <returns>The exit status.</returns>
     public static async Task<int> RunAsync(RootCommand root, CommandShell shell, IReadOnlyList<string> words)
     {
@@ -46,9 +45,10 @@ internal static class CommandLineRun
     }
 
     // The suggestion is part of the message, because AWS's form of an error has no other member for it.
-    private static string Suggestion(ParseResult parsed) =>
-        parsed.UnmatchedTokens is [var unknown, ..]
-        && Spelling.Nearest(unknown, parsed.CommandResult.Command.Subcommands.Where(one => !one.Hidden).Select(one => one.Name)) is { } nearest
-            ? $" Did you mean '{nearest}'?"
-            : "";
+    private static string Suggestion(ParseResult parsed)
+    {
+        var names = parsed.CommandResult.Command.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
+        var nearest = parsed.UnmatchedTokens is [var unknown, ..] ? Spelling.Nearest(unknown, names) : null;
+        return nearest is null ? "" : $" Did you mean '{nearest}'?";
+    }
 }

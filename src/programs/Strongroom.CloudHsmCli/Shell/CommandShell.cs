@@ -43,11 +43,11 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
 
     /// <summary>Defines a command that returns its result as one answer.</summary>
     public Command Define(string name, string description, Func<Call, Task<JsonNode>> run, params Option[] options) =>
-        Bare(name, description, call => Envelope.RunAsync(call, run), options);
+        NewCommand(name, description, call => Envelope.RunAsync(call, run), options);
 
     /// <summary>Defines a command that prints while it runs, without an answer at the end.</summary>
     public Command DefineStream(string name, string description, Func<Call, Task> run, params Option[] options) =>
-        Bare(name, description, call => Envelope.StreamAsync(call, run), options);
+        NewCommand(name, description, call => Envelope.StreamAsync(call, run), options);
 
     /// <summary>Returns the cluster with this id. If the id is null, returns the default or the only cluster.</summary>
     public ClusterLink Cluster(string? id)
@@ -55,7 +55,8 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
         var cluster = Configuration.Find(id ?? DefaultCluster);
         if (!_links.TryGetValue(cluster.ClusterId ?? "", out var link))
         {
-            _links.Add(cluster.ClusterId ?? "", link = new ClusterLink(cluster with { IgnoresDates = RenewsCertificate && !IsInteractive }));
+            link = new ClusterLink(cluster with { IgnoresDates = RenewsCertificate && !IsInteractive });
+            _links.Add(cluster.ClusterId ?? "", link);
         }
 
         return link;
@@ -72,7 +73,8 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
                 throw new CommandRefusedException("Nobody is logged in. Log in first: login --username USERNAME --role ROLE");
             }
 
-            await link.LogInAsync(Credentials.FromEnvironment(this), cancel);
+            using var credentials = Credentials.FromEnvironment(this);
+            await link.LogInAsync(credentials, cancel);
         }
 
         return link;
@@ -90,17 +92,15 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
         _configuration = null;
     }
 
-    private Command Bare(string name, string description, Func<Call, Task<int>> run, Option[] options)
+    private Command NewCommand(string name, string description, Func<Call, Task<int>> run, Option[] options)
     {
         var command = new Command(name, description);
-        foreach (var option in options)
-        {
-            command.Add(option);
-        }
+        Array.ForEach(options, command.Add);
 
         command.Validators.Add(result =>
         {
-            foreach (var file in result.Children.OfType<OptionResult>().Where(one => one.Option.HelpName == FileName && one.Tokens is [{ Value.Length: 0 }]))
+            var fileOptions = result.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == FileName);
+            foreach (var file in fileOptions.Where(given => given.Tokens is [{ Value.Length: 0 }]))
             {
                 file.AddError($"{file.Option.Name}: the name of a file is empty");
             }

@@ -15,7 +15,6 @@ namespace Strongroom.CloudHsmCli.Shell;
 /// <summary>Defines all commands in one place. Help, completion and the tests that run over all commands use this tree.</summary>
 internal static class CommandTree
 {
-    /// <summary>Creates the commands for one run of the program.</summary>
     public static RootCommand Create(CommandShell shell)
     {
         var root = new RootCommand("Manage the users and keys of a cluster.")

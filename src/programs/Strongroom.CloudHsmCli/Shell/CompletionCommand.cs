@@ -8,7 +8,7 @@ internal static class CompletionCommand
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         ShellCompletion
             .Of("cloudhsm-cli")
-            .Select(one =>
-                shell.DefineStream(one.Shell, $"Completion for {one.Shell}. Example: {one.Example}", call => call.Shell.Output.WriteLineAsync(one.Script))
+            .Select(row =>
+                shell.DefineStream(row.Shell, $"Completion for {row.Shell}. Example: {row.Example}", call => call.Shell.Output.WriteLineAsync(row.Script))
             );
 }

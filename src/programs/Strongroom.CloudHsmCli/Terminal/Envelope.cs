@@ -64,7 +64,6 @@ internal static class Envelope
         return Refuse(shell, cause);
     }
 
-    /// <summary>Prints a refusal.</summary>
     /// <returns>The exit status, 1.</returns>
     public static int Refuse(CommandShell shell, string cause)
     {

@@ -23,7 +23,7 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
         }
 
         questions.Write($"{question}: ");
-        var letters = isTerminal ? ReadHidden() : ReadFromPipe(question);
+        var letters = isTerminal ? ReadHidden() : ReadLine(question).ToCharArray();
         try
         {
             if (isTerminal)
@@ -45,10 +45,10 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
     public byte[] NewPassword()
     {
         var password = Password("Enter password");
-        var again = Password("Confirm password");
-        var same = password.AsSpan().SequenceEqual(again);
-        CryptographicOperations.ZeroMemory(again);
-        if (!same)
+        var repeated = Password("Confirm password");
+        var areEqual = password.AsSpan().SequenceEqual(repeated);
+        CryptographicOperations.ZeroMemory(repeated);
+        if (!areEqual)
         {
             CryptographicOperations.ZeroMemory(password);
             throw new CommandRefusedException("The passwords are not the same");
@@ -61,11 +61,11 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
     public string Line(string question)
     {
         questions.Write($"{question}: ");
-        return input.ReadLine()?.Trim() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
+        return ReadLine(question).Trim();
     }
 
-    private char[] ReadFromPipe(string question) =>
-        input.ReadLine()?.ToCharArray() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
+    private string ReadLine(string question) =>
+        input.ReadLine() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
 
     private static char[] ReadHidden()
     {

@@ -42,31 +42,32 @@ internal static class TableOutput
 
     private static void WriteFields(IAnsiConsole console, string? title, JsonObject fields)
     {
-        var plain = new Table
+        var scalars = new Table
         {
             Border = TableBorder.Rounded,
             ShowHeaders = false,
             Title = title is null ? null : new TableTitle(Markup.Escape(title)),
         };
-        plain.AddColumns("", "");
+        scalars.AddColumns("", "");
         foreach (var (name, value) in fields.Where(field => field.Value is not (JsonArray or JsonObject)))
         {
-            plain.AddRow(new Text(name, new Style(decoration: Decoration.Bold)), new Text(Cell(value)));
+            scalars.AddRow(new Text(name, new Style(decoration: Decoration.Bold)), new Text(Cell(value)));
         }
 
         // Above the answer's list, its count would look like a heading.
-        var first = fields.Take(title is null ? 1 : 0).Where(field => field.Value is JsonArray).ToArray();
-        foreach (var (name, value) in first)
+        var leadingList = fields.Take(title is null ? 1 : 0).Where(field => field.Value is JsonArray).ToArray();
+        foreach (var (name, value) in leadingList)
         {
             WriteNode(console, name, value!);
         }
 
-        if (plain.Rows.Count > 0)
+        if (scalars.Rows.Count > 0)
         {
-            console.Write(plain);
+            console.Write(scalars);
         }
 
-        foreach (var (name, value) in fields.Skip(first.Length).Where(field => field.Value is JsonArray or JsonObject))
+        var nestedFields = fields.Skip(leadingList.Length).Where(field => field.Value is JsonArray or JsonObject);
+        foreach (var (name, value) in nestedFields)
         {
             WriteNode(console, name, value!);
         }

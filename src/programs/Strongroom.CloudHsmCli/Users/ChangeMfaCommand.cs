@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using System.Text;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Users;
 
@@ -25,34 +25,28 @@ internal static class ChangeMfaCommand
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var token = call.Get(Token);
-        if (token is null != call.Get(Deregister))
+        if ((token is not null) == call.Get(Deregister))
         {
             throw new CommandRefusedException("Give either --token or --deregister");
         }
 
         var cluster = await call.LoggedInAsync();
         var password = call.Get(Password) is { } given ? Encoding.UTF8.GetBytes(given) : null;
-        try
+        using var clearedOnExit = new ClearedBytes(password);
+        var change = new ChangeMfaRequest(
+            identity.Name,
+            (ulong)identity.Role,
+            call.Get(ChangeQuorum),
+            Password: password is null ? null : (ReadOnlyMemory<byte>?)password
+        );
+        if (token is not null)
         {
-            var change = new ChangeMfaRequest(
-                identity.Name,
-                (ulong)identity.Role,
-                call.Get(ChangeQuorum),
-                Password: password is null ? null : (ReadOnlyMemory<byte>?)password
-            );
-            if (token is not null)
-            {
-                change = await SignAsync(call, cluster, token, change);
-            }
+            change = await SignAsync(call, cluster, token, change);
+        }
 
-            await ApprovalFile.ShowAsync(call);
-            await cluster.Client.ChangeMfaAsync(change, call.Cancel);
-            return identity.ToJson();
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(password);
-        }
+        await ApprovalFile.ShowAsync(call);
+        await cluster.Client.ChangeMfaAsync(change, call.Cancel);
+        return identity.ToJson();
     }
 
     private static async Task<ChangeMfaRequest> SignAsync(Call call, ClusterLink cluster, string path, ChangeMfaRequest change)

@@ -1,6 +1,6 @@
-using System.Security.Cryptography;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Users;
 
@@ -25,15 +25,9 @@ internal static class ChangePasswordCommand
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var cluster = await call.LoggedInAsync();
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
-        try
-        {
-            await ApprovalFile.ShowAsync(call);
-            await cluster.Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel);
-            return identity.ToJson();
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(password);
-        }
+        using var clearedOnExit = new ClearedBytes(password);
+        await ApprovalFile.ShowAsync(call);
+        await cluster.Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel);
+        return identity.ToJson();
     }
 }

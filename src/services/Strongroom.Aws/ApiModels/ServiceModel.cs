@@ -1,7 +1,13 @@
 namespace Strongroom.Aws.ApiModels;
 
 /// <summary>AWS's description of one of its APIs, from the files that AWS also generates its SDKs from.</summary>
-public sealed class ServiceModel
+public sealed class ServiceModel(
+    string name,
+    string targetPrefix,
+    string signingName,
+    IReadOnlyDictionary<string, ServiceOperation> operations,
+    IReadOnlyDictionary<string, Shape> errors
+)
 {
     private static readonly Lazy<ServiceModel> CloudHsmModel = new(() => ServiceModelReader.ReadResource("cloudhsmv2-2017-04-28.json"));
 
@@ -9,21 +15,6 @@ public sealed class ServiceModel
 
     private static readonly Lazy<ServiceModel> StsModel = new(() => ServiceModelReader.ReadResource("sts-2011-06-15.json"));
     private static readonly Lazy<ServiceModel> IamModel = new(() => ServiceModelReader.ReadResource("iam-2010-05-08.json"));
-
-    internal ServiceModel(
-        string name,
-        string targetPrefix,
-        string signingName,
-        IReadOnlyDictionary<string, ServiceOperation> operations,
-        IReadOnlyDictionary<string, Shape> errors
-    )
-    {
-        Name = name;
-        TargetPrefix = targetPrefix;
-        SigningName = signingName;
-        Operations = operations;
-        Errors = errors;
-    }
 
     /// <summary>CloudHSM v2, 2017-04-28.</summary>
     public static ServiceModel CloudHsm => CloudHsmModel.Value;
@@ -41,17 +32,15 @@ public sealed class ServiceModel
     internal string Namespace { get; init; } = "";
 
     /// <summary>For example AWS CloudHSM V2.</summary>
-    public string Name { get; }
+    public string Name => name;
 
     /// <summary>The prefix of operations in X-Amz-Target, such as BaldrApiService.</summary>
-    public string TargetPrefix { get; }
+    public string TargetPrefix => targetPrefix;
 
     /// <summary>The service that requests are signed for. It is also the prefix of IAM actions, such as cloudhsm.</summary>
-    public string SigningName { get; }
+    public string SigningName => signingName;
 
-    /// <summary>The operations by name.</summary>
-    public IReadOnlyDictionary<string, ServiceOperation> Operations { get; }
+    public IReadOnlyDictionary<string, ServiceOperation> Operations => operations;
 
-    /// <summary>All errors of the model by code.</summary>
-    public IReadOnlyDictionary<string, Shape> Errors { get; }
+    public IReadOnlyDictionary<string, Shape> Errors => errors;
 }

@@ -6,13 +6,12 @@ namespace Strongroom.Aws.ApiModels;
 /// <summary>Reads a service model in botocore's format.</summary>
 internal static class ServiceModelReader
 {
-    /// <param name="name">Name of the resource with AWS's model.</param>
-    /// <param name="own">Name of a resource with operations that AWS does not have. Null if there are none.</param>
-    public static ServiceModel ReadResource(string name, string? own = null)
+    /// <param name="additionsName">A resource with operations that AWS does not have. Null if there are none.</param>
+    public static ServiceModel ReadResource(string name, string? additionsName = null)
     {
         using var document = Parse(name);
-        using var more = own is null ? null : Parse(own);
-        return Read(document.RootElement, more?.RootElement);
+        using var additions = additionsName is null ? null : Parse(additionsName);
+        return Read(document.RootElement, additions?.RootElement);
     }
 
     private static JsonDocument Parse(string name)
@@ -22,10 +21,10 @@ internal static class ServiceModelReader
         return JsonDocument.Parse(resource);
     }
 
-    private static ServiceModel Read(JsonElement model, JsonElement? more)
+    private static ServiceModel Read(JsonElement model, JsonElement? additions)
     {
         // Strongroom's shapes replace AWS's shapes of the same name.
-        JsonProperty[] described = [.. Enumerable.Reverse(All("shapes")).DistinctBy(shape => shape.Name)];
+        JsonProperty[] described = [.. Enumerable.Reverse(Merged("shapes")).DistinctBy(shape => shape.Name)];
         var shapes = described.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
         foreach (var shape in described)
         {
@@ -38,15 +37,14 @@ internal static class ServiceModelReader
             metadata.GetProperty("serviceFullName").GetString()!,
             metadata.GetProperty("targetPrefix").GetString()!,
             metadata.TryGetProperty("signingName", out var signingName) ? signingName.GetString()! : prefix,
-            All("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
+            Merged("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
             described.Where(shape => Has(shape.Value, "exception")).ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
         )
         {
             Namespace = $"com.amazonaws.{prefix}",
         };
 
-        JsonProperty[] All(string part) =>
-            [.. model.GetProperty(part).EnumerateObject(), .. more is { } own ? own.GetProperty(part).EnumerateObject() : Enumerable.Empty<JsonProperty>()];
+        JsonProperty[] Merged(string part) => [.. model.GetProperty(part).EnumerateObject(), .. additions?.GetProperty(part).EnumerateObject().ToArray() ?? []];
     }
 
     private static ServiceOperation ReadOperation(JsonProperty operation, Dictionary<string, Shape> shapes) =>

@@ -3,22 +3,15 @@ using System.Text.RegularExpressions;
 namespace Strongroom.Aws.ApiModels;
 
 /// <summary>The type of a value in a service model, with its limits.</summary>
-public sealed class Shape
+public sealed class Shape(string name, ShapeKind kind)
 {
-    internal Shape(string name, ShapeKind kind)
-    {
-        Name = name;
-        Kind = kind;
-    }
+    public string Name => name;
 
-    public string Name { get; }
-
-    public ShapeKind Kind { get; }
+    public ShapeKind Kind => kind;
 
     /// <summary>Members of a structure, by their names in JSON.</summary>
     public IReadOnlyDictionary<string, Shape> Members { get; internal set; } = new Dictionary<string, Shape>();
 
-    /// <summary>Required members of a structure.</summary>
     public IReadOnlyList<string> Required { get; internal init; } = [];
 
     /// <summary>Type of a map's keys. Null for all other kinds.</summary>

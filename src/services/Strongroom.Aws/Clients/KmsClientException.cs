@@ -20,6 +20,5 @@ public sealed class KmsClientException(string message, string? remedy = null) : 
     /// <summary>Whether a KMS has received the request, and has answered with an error.</summary>
     public bool IsRefusal => Code is not null;
 
-    /// <summary>Whether the caller lacks a permission.</summary>
     public bool IsDenial => Code is "AccessDeniedException" or "AccessDenied";
 }

@@ -34,7 +34,8 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
             }
             catch (KmsClientException failed) when (attempt < retries?.Attempts && retries.AppliesTo(failed))
             {
-                await Task.Delay(pause.Length * (retries.HasJitter ? RandomNumberGenerator.GetInt32(50, 101) / 100.0 : 1), _time, cancel);
+                var jitter = retries.HasJitter ? RandomNumberGenerator.GetInt32(50, 101) / 100.0 : 1;
+                await Task.Delay(pause.Length * jitter, _time, cancel);
                 pause = pause.Next;
             }
         }
@@ -62,7 +63,8 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
         {
             var page = await CallJsonAsync(operation, input, cancel);
             items.AddRange((page[member] as JsonArray ?? []).OfType<JsonObject>());
-            if ($"{page["NextMarker"]}" is not { Length: > 0 } next || next == $"{input["Marker"]}")
+            var next = $"{page["NextMarker"]}";
+            if (next is "" || next == $"{input["Marker"]}")
             {
                 return items;
             }
@@ -110,7 +112,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
                 IsTransient = isTransient || code == "ThrottlingException",
             };
         }
-        catch (Exception other) when (other is JsonException or InvalidOperationException or NullReferenceException)
+        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or NullReferenceException)
         {
             return new KmsClientException($"The server at the KMS's address is not a KMS: it answered {operation} with HTTP status {(int)status}.")
             {

@@ -6,7 +6,6 @@ namespace Strongroom.Aws.Delegation;
 /// <summary>An API that only the console can call. The endpoint does not serve it. All members of its requests are strings.</summary>
 public sealed class ConsoleApi : IAwsApi
 {
-    /// <summary>The most characters of a member.</summary>
     public const int MaxText = 131072;
 
     private static readonly Shape Text = new("Text", ShapeKind.String) { Min = 1, Max = MaxText };
@@ -21,7 +20,7 @@ public sealed class ConsoleApi : IAwsApi
 
     /// <summary>Adds an operation. Call this only before the API is used.</summary>
     /// <param name="name">The operation's name, which is also the name of its permission.</param>
-    /// <param name="members">The members' names, separated by spaces. Optional members end with a question mark.</param>
+    /// <param name="members">The members' names, separated by spaces. Optional ones end with a question mark.</param>
     /// <param name="resource">Returns the ARN that the caller's policies must allow. Null if every caller may use the operation.</param>
     public ConsoleApi With(string name, string members, Func<AwsCall, string>? resource, Func<AwsCall, CancellationToken, Task<JsonObject>> answer)
     {

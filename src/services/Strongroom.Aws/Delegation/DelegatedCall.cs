@@ -15,7 +15,6 @@ public sealed record DelegatedCall(string PrincipalId, string? SessionName, Date
     /// <summary>The browser's IP address. So a policy with aws:SourceIp also applies in the console.</summary>
     public required string Address { get; init; }
 
-    /// <summary>Whether the browser uses TLS.</summary>
     public required bool IsSecure { get; init; }
 
     public required string Region { get; init; }
@@ -59,5 +58,4 @@ public sealed record OperationOutcome(string Operation, JsonObject Details, stri
 }
 
 /// <param name="Output">The operation's output. Null if the call was refused.</param>
-/// <param name="Request">The request's id.</param>
 public sealed record DelegatedAnswer(JsonObject? Output, string Code = "", string Message = "", string Request = "");

@@ -13,11 +13,11 @@ public static class DelegatedCalls
     {
         if (call.SessionName is { } name)
         {
-            var role = Array.Find(record.AllRoles(), one => one.Id == call.PrincipalId);
+            var role = Array.Find(record.AllRoles(), candidate => candidate.Id == call.PrincipalId);
             return role is null ? null : RoleSessions.CallerOf(role, name) with { SessionBegan = call.Began };
         }
 
-        var user = Array.Find(record.Users, one => one.Id == call.PrincipalId);
+        var user = Array.Find(record.Users, candidate => candidate.Id == call.PrincipalId);
         return user is null ? null : new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began };
     }
 

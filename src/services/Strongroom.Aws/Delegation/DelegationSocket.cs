@@ -20,7 +20,6 @@ public static class DelegationSocket
     /// <param name="cancel">Cancelled when the console no longer waits.</param>
     public delegate Task<DelegatedAnswer> Answerer(DelegatedCall call, Func<Task<OperationOutcome?>> letAct, CancellationToken cancel);
 
-    /// <summary>Serves until it is stopped.</summary>
     public static async Task ServeAsync(string path, Answerer answer, CancellationToken stop)
     {
         using var server = new UnixSocketServer(path, backlog: int.MaxValue);

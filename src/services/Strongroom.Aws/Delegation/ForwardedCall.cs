@@ -24,9 +24,9 @@ public sealed record ForwardedCall(string Operation, JsonObject Input, Caller Ca
     /// <exception cref="AwsException">The call is not valid.</exception>
     public AwsCall ToCheckedCall(ServiceModel model, KnownIdentities identities, DateTimeOffset now)
     {
-        var shape = (model.Operations.GetValueOrDefault(Operation) ?? throw new AwsException("UnknownOperationException", "There is no such operation.")).Input;
-        var input = JsonInput.Read(JsonText.Bytes(Input), shape);
-        InputValidation.Check(input, shape);
+        var operation = model.Operations.GetValueOrDefault(Operation) ?? throw new AwsException("UnknownOperationException", "There is no such operation.");
+        var input = JsonInput.Read(JsonText.Bytes(Input), operation.Input);
+        InputValidation.Check(input, operation.Input);
         return (this with { Input = input }).ToCall(model.SigningName, identities, now);
     }
 }

@@ -37,11 +37,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
             "CreateRole" or "GetRole" or "UpdateRoleDescription" => new() { ["Role"] = _shapes.WithTags(found.Role) },
             "CreatePolicy" or "GetPolicy" => new() { ["Policy"] = _shapes.WithTags(found.Policy) },
             "CreateGroup" => new() { ["Group"] = _shapes.Of(found.Group) },
-            "GetGroup" => With(
-                Entities("Users", _all.Users.IntersectBy(found.Group.Members.Select(name => (found.Account, name)), user => (user.Account, user.Name))),
-                "Group",
-                _shapes.Of(found.Group)
-            ),
+            "GetGroup" => With(Entities("Users", MembersOf(found.Group)), "Group", _shapes.Of(found.Group)),
             "ListUsers" => Entities("Users", _all.Users),
             "ListRoles" => Entities("Roles", _all.AllRoles()),
             "ListGroups" => Entities("Groups", _all.AllGroups()),
@@ -82,7 +78,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
             "GetOpenIDConnectProvider" => IamShapes.Provider(found.Provider),
             "ListOpenIDConnectProviders" => new()
             {
-                ["OpenIDConnectProviderList"] = Members.Array(Visible(_all.AllProviders()).Select(one => new JsonObject { ["Arn"] = _shapes.ArnOf(one) })),
+                ["OpenIDConnectProviderList"] = Members.Array(Visible(_all.AllProviders()).Select(oidc => new JsonObject { ["Arn"] = _shapes.ArnOf(oidc) })),
             },
 
             "ListUserTags" => Tags(found.User),
@@ -100,6 +96,9 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         answer[member] = value;
         return answer;
     }
+
+    private IEnumerable<User> MembersOf(Group group) =>
+        _all.Users.IntersectBy(group.Members.Select(name => (found.Account, name)), user => (user.Account, user.Name));
 
     private static string NewestFirst(PolicyVersion version) =>
         $"{int.MaxValue - int.Parse(version.Id[1..], System.Globalization.CultureInfo.InvariantCulture):D10}";
@@ -126,26 +125,27 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         };
     }
 
+    private bool WantsOnlyAttached => call.Input.Flag("OnlyAttached") || found.Optional("PolicyUsageFilter") is not null;
+
     private bool IsWanted(ManagedPolicy policy) =>
-        found.Optional("Scope") != "AWS"
-        && !WantsBoundaries
-        && ((!call.Input.Flag("OnlyAttached") && found.Optional("PolicyUsageFilter") is null) || _all.HoldersOf(policy.Arn).Any());
+        found.Optional("Scope") != "AWS" && !WantsBoundaries && (!WantsOnlyAttached || _all.HoldersOf(policy.Arn).Any());
 
-    private IEnumerable<IIamEntity> Visible(IEnumerable<IIamEntity> all) =>
-        all.Where(one => one.Account == call.Caller.AccountId && (one.Path ?? "/").StartsWith(found.Optional("PathPrefix") ?? "/", StringComparison.Ordinal));
+    private IEnumerable<IIamEntity> Visible(IEnumerable<IIamEntity> all) => all.Where(item => item.Account == call.Caller.AccountId && HasWantedPath(item));
 
-    private JsonObject Entities(string member, IEnumerable<IIamEntity> all) => Page(member, Visible(all), one => one.Name, _shapes.Of);
+    private bool HasWantedPath(IIamEntity entity) => (entity.Path ?? "/").StartsWith(found.Optional("PathPrefix") ?? "/", StringComparison.Ordinal);
+
+    private JsonObject Entities(string member, IEnumerable<IIamEntity> all) => Page(member, Visible(all), item => item.Name, _shapes.Of);
 
     private JsonObject Tags(IIamEntity entity) => Page("Tags", entity.Tags ?? [], tag => tag.Key, IamShapes.Tag);
 
     private JsonObject ListHolders(ManagedPolicy policy)
     {
         var wanted = Visible(_all.HoldersOf(policy.Arn))
-            .Where(one => !WantsBoundaries && (found.Optional("EntityFilter") is not { } kind || kind == IamShapes.KindOf(one)));
-        var (page, answer) = Cut(wanted, one => $"{IamShapes.KindOf(one)}/{one.Name}");
+            .Where(item => !WantsBoundaries && (found.Optional("EntityFilter") is not { } kind || kind == IamShapes.KindOf(item)));
+        var (page, answer) = CutPage(wanted, item => $"{IamShapes.KindOf(item)}/{item.Name}");
         foreach (var kind in (string[])["User", "Group", "Role"])
         {
-            answer[$"Policy{kind}s"] = Members.Array(page.Where(one => IamShapes.KindOf(one) == kind).Select(IamShapes.NameAndId));
+            answer[$"Policy{kind}s"] = Members.Array(page.Where(item => IamShapes.KindOf(item) == kind).Select(IamShapes.NameAndId));
         }
 
         return answer;
@@ -153,20 +153,19 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
 
     private JsonObject Page<T>(string member, IEnumerable<T> all, Func<T, string> keyOf, Func<T, JsonNode> write)
     {
-        var (page, answer) = Cut(all, keyOf);
+        var (page, answer) = CutPage(all, keyOf);
         return With(answer, member, Members.Array(page.Select(write)));
     }
 
-    private (T[] Page, JsonObject Answer) Cut<T>(IEnumerable<T> all, Func<T, string> keyOf)
+    private (T[] Page, JsonObject Answer) CutPage<T>(IEnumerable<T> all, Func<T, string> keyOf)
     {
         var last = found.Optional("Marker") is { } marker
             ? PageToken.Read(call, marker) ?? throw IdentityException.Invalid("Invalid Marker. Use the one from the previous page.")
             : "";
         var size = call.Input.Number("MaxItems") ?? DefaultPage;
-        T[] rest = [.. all.Where(one => string.CompareOrdinal(keyOf(one), last) > 0).OrderBy(keyOf, StringComparer.Ordinal)];
-        return (
-            [.. rest.Take(size)],
-            new() { ["IsTruncated"] = rest.Length > size, ["Marker"] = rest.Length > size ? PageToken.Write(call, keyOf(rest[size - 1])) : null }
-        );
+        T[] rest = [.. all.Where(item => string.CompareOrdinal(keyOf(item), last) > 0).OrderBy(keyOf, StringComparer.Ordinal)];
+        var isTruncated = rest.Length > size;
+        var nextMarker = isTruncated ? PageToken.Write(call, keyOf(rest[size - 1])) : null;
+        return ([.. rest.Take(size)], new() { ["IsTruncated"] = isTruncated, ["Marker"] = nextMarker });
     }
 }

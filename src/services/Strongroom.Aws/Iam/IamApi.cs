@@ -52,12 +52,8 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         await _lock.WaitAsync(cancel);
         try
         {
-            done = await Task.Factory.StartNew(
-                () => identities.Commit(operation, time.GetUtcNow()),
-                cancel,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            );
+            var commit = () => identities.Commit(operation, time.GetUtcNow());
+            done = await Task.Factory.StartNew(commit, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         finally
         {

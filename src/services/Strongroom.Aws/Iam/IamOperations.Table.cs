@@ -8,21 +8,20 @@ namespace Strongroom.Aws.Iam;
 /// <summary>
 /// The operations on the users, groups and roles of the caller's account. Permissions and resources have the names that they have in AWS IAM.
 /// </summary>
-/// <param name="time">The clock for dates of creation.</param>
 public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 {
     private IdentityRecord Record => identities.Read().Record;
 
     public ConsoleApi CreateApi()
     {
-        var shown = new IdentityDocuments(identities);
+        var documents = new IdentityDocuments(identities);
         var api = new ConsoleApi("iam")
-            .With("ListUsers", "", _ => "*", shown.ListUsers)
-            .With("ListGroups", "", _ => "*", shown.ListGroups)
-            .With("ListRoles", "", _ => "*", shown.ListRoles)
-            .With("GetUser", "UserName", ResourceOf, call => Refusing(() => shown.Of(call, UserOf(Record, call))))
-            .With("GetGroup", "GroupName", ResourceOf, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call))))
-            .With("GetRole", "RoleName", ResourceOf, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
+            .With("ListUsers", "", _ => "*", documents.ListUsers)
+            .With("ListGroups", "", _ => "*", documents.ListGroups)
+            .With("ListRoles", "", _ => "*", documents.ListRoles)
+            .With("GetUser", "UserName", ResourceOf, call => AsAwsError(() => documents.Of(call, UserOf(Record, call))))
+            .With("GetGroup", "GroupName", ResourceOf, call => AsAwsError(() => IdentityDocuments.Of(call, GroupOf(Record, call))))
+            .With("GetRole", "RoleName", ResourceOf, call => AsAwsError(() => documents.Of(call, RoleOf(Record, call))))
             // The KMS answers, so only this permission is checked here.
             .With("SimulatePrincipalPolicy", "", _ => "*", _ => []);
 
@@ -54,7 +53,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
     public string ResourceOf(AwsCall call) => IamTarget.Prepare(call, Record);
 
     /// <exception cref="AwsException">The user that the member UserName names does not exist.</exception>
-    public User FindUser(AwsCall call) => Refusing(() => UserOf(Record, call));
+    public User FindUser(AwsCall call) => AsAwsError(() => UserOf(Record, call));
 
     private static User UserOf(IdentityRecord all, AwsCall call) => all.Find(call.Caller.AccountId, call.Input.Text("UserName"));
 
@@ -62,7 +61,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 
     private static Role RoleOf(IdentityRecord all, AwsCall call) => all.FindRole(call.Caller.AccountId, call.Input.Text("RoleName"));
 
-    private static T Refusing<T>(Func<T> work)
+    private static T AsAwsError<T>(Func<T> work)
     {
         try
         {
@@ -80,7 +79,8 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
         Requester.Current = call.Caller.Arn;
         try
         {
-            return new(Refusing(() => identities.Run(operation, time.GetUtcNow())).Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
+            var output = AsAwsError(() => identities.Run(operation, time.GetUtcNow()));
+            return new(output.Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
         }
         finally
         {

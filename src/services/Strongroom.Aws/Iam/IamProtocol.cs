@@ -37,17 +37,9 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
             call.Operation = operation.Name;
             RequireOpenTo(who);
             var input = InputOf(parameters, operation.Input, who.Caller);
-            var output = await CheckedCall.AnswerAsync(
-                _api,
-                operation,
-                input,
-                (who.Caller, who.Identities),
-                CallOrigin.Of(http, who.Region),
-                requestId,
-                time.GetUtcNow(),
-                http.RequestAborted,
-                call
-            );
+            var origin = CallOrigin.Of(http, who.Region);
+            var signer = (who.Caller, who.Identities);
+            var output = await CheckedCall.AnswerAsync(_api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
             await Answer.WriteAsync(http, operation.Name, output, requestId);
         }
         catch (OperationCanceledException left) when (http.RequestAborted.IsCancellationRequested)
@@ -57,22 +49,27 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
         }
         catch (Exception refusal) when (refusal is AwsException or SignatureException || (refusal is IdentityException && call.Caller is not null))
         {
-            var (code, status) = refusal is SignatureException wrong
-                ? StsProtocol.ErrorOf(wrong.Problem)
-                : ErrorOf((refusal as AwsException)?.Code ?? ((IdentityException)refusal).Code);
+            var (code, status) = refusal switch
+            {
+                SignatureException wrong => StsProtocol.ErrorOf(wrong.Problem),
+                AwsException aws => ErrorOf(aws.Code),
+                _ => ErrorOf(((IdentityException)refusal).Code),
+            };
             call.Refuse(code, refusal);
             await Answer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
         }
     }
 
-    private static ServiceOperation Find(string action, string? version) =>
-        version != Version
-            ? throw new AwsException("InvalidAction", $"The parameter Version must be {Version}.")
-            : ServiceModel.Iam.Operations.GetValueOrDefault(action)
-                ?? throw new AwsException(
-                    "InvalidAction",
-                    $"Strongroom's IAM API does not have the operation {action}. The manual's page \"IAM API\" says what it covers."
-                );
+    private static ServiceOperation Find(string action, string? version)
+    {
+        if (version != Version)
+        {
+            throw new AwsException("InvalidAction", $"The parameter Version must be {Version}.");
+        }
+
+        var unknown = $"Strongroom's IAM API does not have the operation {action}. The manual's page \"IAM API\" says what it covers.";
+        return ServiceModel.Iam.Operations.GetValueOrDefault(action) ?? throw new AwsException("InvalidAction", unknown);
+    }
 
     private static JsonObject InputOf(Dictionary<string, string> parameters, Shape shape, Caller caller)
     {
@@ -85,9 +82,12 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
         }
 
         // Another text may be the key's secret, which must not reach the log.
-        return input.OptionalText("AccessKeyId") is { } id && !LoggedCaller.IsKeyId(id)
-            ? throw new AwsException("ValidationError", "AccessKeyId must be the id of an access key: AKIA…")
-            : input;
+        if (input.OptionalText("AccessKeyId") is { } id && !LoggedCaller.IsKeyId(id))
+        {
+            throw new AwsException("ValidationError", "AccessKeyId must be the id of an access key: AKIA…");
+        }
+
+        return input;
     }
 
     private static (string Code, int Status) ErrorOf(string code) =>

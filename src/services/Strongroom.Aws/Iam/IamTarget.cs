@@ -28,7 +28,7 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
                 return null;
             }
 
-            if (call.Operation != $"Create{kind}" && all.FirstOrDefault(one => one.Account == account && one.Name == name) is { } found)
+            if (call.Operation != $"Create{kind}" && all.FirstOrDefault(item => item.Account == account && item.Name == name) is { } found)
             {
                 return new(found.Arn, found);
             }
@@ -39,7 +39,7 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
         IamTarget? ByAccessKey() => input.OptionalText("AccessKeyId") is { } id && record.FindOwner(account, id) is { } owner ? new(owner.Arn, owner) : null;
 
         IamTarget? ByArn(string member, IEnumerable<IIamEntity> all) =>
-            input.OptionalText(member) is { } arn ? new(arn, all.FirstOrDefault(one => one.Account == account && one.Arn == Partitions.Stored(arn))) : null;
+            input.OptionalText(member) is { } arn ? new(arn, all.FirstOrDefault(item => item.Account == account && item.Arn == Partitions.Stored(arn))) : null;
     }
 
     /// <summary>Sets the request's condition keys, and returns the ARN that the caller's policies must allow.</summary>

@@ -14,8 +14,8 @@ internal sealed class IdentityDocuments(IdentityStore identities)
         {
             ["Arn"] = group.Arn,
             ["Members"] = Members.TextArray(group.Members),
-            ["Policies"] = If(call, "GetGroupPolicy", group.Arn, () => Policies(group.Policies)),
-            ["Attached"] = If(call, "ListAttachedGroupPolicies", group.Arn, () => Members.TextArray(group.Attached ?? [])),
+            ["Policies"] = IfAllowed(call, "GetGroupPolicy", group.Arn, () => Policies(group.Policies)),
+            ["Attached"] = IfAllowed(call, "ListAttachedGroupPolicies", group.Arn, () => Arns(group.Attached)),
         };
 
     public JsonObject Of(AwsCall call, User user) =>
@@ -24,12 +24,12 @@ internal sealed class IdentityDocuments(IdentityStore identities)
             ["Arn"] = user.Arn,
             ["Id"] = user.Id,
             ["Created"] = Members.Seconds(user.Created),
-            ["Groups"] = If(call, "ListGroupsForUser", user.Arn, () =>
+            ["Groups"] = IfAllowed(call, "ListGroupsForUser", user.Arn, () =>
                 Members.TextArray(GroupsOf(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
             ),
-            ["Policies"] = If(call, "GetUserPolicy", user.Arn, () => Policies(user.Policies)),
-            ["Attached"] = If(call, "ListAttachedUserPolicies", user.Arn, () => Members.TextArray(user.Attached ?? [])),
-            ["AccessKeys"] = If(call, "ListAccessKeys", user.Arn, () => Keys(user)),
+            ["Policies"] = IfAllowed(call, "GetUserPolicy", user.Arn, () => Policies(user.Policies)),
+            ["Attached"] = IfAllowed(call, "ListAttachedUserPolicies", user.Arn, () => Arns(user.Attached)),
+            ["AccessKeys"] = IfAllowed(call, "ListAccessKeys", user.Arn, () => Keys(user)),
         };
 
     public JsonObject Of(AwsCall call, Role role) =>
@@ -40,8 +40,8 @@ internal sealed class IdentityDocuments(IdentityStore identities)
             ["Created"] = Members.Seconds(role.Created),
             ["MaxSessionDuration"] = role.LongestSession,
             ["Trust"] = Record.Show(role.Trust, role.TrustedIds),
-            ["Policies"] = If(call, "GetRolePolicy", role.Arn, () => Policies(role.Policies)),
-            ["Attached"] = If(call, "ListAttachedRolePolicies", role.Arn, () => Members.TextArray(role.Attached ?? [])),
+            ["Policies"] = IfAllowed(call, "GetRolePolicy", role.Arn, () => Policies(role.Policies)),
+            ["Attached"] = IfAllowed(call, "ListAttachedRolePolicies", role.Arn, () => Arns(role.Attached)),
         };
 
     public JsonObject ListUsers(AwsCall call) =>
@@ -52,22 +52,22 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 
     public JsonObject ListGroups(AwsCall call) => List(GroupsOf(call).Select(group => (group.Name, group.Arn, (DateTimeOffset?)null)));
 
-    private static JsonObject List(IEnumerable<(string Name, string Arn, DateTimeOffset? Created)> all) =>
-        new()
-        {
-            ["Items"] = Members.Array(
-                all.OrderBy(one => one.Name, StringComparer.OrdinalIgnoreCase)
-                    .Select(one => new JsonObject
-                    {
-                        ["Name"] = one.Name,
-                        ["Arn"] = one.Arn,
-                        ["Created"] = one.Created is { } created ? Members.Seconds(created) : null,
-                    })
-            ),
-        };
+    private static JsonObject List(IEnumerable<(string Name, string Arn, DateTimeOffset? Created)> all)
+    {
+        var items = all.OrderBy(entity => entity.Name, StringComparer.OrdinalIgnoreCase)
+            .Select(entity => new JsonObject
+            {
+                ["Name"] = entity.Name,
+                ["Arn"] = entity.Arn,
+                ["Created"] = entity.Created is { } created ? Members.Seconds(created) : null,
+            });
+        return new() { ["Items"] = Members.Array(items) };
+    }
 
-    private static JsonArray? If(AwsCall call, string operation, string arn, Func<JsonArray> part) =>
+    private static JsonArray? IfAllowed(AwsCall call, string operation, string arn, Func<JsonArray> part) =>
         call.Rights.Decide($"iam:{operation}", arn) == Decision.Allowed ? part() : null;
+
+    private static JsonArray Arns(string[]? attached) => Members.TextArray(attached ?? []);
 
     private static JsonArray Policies(UserPolicy[] policies) =>
         Members.Array(policies.Select(policy => new JsonObject { ["Name"] = policy.Name, ["Document"] = policy.Document }));

@@ -21,7 +21,6 @@ public sealed class AccessKeyUses : IDisposable
     // Set by requests, cleared by the timer.
     private volatile bool _hasNew;
 
-    /// <param name="time">for the times of uses</param>
     public AccessKeyUses(string folder, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
@@ -79,11 +78,8 @@ public sealed class AccessKeyUses : IDisposable
         _hasNew = false;
         try
         {
-            DurableFile.Replace(
-                _file,
-                JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, AccessKeyUse>(_uses), IdentityJson.Default.DictionaryStringAccessKeyUse),
-                UnixFileMode.UserRead | UnixFileMode.UserWrite
-            );
+            var json = JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, AccessKeyUse>(_uses), IdentityJson.Default.DictionaryStringAccessKeyUse);
+            DurableFile.Replace(_file, json, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

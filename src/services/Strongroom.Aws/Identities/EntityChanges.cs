@@ -65,7 +65,7 @@ internal static class EntityChanges
     private static T[] Put<T>(T[] all, T changed)
         where T : IIamEntity
     {
-        var at = Array.FindIndex(all, one => one.Account == changed.Account && one.Name == changed.Name);
-        return at >= 0 ? [.. all[..at], changed, .. all[(at + 1)..]] : [.. all, changed];
+        var index = Array.FindIndex(all, entity => entity.Account == changed.Account && entity.Name == changed.Name);
+        return index >= 0 ? [.. all[..index], changed, .. all[(index + 1)..]] : [.. all, changed];
     }
 }

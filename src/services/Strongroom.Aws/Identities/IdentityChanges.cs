@@ -3,7 +3,7 @@ using Strongroom.Aws.Policies;
 
 namespace Strongroom.Aws.Identities;
 
-/// <summary>The changes that administrators can make to accounts and users. Each function returns a changed record.</summary>
+/// <summary>Administrators' changes to accounts and users. Each function returns a changed record.</summary>
 public static partial class IdentityChanges
 {
     private const int MaxAccounts = 1000;
@@ -17,17 +17,12 @@ public static partial class IdentityChanges
     /// <summary>Returns the account that a command applies to: the named one, or else the first one.</summary>
     public static string Account(this IdentityRecord record, string? named)
     {
-        if (named is null)
-        {
-            return record.Accounts[0];
-        }
-
-        if (!record.Accounts.Contains(named))
+        if (named is not null && !record.Accounts.Contains(named))
         {
             throw IdentityException.Missing($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
         }
 
-        return named;
+        return named ?? record.Accounts[0];
     }
 
     /// <param name="account">The randomly chosen number of the new account.</param>
@@ -64,7 +59,6 @@ public static partial class IdentityChanges
         };
     }
 
-    /// <summary>Whether a text has the form of an account number.</summary>
     public static bool IsAccount(string text) => text.Length == 12 && text.All(char.IsAsciiDigit);
 
     public static IdentityRecord WithUser(this IdentityRecord record, string account, string name, DateTimeOffset now, string path = "/")
@@ -75,28 +69,25 @@ public static partial class IdentityChanges
             throw IdentityException.Limit($"There are already {MaxUsers} users, which is the maximum.");
         }
 
-        return record.Users.Any(user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-            ? throw IdentityException.Exists($"User with name {name} already exists.")
-            : record.EndVacantTrust() with
-            {
-                Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) }],
-            };
+        if (record.Users.Any(user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw IdentityException.Exists($"User with name {name} already exists.");
+        }
+
+        return record.EndVacantTrust() with
+        {
+            Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) }],
+        };
     }
 
     /// <summary>Deletes a user and removes it from its groups, because a later user with the same name must not be a member.</summary>
-    public static IdentityRecord WithoutUser(this IdentityRecord record, User user) =>
-        record with
-        {
-            Users = [.. record.Users.Where(other => other != user)],
-            Groups = record.Groups is null
-                ? null
-                :
-                [
-                    .. record.Groups.Select(group =>
-                        group.Account == user.Account ? group with { Members = [.. group.Members.Where(name => name != user.Name)] } : group
-                    ),
-                ],
-        };
+    public static IdentityRecord WithoutUser(this IdentityRecord record, User user)
+    {
+        var groups = record.Groups?.Select(group =>
+            group.Account == user.Account ? group with { Members = [.. group.Members.Where(name => name != user.Name)] } : group
+        );
+        return record with { Users = [.. record.Users.Where(other => other != user)], Groups = groups?.ToArray() };
+    }
 
     public static IdentityRecord WithKey(this IdentityRecord record, User user, AccessKey key) =>
         user.Keys.Length < User.MaxKeys
@@ -105,7 +96,6 @@ public static partial class IdentityChanges
                 $"{user.Name} already has {User.MaxKeys} access keys, which is the maximum. Delete the one that is no longer used."
             );
 
-    /// <summary>Disables an access key, or enables it again.</summary>
     public static IdentityRecord WithKeyDisabled(this IdentityRecord record, string id, bool isDisabled)
     {
         var user = record.OwnerOfKey(id);
@@ -128,7 +118,6 @@ public static partial class IdentityChanges
         record.Replace(user, user with { Policies = policies });
 
     /// <summary>Adds a policy to those of a user, role or group, or replaces the one with the same name. The policy is checked first.</summary>
-    /// <param name="policies">The existing policies.</param>
     /// <param name="owner">Name of the user, role or group, for messages.</param>
     public static UserPolicy[] Add(UserPolicy[] policies, UserPolicy policy, string owner)
     {
@@ -140,7 +129,6 @@ public static partial class IdentityChanges
             : throw IdentityException.Limit($"{owner} already has {User.MaxPolicies} policies, which is the maximum.");
     }
 
-    /// <summary>Returns the policies without the one with this name.</summary>
     public static UserPolicy[] Remove(UserPolicy[] policies, string name) =>
         policies.Any(policy => policy.Name == name)
             ? [.. policies.Where(policy => policy.Name != name)]
@@ -177,16 +165,14 @@ public static partial class IdentityChanges
     /// <exception cref="IdentityException">This is not a valid path for a user or role.</exception>
     internal static string? CheckPath(string path)
     {
-        if (path == "/")
+        if (path != "/" && !ValidPath().IsMatch(path))
         {
-            return null;
-        }
-
-        return ValidPath().IsMatch(path)
-            ? path
-            : throw IdentityException.Invalid(
+            throw IdentityException.Invalid(
                 $"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them."
             );
+        }
+
+        return path == "/" ? null : path;
     }
 
     internal static User? FindOwner(this IdentityRecord record, string account, string keyId) =>

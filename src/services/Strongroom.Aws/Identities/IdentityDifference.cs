@@ -16,10 +16,12 @@ internal static class IdentityDifference
     public static IEnumerable<string> Describe(IdentityRecord? before, IdentityRecord? after, string shown)
     {
         var oldKeys = (before?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
-        var old = FactsOf(before, oldKeys);
-        var now = FactsOf(after, oldKeys);
-        var removed = old.Select(fact => fact.Subject).Except(now.Select(fact => fact.Subject)).Select(subject => $"remove {subject}");
-        var added = now.Except(old).Select(fact => fact.Value is "" ? $"add {fact.Subject}" : $"set {fact.Subject} to {Show(PolicyText.Format(fact.Value!))}");
+        var oldFacts = FactsOf(before, oldKeys);
+        var newFacts = FactsOf(after, oldKeys);
+        var removed = oldFacts.Select(fact => fact.Subject).Except(newFacts.Select(fact => fact.Subject)).Select(subject => $"remove {subject}");
+        var added = newFacts
+            .Except(oldFacts)
+            .Select(fact => fact.Value is "" ? $"add {fact.Subject}" : $"set {fact.Subject} to {Show(PolicyText.Format(fact.Value!))}");
         return added.Concat(removed).Order(StringComparer.Ordinal);
 
         string Show(string value) =>

@@ -8,8 +8,6 @@ namespace Strongroom.Aws.Identities;
 public static class IdentityMerge
 {
     /// <param name="common">The last identities that both servers had. Null if they never had the same.</param>
-    /// <param name="first">The identities of one server.</param>
-    /// <param name="second">The identities of the other server.</param>
     public static IdentityRecord Join(IdentityRecord? common, IdentityRecord first, IdentityRecord second)
     {
         ArgumentNullException.ThrowIfNull(first);
@@ -25,14 +23,10 @@ public static class IdentityMerge
         };
         var names = joined.Users.ToDictionary(user => (user.Account, user.Name.ToUpperInvariant()), user => user.Name);
         var namesById = users.ToDictionary(user => user.Id, user => names[(user.Account, user.Name.ToUpperInvariant())]);
-        return joined with
-        {
-            Groups =
-            [
-                .. Join(common is null ? null : GroupsById(common), GroupsById(first), GroupsById(second), group => $"{group.Account}/{group.Name}", Join)
-                    .Select(group => group with { Members = [.. group.Members.Where(namesById.ContainsKey).Select(id => namesById[id]).Distinct()] }),
-            ],
-        };
+        var commonGroups = common is null ? null : GroupsById(common);
+        var groups = Join(commonGroups, GroupsById(first), GroupsById(second), group => $"{group.Account}/{group.Name}", Join)
+            .Select(group => group with { Members = [.. group.Members.Where(namesById.ContainsKey).Select(id => namesById[id]).Distinct()] });
+        return joined with { Groups = [.. groups] };
     }
 
     private static User Join(User? old, User first, User second) =>
@@ -46,7 +40,8 @@ public static class IdentityMerge
 
     private static Role Join(Role? old, Role first, Role second)
     {
-        var trusting = old is not null && TrustOf(old) == TrustOf(second) ? first : second;
+        var secondKeptTrust = old is not null && TrustOf(old) == TrustOf(second);
+        var trusting = secondKeptTrust ? first : second;
         return second with
         {
             Attached = Union(first.Attached, second.Attached, arn => arn),
@@ -73,24 +68,24 @@ public static class IdentityMerge
 
     private static T Newer<T>(T? old, T first, T second) => Equals(old, second) ? first : second;
 
-    /// <param name="common">The items that both servers had.</param>
-    /// <param name="first">The items of one server.</param>
     /// <param name="second">The items of the other server. Their order is kept, so that both servers get equal bytes.</param>
     /// <param name="id">Returns the id of an item. Both versions of an item have the same id.</param>
-    /// <param name="both">Merges the two versions of an item that both servers still have.</param>
-    private static T[] Join<T>(T[]? common, T[] first, T[] second, Func<T, string> id, Func<T?, T, T, T> both)
+    /// <param name="merge">Merges the two versions of an item that both servers still have.</param>
+    private static T[] Join<T>(T[]? common, T[] first, T[] second, Func<T, string> id, Func<T?, T, T, T> merge)
         where T : class
     {
-        var before = (common ?? []).ToDictionary(id);
-        var ours = first.ToDictionary(id);
-        var theirs = second.ToDictionary(id);
+        var commonById = (common ?? []).ToDictionary(id);
+        var firstById = first.ToDictionary(id);
+        var secondById = second.ToDictionary(id);
+
+        // An item that only one server has is either new there, or was common and has been deleted on the other server.
         return
         [
             .. from item in second
-            let had = ours.GetValueOrDefault(id(item))
-            where had is not null || !before.ContainsKey(id(item))
-            select had is null ? item : both(before.GetValueOrDefault(id(item)), had, item),
-            .. first.Where(item => !theirs.ContainsKey(id(item)) && !before.ContainsKey(id(item))),
+            let inFirst = firstById.GetValueOrDefault(id(item))
+            where inFirst is not null || !commonById.ContainsKey(id(item))
+            select inFirst is null ? item : merge(commonById.GetValueOrDefault(id(item)), inFirst, item),
+            .. first.Where(item => !secondById.ContainsKey(id(item)) && !commonById.ContainsKey(id(item))),
         ];
     }
 
@@ -101,7 +96,7 @@ public static class IdentityMerge
         [
             .. items
                 .GroupBy(item => (name(item).Account, name(item).Name.ToUpperInvariant()))
-                .Select(same => same.Aggregate((kept, other) => join(null, other, kept))),
+                .Select(same => same.Aggregate((merged, other) => join(null, other, merged))),
         ];
 
     // Replaces the names of group members by their ids, because a later user with the same name must not inherit the groups of a deleted
@@ -109,17 +104,14 @@ public static class IdentityMerge
     private static Group[] GroupsById(IdentityRecord record)
     {
         var ids = record.Users.ToDictionary(user => (user.Account, user.Name), user => user.Id);
-        return
-        [
-            .. record
-                .AllGroups()
-                .Select(group => group with { Members = [.. group.Members.Select(name => ids.GetValueOrDefault((group.Account, name))).OfType<string>()] }),
-        ];
+        return Array.ConvertAll(record.AllGroups(), group => group with { Members = [.. IdsOf(group)] });
+
+        IEnumerable<string> IdsOf(Group group) => group.Members.Select(name => ids.GetValueOrDefault((group.Account, name))).OfType<string>();
     }
 
-    private static string TrustOf(Role role) =>
-        string.Join(
-            '\n',
-            [role.Trust, $"{role.HasCurrentTrust}", .. (role.TrustedIds ?? []).Select(one => $"{one.Key} {one.Value}").Order(StringComparer.Ordinal)]
-        );
+    private static string TrustOf(Role role)
+    {
+        var ids = (role.TrustedIds ?? []).Select(pair => $"{pair.Key} {pair.Value}").Order(StringComparer.Ordinal);
+        return string.Join('\n', [role.Trust, $"{role.HasCurrentTrust}", .. ids]);
+    }
 }

@@ -8,7 +8,7 @@ public static class IdentityOperations
     private static readonly Dictionary<string, Func<IdentityCall, IdentityRecord>> Table = new()
     {
         ["CreateAccount"] = CreateAccount,
-        ["CreateUser"] = call => call.Then(call.All.WithUser(call.Account, call["UserName"], call.Now, call.Path), made => made.Tag(made.User)),
+        ["CreateUser"] = call => call.Then(call.All.WithUser(call.Account, call["UserName"], call.Now, call.Path), next => next.Tag(next.User)),
         ["DeleteUser"] = call => call.All.WithoutUser(call.Deletable(call.User)),
         ["CreateAccessKey"] = CreateAccessKey,
         ["UpdateAccessKey"] = call => call.All.WithKeyDisabled(call.KeyId, call["Status"] != "Active"),
@@ -16,8 +16,8 @@ public static class IdentityOperations
         ["PutUserPolicy"] = call => call.All.WithPolicies(call.User, call.Put(call.User.Policies, call.User.Name)),
         ["DeleteUserPolicy"] = call => call.All.WithPolicies(call.User, call.Delete(call.User.Policies)),
         ["CreateGroup"] = call =>
-            call.Then(call.All.WithGroup(call.Account, call["GroupName"]), made =>
-                made.With(made.Group with { Path = IdentityChanges.CheckPath(call.Path), Created = call.Now })
+            call.Then(call.All.WithGroup(call.Account, call["GroupName"]), next =>
+                next.With(next.Group with { Path = IdentityChanges.CheckPath(call.Path), Created = call.Now })
             ),
         ["DeleteGroup"] = call => call.All.WithoutGroup(call.Deletable(call.Group)),
         ["AddUserToGroup"] = call => call.With(call.Group with { Members = [.. call.Group.Members.Union([call.User.Name])] }),
@@ -81,7 +81,7 @@ public static class IdentityOperations
     private static IdentityRecord CreateRole(IdentityCall call)
     {
         var created = call.All.WithRole(call.Account, call["RoleName"], call["PolicyDocument"], call.MaxSession ?? DefaultSession, call.Now, call.Path);
-        var tagged = call.Then(created, made => made.Tag(made.Role));
+        var tagged = call.Then(created, next => next.Tag(next.Role));
         return call.Then(call.Then(tagged, UpdateRole), DescribeRole);
     }
 
@@ -121,7 +121,7 @@ public static class IdentityOperations
 
         provider = provider with { ChecksAzp = true };
         call.Output["Arn"] = provider.Arn;
-        return call.Then(call.All.WithProvider(provider), made => made.Tag(provider));
+        return call.Then(call.All.WithProvider(provider), next => next.Tag(provider));
     }
 
     private static IdentityRecord CreateAccount(IdentityCall call)

@@ -2,9 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Aws.Identities;
 
-/// <summary>All accounts, users, roles and groups of a deployment. Immutable: each change returns a new record.</summary>
+/// <summary>All accounts, users, roles and groups of a deployment. Each change returns a new record.</summary>
 /// <param name="Accounts">12 digits each. The first account is used by commands that name none.</param>
-/// <param name="Users">The users of all accounts.</param>
 /// <param name="Roles">The roles of all accounts. Null if there are none yet.</param>
 /// <param name="Groups">The groups of all accounts. Null if there are none yet.</param>
 public sealed record IdentityRecord(int Format, string[] Accounts, User[] Users, Role[]? Roles = null, Group[]? Groups = null)
@@ -18,7 +17,6 @@ public sealed record IdentityRecord(int Format, string[] Accounts, User[] Users,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OidcProvider[]? Providers { get; init; }
 
-    /// <summary>Whether an admin has turned the IAM API on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ServesApi { get; init; }
 }

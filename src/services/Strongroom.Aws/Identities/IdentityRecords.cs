@@ -21,23 +21,23 @@ public static class IdentityRecords
     private static readonly RecordKind<Group> Groups = new("groups", IdentityJson.Default.Group, group => $"{group.Account}/{group.Name}");
 
     /// <summary>Returns users and roles in the order of their creation. Returns null if there is no account yet.</summary>
-    public static IdentityRecord? Identities(this RecordSet records) =>
-        HeadOf(records) is not { } head
-            ? null
-            : new IdentityRecord(
-                IdentityRecord.CurrentFormat,
-                head.Accounts,
-                [.. records.All(Users).OrderBy(user => user.Created)],
-                [.. records.All(Roles).OrderBy(role => role.Created)],
-                [.. records.All(Groups)]
-            )
-            {
-                ManagedPolicies = records.All(ManagedPolicies).OrNull(),
-                Providers = records.All(Providers).OrNull(),
-                ServesApi = head.ServesApi,
-            };
+    public static IdentityRecord? Identities(this RecordSet records)
+    {
+        if (HeadOf(records) is not { } head)
+        {
+            return null;
+        }
 
-    /// <summary>Returns the format in which the identities are stored.</summary>
+        User[] users = [.. records.All(Users).OrderBy(user => user.Created)];
+        Role[] roles = [.. records.All(Roles).OrderBy(role => role.Created)];
+        return new IdentityRecord(IdentityRecord.CurrentFormat, head.Accounts, users, roles, [.. records.All(Groups)])
+        {
+            ManagedPolicies = records.All(ManagedPolicies).OrNull(),
+            Providers = records.All(Providers).OrNull(),
+            ServesApi = head.ServesApi,
+        };
+    }
+
     public static int IdentityFormat(this RecordSet records) => HeadOf(records)?.Format ?? 1;
 
     /// <summary>Finds one user without parsing the others.</summary>

@@ -6,9 +6,9 @@ namespace Strongroom.Aws.Identities;
 public sealed class IdentityStore(DeploymentRecords records)
 {
     // Readers need no lock, because the value is replaced as a whole. If two readers build it at the same time, both results are right.
-    private volatile Known? _known;
+    private volatile Cached? _cached;
 
-    private sealed record Known(RecordSet Source, KnownIdentities Identities);
+    private sealed record Cached(RecordSet Source, KnownIdentities Identities);
 
     /// <summary>Uses the records in a folder, without a KMS.</summary>
     public IdentityStore(string folder)
@@ -23,17 +23,17 @@ public sealed class IdentityStore(DeploymentRecords records)
     public KnownIdentities Read()
     {
         var all = records.Read();
-        var known = _known;
-        if (known?.Source != all)
+        var cached = _cached;
+        if (cached?.Source != all)
         {
             // Parsing is slow, so the identities are reused if only other records have changed.
             var identities =
-                known is not null && all.SharesIdentities(known.Source) ? known.Identities : new KnownIdentities(all.Identities() ?? throw Missing());
-            known = new Known(all, identities);
-            _known = known;
+                cached is not null && all.SharesIdentities(cached.Source) ? cached.Identities : new KnownIdentities(all.Identities() ?? throw Missing());
+            cached = new Cached(all, identities);
+            _cached = cached;
         }
 
-        return known.Identities;
+        return cached.Identities;
     }
 
     /// <summary>Changes the identities, as <see cref="DeploymentRecords.Change"/> does. The first change starts with one new account.</summary>

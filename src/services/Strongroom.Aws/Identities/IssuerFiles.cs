@@ -75,9 +75,11 @@ public static class IssuerFiles
     }
 
     private static bool CanVerify(JsonWebKey key) =>
-        key.Use is null or "sig"
-        && (
-            key is { Kty: "EC", Crv: "P-256" or "P-384" or "P-521", X: not null, Y: not null }
-            || (key is { Kty: "RSA", N: not null, E: not null } && Base64UrlEncoder.DecodeBytes(key.N).Length >= MinModulusBytes)
-        );
+        key switch
+        {
+            { Use: not (null or "sig") } => false,
+            { Kty: "EC", Crv: "P-256" or "P-384" or "P-521", X: not null, Y: not null } => true,
+            { Kty: "RSA", N: not null, E: not null } => Base64UrlEncoder.DecodeBytes(key.N).Length >= MinModulusBytes,
+            _ => false,
+        };
 }

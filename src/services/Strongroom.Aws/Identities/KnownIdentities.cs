@@ -17,7 +17,7 @@ public sealed class KnownIdentities
         _tags = record
             .Users.Select(user => (user.Id, user.Tags))
             .Concat(record.AllRoles().Select(role => (role.Id, role.Tags)))
-            .Where(one => one.Tags is not null)
+            .Where(holder => holder.Tags is not null)
             .ToDictionary();
         foreach (var user in record.Users)
         {
@@ -52,8 +52,8 @@ public sealed class KnownIdentities
         }
 
         var managed = Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf);
-        var isAnyDeleted = managed.Any(found => found is []);
-        return isAnyDeleted ? [] : [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(found => found)];
+        var isAnyDeleted = managed.Any(policies => policies is []);
+        return isAnyDeleted ? [] : [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(policies => policies)];
     }
 
     /// <summary>Returns the tags of a user or role, or null.</summary>
@@ -63,8 +63,8 @@ public sealed class KnownIdentities
 
     private static IEnumerable<string> DocumentsOf(IdentityRecord record, string id)
     {
-        IPolicyHolder[] holders = Array.Find(record.Users, user => user.Id == id) is { } found
-            ? [found, .. record.GroupsOf(found)]
+        IPolicyHolder[] holders = Array.Find(record.Users, user => user.Id == id) is { } owner
+            ? [owner, .. record.GroupsOf(owner)]
             : [.. record.AllRoles().Where(role => role.Id == id)];
         return holders
             .SelectMany(record.PoliciesOf)

@@ -72,28 +72,40 @@ public static class ManagedPolicyChanges
 
         IdentityChanges.Check(new UserPolicy(policy.Name, document));
         var version = new PolicyVersion($"v{policy.LastVersion + 1}", document, now);
-        return policy.Versions.Length < MaxVersions
-            ? policy with
-            {
-                Versions = [.. policy.Versions, version],
-                LastVersion = policy.LastVersion + 1,
-                DefaultVersion = isDefault ? version.Id : policy.DefaultVersion,
-            }
-            : throw IdentityException.Limit($"A managed policy can have up to {MaxVersions} versions. Delete one first.");
+        if (policy.Versions.Length >= MaxVersions)
+        {
+            throw IdentityException.Limit($"A managed policy can have up to {MaxVersions} versions. Delete one first.");
+        }
+
+        return policy with
+        {
+            Versions = [.. policy.Versions, version],
+            LastVersion = policy.LastVersion + 1,
+            DefaultVersion = isDefault ? version.Id : policy.DefaultVersion,
+        };
     }
 
-    internal static ManagedPolicy WithoutVersion(this ManagedPolicy policy, string id) =>
-        id == policy.DefaultVersion
-            ? throw IdentityException.InUse("Cannot delete the default version of a policy.")
-            : policy with
-            {
-                Versions = [.. policy.Versions.Except([policy.FindVersion(id)])],
-            };
+    internal static ManagedPolicy WithoutVersion(this ManagedPolicy policy, string id)
+    {
+        if (id == policy.DefaultVersion)
+        {
+            throw IdentityException.InUse("Cannot delete the default version of a policy.");
+        }
 
-    internal static IdentityRecord Attach(this IdentityRecord record, IPolicyHolder holder, ManagedPolicy policy) =>
-        (holder.Attached ?? []).Union([policy.Arn]).ToArray() is { Length: <= MaxAttached } arns
-            ? record.WithAttached(holder, arns)
-            : throw IdentityException.Limit($"{holder.Name} already has {MaxAttached} attached policies, which is the maximum.");
+        var versions = policy.Versions.Except([policy.FindVersion(id)]);
+        return policy with { Versions = [.. versions] };
+    }
+
+    internal static IdentityRecord Attach(this IdentityRecord record, IPolicyHolder holder, ManagedPolicy policy)
+    {
+        var arns = (holder.Attached ?? []).Union([policy.Arn]).ToArray();
+        if (arns.Length > MaxAttached)
+        {
+            throw IdentityException.Limit($"{holder.Name} already has {MaxAttached} attached policies, which is the maximum.");
+        }
+
+        return record.WithAttached(holder, arns);
+    }
 
     internal static IdentityRecord Detach(this IdentityRecord record, IPolicyHolder holder, ManagedPolicy policy) =>
         holder.Attached?.Contains(policy.Arn) == true

@@ -8,7 +8,6 @@ namespace Strongroom.Aws.Identities;
 /// </summary>
 public static class PrincipalBinding
 {
-    /// <summary>Whether a principal in a policy exists.</summary>
     /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
     public static bool HasPrincipal(this IdentityRecord record, string name) =>
         record.Accounts.Any(account => name == account || Partitions.Stored(name) == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
@@ -17,18 +16,23 @@ public static class PrincipalBinding
     /// Returns the unique id that callers have as a user, a role or a role's session. Returns null if it does not exist or is an account.
     /// Every session name is accepted if its role exists.
     /// </summary>
-    /// <param name="arn">ARN of the user, role or session.</param>
     public static string? IdOf(this IdentityRecord record, string arn)
     {
         var stored = Partitions.Stored(arn);
         return record.Users.FirstOrDefault(user => stored.EndsWith(user.Name, StringComparison.Ordinal) && user.Arn == stored)?.Id
             ?? record.AllRoles().FirstOrDefault(role => stored.EndsWith(role.Name, StringComparison.Ordinal) && role.Arn == stored)?.Id
-            ?? (
-                stored.Split('/') is [var type, var name, { Length: > 0 } session]
-                && record.AllRoles().FirstOrDefault(role => role.Name == name && type == $"arn:aws:sts::{role.Account}:assumed-role") is { } taken
-                    ? $"{taken.Id}:{session}"
-                    : null
-            );
+            ?? IdOfSession(record, stored);
+    }
+
+    private static string? IdOfSession(IdentityRecord record, string arn)
+    {
+        if (arn.Split('/') is not [var type, var name, { Length: > 0 } session])
+        {
+            return null;
+        }
+
+        var assumed = Array.Find(record.AllRoles(), role => role.Name == name && type == $"arn:aws:sts::{role.Account}:assumed-role");
+        return assumed is null ? null : $"{assumed.Id}:{session}";
     }
 
     /// <summary>Returns the unique ids of the users and roles among the principals, by ARN.</summary>

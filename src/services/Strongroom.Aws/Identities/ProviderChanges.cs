@@ -39,7 +39,6 @@ public static partial class ProviderChanges
         return new(account, url, UniqueId.Of("OIDC"), now, [], []);
     }
 
-    /// <summary>Checks a new or changed provider, and stores it.</summary>
     internal static IdentityRecord WithProvider(this IdentityRecord record, OidcProvider provider)
     {
         if (provider.Audiences.Length > MaxAudiences)

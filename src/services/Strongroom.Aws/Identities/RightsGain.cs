@@ -53,7 +53,7 @@ public static class RightsGain
         string[] gains =
         [
             .. after.SharesIdentities(before) ? [] : OfIdentities(before.Identities(), after.Identities()),
-            .. writes.Select(OfOther).OfType<string>(),
+            .. writes.Select(GainOf).OfType<string>(),
         ];
         if (gains is [])
         {
@@ -66,12 +66,12 @@ public static class RightsGain
         [
             .. after.SharesIdentities(before) ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), shown),
             .. writes
-                .Where(write => Named.Contains(write.Path.Split('/')[0]) && OfOther(write) is null)
+                .Where(write => Named.Contains(write.Path.Split('/')[0]) && GainOf(write) is null)
                 .Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}"),
         ];
         return steps is [] ? shown : $"{shown}. In detail: {string.Join("; ", steps)}";
 
-        string? OfOther(RecordWrite write)
+        string? GainOf(RecordWrite write)
         {
             var folder = write.Path.Split('/')[0];
             if (write.Path == $"{Setting.Kind.Folder}/{SettingName}")
@@ -93,9 +93,9 @@ public static class RightsGain
                 "xks-stores" => OfKeyStore(old, now),
                 "settings" when $"{now["name"]}" == Setting.NewConsoleProxies =>
                     $"let a console believe the browsers' addresses that these proxies name: {now["value"]}",
-                "settings" => $"{now["name"]}" == Setting.Proxies && $"{now["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any()
-                    ? $"believe the callers' addresses that these proxies name: {now["value"]}"
-                    : null,
+                "settings" when $"{now["name"]}" == Setting.Proxies && AddsProxy(old, now) =>
+                    $"believe the callers' addresses that these proxies name: {now["value"]}",
+                "settings" => null,
                 "shared-settings" => ProviderIn(now) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
                     ? RightsText.OfSingleSignOn(provider, ConsoleIn(now)!["idle_minutes"], after.Identities())
                     : null,
@@ -106,17 +106,19 @@ public static class RightsGain
         string UserOf(JsonNode? id) => Array.Find(after.Identities()?.Users ?? [], user => user.Id == $"{id}")?.Arn ?? $"{id}";
     }
 
+    private static bool AddsProxy(JsonNode? old, JsonNode now) => $"{now["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any();
+
     private static string? OfKeyStore(JsonNode? old, JsonNode now)
     {
-        var credentials = Added("Credentials");
-        var keys = Added("Keys");
-        var principals = Added("Principals");
+        var credentials = CountAdded("Credentials");
+        var keys = CountAdded("Keys");
+        var principals = CountAdded("Principals");
         var isWider = old?["Principals"] is JsonArray { Count: > 0 } && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
         return credentials + keys > 0 || isWider
             ? $"let the external key store {now["Path"]} use the keys {now["Keys"]!.ToJsonString()} for the callers {now["Principals"]!.ToJsonString()}, with {credentials} new credential(s)"
             : null;
 
-        int Added(string member) => now[member]!.AsArray().Count(item => old?[member]?.AsArray().Any(other => JsonNode.DeepEquals(item, other)) != true);
+        int CountAdded(string member) => now[member]!.AsArray().Count(item => old?[member]?.AsArray().Any(other => JsonNode.DeepEquals(item, other)) != true);
     }
 
     private static IEnumerable<string> OfIdentities(IdentityRecord? before, IdentityRecord? after)
@@ -132,10 +134,11 @@ public static class RightsGain
             var old = users.GetValueOrDefault(user.Id);
             foreach (var key in user.Keys.Where(key => !key.IsDisabled && old?.Keys.Contains(key) != true))
             {
-                gains.Add((old?.Keys.Any(other => other.Id == key.Id) == true ? $"enable the access key {key.Id} of" : "create an access key for", user.Arn));
+                var isOldKey = old?.Keys.Any(other => other.Id == key.Id) == true;
+                gains.Add((isOldKey ? $"enable the access key {key.Id} of" : "create an access key for", user.Arn));
             }
 
-            Compare(
+            ComparePolicies(
                 user.Arn,
                 old is null ? [] : [.. before!.PoliciesOf(old).Select(Label), .. oldGroups[(old.Account, old.Name)]],
                 [.. after!.PoliciesOf(user).Select(Label), .. newGroups[(user.Account, user.Name)]]
@@ -146,19 +149,12 @@ public static class RightsGain
         foreach (var role in after?.AllRoles() ?? [])
         {
             var old = roles.GetValueOrDefault(role.Id);
-            if (
-                old is null
-                || old.Trust != role.Trust
-                || (role.HasCurrentTrust && !old.HasCurrentTrust)
-                || old.LongestSession < role.LongestSession
-                || (role.TrustedIds ?? []).Except(old.TrustedIds ?? []).Any()
-                || (old.NoLongerTrusted ?? []).Except(role.NoLongerTrusted ?? []).Any()
-            )
+            if (old is null || MayTrustMore(old, role))
             {
-                gains.Add(($"set the trust policy {Compact(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
+                gains.Add(($"set the trust policy {PolicyText.Format(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
             }
 
-            Compare(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old).Select(Label)], [.. after!.PoliciesOf(role).Select(Label)]);
+            ComparePolicies(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old).Select(Label)], [.. after!.PoliciesOf(role).Select(Label)]);
             CompareTags(old, role);
         }
 
@@ -186,20 +182,28 @@ public static class RightsGain
         }
 
         // Removing a Deny gives a right too.
-        void Compare(string holder, LabelledPolicy[] old, LabelledPolicy[] now)
+        void ComparePolicies(string holder, LabelledPolicy[] old, LabelledPolicy[] now)
         {
-            gains.AddRange(OnlyIn(now, old, denial: false).Select(policy => ($"give the policy {policy} to", holder)));
-            limits.AddRange(OnlyIn(now, old, denial: true).Except(OnlyIn(now, old, denial: false)).Select(policy => ($"give the policy {policy} to", holder)));
+            var allowing = OnlyIn(now, old, denial: false).ToArray();
+            gains.AddRange(allowing.Select(policy => ($"give the policy {policy} to", holder)));
+            limits.AddRange(OnlyIn(now, old, denial: true).Except(allowing).Select(policy => ($"give the policy {policy} to", holder)));
             gains.AddRange(OnlyIn(old, now, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
         }
     }
+
+    private static bool MayTrustMore(Role old, Role role) =>
+        old.Trust != role.Trust
+        || (role.HasCurrentTrust && !old.HasCurrentTrust)
+        || old.LongestSession < role.LongestSession
+        || (role.TrustedIds ?? []).Except(old.TrustedIds ?? []).Any()
+        || (old.NoLongerTrusted ?? []).Except(role.NoLongerTrusted ?? []).Any();
 
     private static LabelledPolicy Label(UserPolicy policy) => new(RightsText.Quote(policy.Name), policy.Document);
 
     private static IEnumerable<string> OnlyIn(LabelledPolicy[] policies, LabelledPolicy[] others, bool denial) =>
         policies
             .Where(policy => !Array.Exists(others, other => other.Document == policy.Document) && Policy.Parse(policy.Document).Has(denial))
-            .Select(policy => $"{policy.Label} with the text {Compact(policy.Document)}");
+            .Select(policy => $"{policy.Label} with the text {PolicyText.Format(policy.Document)}");
 
     private static string TagsOf(IIamEntity? entity) => entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
 
@@ -219,14 +223,12 @@ public static class RightsGain
             from member in @group.Members
             from policy in record!.PoliciesOf(@group)
             select (@group.Account, member, policy: new LabelledPolicy($"{RightsText.Quote(policy.Name)} of the group {@group.Name}", policy.Document))
-        ).ToLookup(one => (one.Account, one.member), one => one.policy);
+        ).ToLookup(row => (row.Account, row.member), row => row.policy);
 
     private static JsonNode? ProviderIn(JsonNode? shared) => ConsoleIn(shared)?["provider"];
 
     private static JsonNode? ConsoleIn(JsonNode? shared) =>
         (string?)shared?["name"] == "console" && (string?)shared["json"] is { } json ? JsonNode.Parse(json) : null;
-
-    private static string Compact(string policy) => PolicyText.Format(policy);
 
     private sealed record LabelledPolicy(string Label, string Document);
 }

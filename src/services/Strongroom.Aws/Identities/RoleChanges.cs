@@ -2,7 +2,7 @@ using Strongroom.Aws.Policies;
 
 namespace Strongroom.Aws.Identities;
 
-/// <summary>The changes that administrators can make to roles and groups. Each function returns a changed record.</summary>
+/// <summary>Administrators' changes to roles and groups. Each function returns a changed record.</summary>
 public static class RoleChanges
 {
     private const int MaxRoles = 1000;
@@ -10,10 +10,8 @@ public static class RoleChanges
     private const int MinSession = 3600;
     private const int MaxSession = 43200;
 
-    /// <summary>Returns all roles of the deployment.</summary>
     public static Role[] AllRoles(this IdentityRecord record) => record.Roles ?? [];
 
-    /// <summary>Returns all groups of the deployment.</summary>
     public static Group[] AllGroups(this IdentityRecord record) => record.Groups ?? [];
 
     public static Role FindRole(this IdentityRecord record, string account, string name) =>
@@ -48,9 +46,10 @@ public static class RoleChanges
             throw IdentityException.Limit($"There are already {MaxRoles} roles, which is the maximum.");
         }
 
-        // A role may trust itself.
         var created = new Role(account, name, UniqueId.Of("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) };
-        return record.EndVacantTrust().With(record.With(created).Trusting(created, kept: []));
+
+        // The new role is added before its trust policy is bound, because a role may trust itself.
+        return record.EndVacantTrust().With(record.With(created).Trusting(created, exempt: []));
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
@@ -59,8 +58,8 @@ public static class RoleChanges
     public static IdentityRecord WithTrust(this IdentityRecord record, Role role, string? trust, int? maxSession)
     {
         var changed = role with { LongestSession = maxSession ?? role.LongestSession };
-        var kept = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Select(deleted => deleted.Id);
-        changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust }, kept);
+        var exempt = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Select(deleted => deleted.Id);
+        changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust }, exempt);
         return record with { Roles = [.. record.AllRoles().Select(other => other == role ? changed : other)] };
     }
 
@@ -74,9 +73,8 @@ public static class RoleChanges
             select isAdmitted
                 ? $"{name} was stored without its unique id, so it may not be the principal that was meant"
                 : $"{name} did not exist, so no Allow for it applies, and a Deny may miss the principal that was meant";
-        return unbound.Concat(
-            StatementCheck.FindOutdated(trust.Statements, () => record.BindTrust(role, kept: trust.Principals.Where(name => !PrincipalBinding.IsAccount(name))))
-        );
+        var exempt = trust.Principals.Where(name => !PrincipalBinding.IsAccount(name));
+        return unbound.Concat(StatementCheck.FindOutdated(trust.Statements, () => record.BindTrust(role, exempt)));
     }
 
     internal static IEnumerable<string> FindUnregistered(this IdentityRecord record, ResourcePolicy trust) =>
@@ -119,7 +117,6 @@ public static class RoleChanges
             Groups = [.. record.AllGroups().Where(other => other != group)],
         };
 
-    /// <summary>Replaces a group.</summary>
     public static IdentityRecord With(this IdentityRecord record, Group old, Group changed) =>
         record with
         {
@@ -127,11 +124,11 @@ public static class RoleChanges
         };
 
     // Returns the role with the unique ids of the principals in its new trust policy.
-    private static Role Trusting(this IdentityRecord record, Role role, IEnumerable<string> kept)
+    private static Role Trusting(this IdentityRecord record, Role role, IEnumerable<string> exempt)
     {
         try
         {
-            return Checked(role) with { TrustedIds = record.BindTrust(role, kept), HasCurrentTrust = true, NoLongerTrusted = null };
+            return Checked(role) with { TrustedIds = record.BindTrust(role, exempt), HasCurrentTrust = true, NoLongerTrusted = null };
         }
         catch (PolicyException malformed)
         {
@@ -139,7 +136,7 @@ public static class RoleChanges
         }
     }
 
-    private static Dictionary<string, string> BindTrust(this IdentityRecord record, Role role, IEnumerable<string> kept)
+    private static Dictionary<string, string> BindTrust(this IdentityRecord record, Role role, IEnumerable<string> exempt)
     {
         var trust = ResourcePolicy.ParseNewTrust(role.Trust);
         if (trust.Providers.FirstOrDefault(arn => arn.Split(':')[4] != role.Account) is { } foreign)
@@ -150,7 +147,7 @@ public static class RoleChanges
         try
         {
             // A provider's name is its URL, which means the same issuer later. So an Allow may name one before it is registered.
-            return record.Bind(trust.Principals.Except(kept).Concat(record.FindUnregistered(trust).Intersect(trust.Denied)));
+            return record.Bind(trust.Principals.Except(exempt).Concat(record.FindUnregistered(trust).Intersect(trust.Denied)));
         }
         catch (PolicyException unknown)
         {

@@ -7,11 +7,8 @@ namespace Strongroom.Aws.Identities;
 /// <summary>
 /// A file with one record, encrypted under a key in the same folder. Commands change the file while a server reads it in another process.
 /// </summary>
-/// <typeparam name="T">The record's type.</typeparam>
 /// <param name="folder">Created if it does not exist.</param>
 /// <param name="name">Name of the file. It is part of the encryption, so a renamed file can't be decrypted.</param>
-/// <param name="type">How the record is serialized.</param>
-/// <param name="formatOf">Returns the format number of a record.</param>
 /// <param name="format">The format number that this version supports.</param>
 public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Func<T, int> formatOf, int format)
     where T : class
@@ -24,9 +21,9 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
     private readonly string _root = Path.Combine(folder, "root.key");
 
     // Always replaced as a whole, by the thread that read the file last.
-    private volatile Seen? _seen;
+    private volatile Snapshot? _last;
 
-    private sealed record Seen(T? Record, DateTime Written, long LookAgain);
+    private sealed record Snapshot(T? Record, DateTime Written, long LookAgain);
 
     /// <summary>
     /// The current record, or null if there is none. The file is read again after it was replaced, so a command's change takes effect when
@@ -34,7 +31,7 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
     /// </summary>
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
     public T? Current =>
-        _seen is { } seen && Environment.TickCount64 < seen.LookAgain && File.GetLastWriteTimeUtc(_file) == seen.Written ? seen.Record : Read();
+        _last is { } last && Environment.TickCount64 < last.LookAgain && File.GetLastWriteTimeUtc(_file) == last.Written ? last.Record : Read();
 
     /// <summary>Reads the record from the file. Null if there is none.</summary>
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
@@ -45,18 +42,16 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
         if (File.Exists(_file))
         {
             using var root = ServerRoot.Open(_root);
-            record = JsonSerializer.Deserialize(
-                root.Open(name, File.ReadAllBytes(_file))
-                    ?? throw new IdentityException($"{_file} can't be decrypted: it was changed, or does not belong to the root.key in the same folder."),
-                type
-            ) ?? throw new IdentityException($"{_file} is empty.");
+            var plaintext = root.Open(name, File.ReadAllBytes(_file))
+                ?? throw new IdentityException($"{_file} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
+            record = JsonSerializer.Deserialize(plaintext, type) ?? throw new IdentityException($"{_file} is empty.");
             if (formatOf(record) != format)
             {
                 throw new IdentityException($"{_file} has format {formatOf(record)}, but this version supports only format {format}.");
             }
         }
 
-        _seen = new Seen(record, written, Environment.TickCount64 + (long)Interval.TotalMilliseconds);
+        _last = new Snapshot(record, written, Environment.TickCount64 + (long)Interval.TotalMilliseconds);
         return record;
     }
 
@@ -68,7 +63,7 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
         var changed = change(Read());
         using var root = ServerRoot.OpenOrCreate(_root);
         DurableFile.Replace(_file, root.Seal(name, JsonSerializer.SerializeToUtf8Bytes(changed, type)), OwnerOnly);
-        _seen = null;
+        _last = null;
         return changed;
     }
 }

@@ -50,7 +50,8 @@ public sealed class ServerRoot : IDisposable
         {
             // With an ACL, the group's bits are those of the users that it names.
             var mode = File.GetUnixFileMode(file);
-            if ((mode & ~OwnerOnly & ~(SharedFolder.IsShared(file) ? UnixFileMode.GroupRead | UnixFileMode.GroupWrite : 0)) != 0)
+            var groupBits = SharedFolder.IsShared(file) ? UnixFileMode.GroupRead | UnixFileMode.GroupWrite : 0;
+            if ((mode & ~OwnerOnly & ~groupBits) != 0)
             {
                 throw new IdentityException(
                     $"Other users than its owner can read {file}. Run chmod 600 on it, and replace every access key, because others may know them."
@@ -74,12 +75,9 @@ public sealed class ServerRoot : IDisposable
         content[0] = Version;
         RandomNumberGenerator.Fill(content.AsSpan(1, SaltSize + NonceSize));
         using var cipher = Cipher(purpose, content.AsSpan(1, SaltSize));
-        cipher.Encrypt(
-            content.AsSpan(1 + SaltSize, NonceSize),
-            plaintext,
-            content.AsSpan(HeaderSize, plaintext.Length),
-            content.AsSpan(HeaderSize + plaintext.Length)
-        );
+        var nonce = content.AsSpan(1 + SaltSize, NonceSize);
+        var tag = content.AsSpan(HeaderSize + plaintext.Length);
+        cipher.Encrypt(nonce, plaintext, content.AsSpan(HeaderSize, plaintext.Length), tag);
         return content;
     }
 

@@ -24,12 +24,10 @@ internal sealed class SessionTokens(IdentityStore identities)
 
     /// <summary>The content of a token.</summary>
     /// <param name="KeyId">The access key id that belongs to the token, ASIA…</param>
-    /// <param name="Secret">The secret access key of the session.</param>
     /// <param name="ParentKeyId">The access key that requested the session. If another session requested it, the access key that began that
     /// session. For a web identity, the id of its provider.</param>
     /// <param name="RoleId">Unique id of the session's role. Null if it is a session of the user itself.</param>
     /// <param name="Name">The session name that the caller of AssumeRole chose.</param>
-    /// <param name="TakenOnBy">See <see cref="Caller.TakenOnBy"/>.</param>
     /// <param name="Began">When the session began. The year 1 in sessions from earlier releases.</param>
     public sealed record Session(
         string KeyId,
@@ -58,57 +56,56 @@ internal sealed class SessionTokens(IdentityStore identities)
     )
     {
         var session = new Session(UniqueId.OfAccessKey(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
-        return (
-            session,
-            Convert.ToBase64String(
-                Current().All[0].Seal(scope is null ? Purpose : ScopedPurpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))
-            )
-        );
+        var key = CurrentKeys().All[0];
+        var content = JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session);
+        return (session, Convert.ToBase64String(key.Seal(scope is null ? Purpose : ScopedPurpose, content)));
     }
 
     /// <returns>Null if this deployment did not issue the token, or if it belongs to another access key.</returns>
     public Session? Open(string token, string keyId)
     {
-        var key = Current();
-        return (key.Opened.GetValueOrDefault(token) ?? Decrypt(key, token)) is { } session && session.KeyId == keyId ? session : null;
+        var keys = CurrentKeys();
+        var session = keys.Opened.GetValueOrDefault(token) ?? Decrypt(keys, token);
+        return session is not null && session.KeyId == keyId ? session : null;
     }
 
-    public bool IsIssued(string token) => Decrypt(Current(), token) is not null;
+    public bool IsIssued(string token) => Decrypt(CurrentKeys(), token) is not null;
 
-    private TokenKeys Current()
+    private TokenKeys CurrentKeys()
     {
         var records = identities.Records.Read();
         var now = DateTimeOffset.UtcNow;
-        if (_keys is { } known && records.Shares(SessionKey.Kind, known.Source) && !(now >= known.Until))
+        if (_keys is { } cached && records.Shares(SessionKey.Kind, cached.Source) && !(now >= cached.Until))
         {
-            return known;
+            return cached;
         }
 
         SessionKey[] valid = [.. records.All(SessionKey.Kind).Where(key => !(now >= key.Expires)).OrderBy(key => key.Name != SessionKey.Current)];
         return _keys = new(records, Array.ConvertAll(valid, key => new ServerRoot(key.Key)), valid.Min(key => key.Expires));
     }
 
-    private static Session? Decrypt(TokenKeys key, string token)
+    private static Session? Decrypt(TokenKeys keys, string token)
     {
         var content = new byte[token.Length];
-        if (
-            !Convert.TryFromBase64String(token, content, out var length)
-            || key
-                .All.Select(one => one.Open(Purpose, content.AsSpan(0, length)) ?? one.Open(ScopedPurpose, content.AsSpan(0, length)))
-                .FirstOrDefault(opened => opened is not null)
-                is not { } plaintext
-            || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session
-        )
+        if (!Convert.TryFromBase64String(token, content, out var length))
         {
             return null;
         }
 
-        if (key.Opened.Count >= MaxKept)
+        var plaintext = keys
+            .All.Select(key => key.Open(Purpose, content.AsSpan(0, length)) ?? key.Open(ScopedPurpose, content.AsSpan(0, length)))
+            .FirstOrDefault(opened => opened is not null);
+        if (plaintext is null || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session)
         {
-            key.Opened.Clear();
+            return null;
         }
 
-        return key.Opened[token] = session;
+        if (keys.Opened.Count >= MaxKept)
+        {
+            keys.Opened.Clear();
+        }
+
+        return keys.Opened[token] = session;
     }
 
     /// <param name="All">The current key is first.</param>

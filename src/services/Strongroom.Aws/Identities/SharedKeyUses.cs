@@ -14,7 +14,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
     // Each write makes all machines rewrite their copy of the records. AWS also records one use in 15 minutes.
     private static readonly TimeSpan Precision = TimeSpan.FromMinutes(15);
 
-    private static readonly RecordKind<Entry> Kind = new(Folder, IdentityJson.Default.Entry, one => one.AccessKeyId);
+    private static readonly RecordKind<Entry> Kind = new(Folder, IdentityJson.Default.Entry, use => use.AccessKeyId);
 
     internal sealed record Entry(string AccessKeyId, AccessKeyUse Use);
 
@@ -25,7 +25,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
         var uses = new Dictionary<string, AccessKeyUse>(AccessKeyUses.Read(records.Folder));
         foreach (var (id, shared) in records.Read().All(Kind))
         {
-            if (!uses.TryGetValue(id, out var own) || own.Time < shared.Time)
+            if (!uses.TryGetValue(id, out var local) || local.Time < shared.Time)
             {
                 uses[id] = shared;
             }
@@ -54,20 +54,20 @@ public sealed class SharedKeyUses(DeploymentRecords records)
             return;
         }
 
-        var own = AccessKeyUses.Read(records.Folder);
+        var local = AccessKeyUses.Read(records.Folder);
         var before = records.Read();
-        if (before.WritesTo(Merge(before, own)) is not [])
+        if (before.WritesTo(Merge(before, local)) is not [])
         {
-            records.Change(all => Merge(all, own));
+            records.Change(all => Merge(all, local));
         }
     }
 
-    internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> own)
+    internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> local)
     {
         var keys = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
         keys.UnionWith(all.All(VaultToken.Kind).Select(token => token.UseId));
-        var merged = all.Without(Kind, one => !keys.Contains(one.AccessKeyId));
-        foreach (var (id, use) in own.Where(one => keys.Contains(one.Key)))
+        var merged = all.Without(Kind, entry => !keys.Contains(entry.AccessKeyId));
+        foreach (var (id, use) in local.Where(entry => keys.Contains(entry.Key)))
         {
             if (all.Find(Kind, id) is not { } stored || use.Time - stored.Use.Time >= Precision)
             {

@@ -29,7 +29,10 @@ public static class UniqueId
 
     internal static string Account() => RandomNumberGenerator.GetInt32(1, int.MaxValue).ToString("D12", CultureInfo.InvariantCulture);
 
-    private static string WithChecksum(string id) =>
-        id[..^ChecksumLength]
-        + string.Concat(SHA256.HashData(Encoding.UTF8.GetBytes(id[..^ChecksumLength])).Take(ChecksumLength).Select(value => Letters[value % Letters.Length]));
+    private static string WithChecksum(string id)
+    {
+        var body = id[..^ChecksumLength];
+        var checksum = SHA256.HashData(Encoding.UTF8.GetBytes(body)).Take(ChecksumLength);
+        return body + string.Concat(checksum.Select(value => Letters[value % Letters.Length]));
+    }
 }

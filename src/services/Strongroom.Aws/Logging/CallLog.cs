@@ -23,7 +23,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     private readonly Lock _lock = new();
     private (TrailLog Log, TrailQueue Queue)? _open;
 
-    public TrailLog Open() => Opened().Log;
+    public TrailLog Open() => OpenOnce().Log;
 
     /// <summary>Runs a call and logs it. The call does not begin if there is no room for its event.</summary>
     /// <param name="call">Adds its outcome to the event.</param>
@@ -73,7 +73,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         {
             if (place is null)
             {
-                await Opened().Queue.AppendAsync(Write(call), Stages.ShouldYield);
+                await OpenOnce().Queue.AppendAsync(Write(call), Stages.ShouldYield);
             }
             else
             {
@@ -98,11 +98,13 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     {
         if (text is not null)
         {
-            json.WriteString(name, text.Length > MaxText ? text[..(char.IsLowSurrogate(text[MaxText]) ? MaxText - 1 : MaxText)] : text);
+            var cutSplitsPair = text.Length > MaxText && char.IsLowSurrogate(text[MaxText]);
+            var length = cutSplitsPair ? MaxText - 1 : Math.Min(text.Length, MaxText);
+            json.WriteString(name, text[..length]);
         }
     }
 
-    private (TrailLog Log, TrailQueue Queue) Opened()
+    private (TrailLog Log, TrailQueue Queue) OpenOnce()
     {
         lock (_lock)
         {

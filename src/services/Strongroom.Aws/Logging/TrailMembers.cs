@@ -10,7 +10,6 @@ public static class TrailMembers
     // Omitted from responses. The event has the long ones as parameters of the request, and CloudTrail has no grant tokens.
     private static readonly string[] NotRepeated = ["Description", "GrantToken", "LostNames", "Names", "Policy", "ReplicaPolicy", "ReplicaTags"];
 
-    /// <summary>Returns the members of a request as the log shows them.</summary>
     public static JsonObject Of(JsonObject input, Shape shape)
     {
         using var bytes = new MemoryStream();
@@ -34,7 +33,6 @@ public static class TrailMembers
         );
 
     /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
-    /// <param name="members">A structure.</param>
     /// <param name="isResponse">Whether it belongs to a response. In requests, the names at deeper levels are spelled as in the API.</param>
     public static void Write(Utf8JsonWriter json, JsonObject members, Shape shape, bool isResponse)
     {
@@ -42,7 +40,8 @@ public static class TrailMembers
         for (var at = 0; at < members.Count; at++)
         {
             var (name, value) = members.GetAt(at);
-            if (value is not null && shape.Members.TryGetValue(name, out var member) && IsShown(member) && !(isResponse && NotRepeated.Contains(name)))
+            var isRepeated = isResponse && NotRepeated.Contains(name);
+            if (value is not null && !isRepeated && shape.Members.TryGetValue(name, out var member) && IsShown(member))
             {
                 name.CopyTo(spelled);
                 spelled[0] = char.ToLowerInvariant(name[0]);

@@ -11,8 +11,6 @@ internal sealed class Condition
     private readonly bool _holdsWithoutValue;
     private readonly bool _isNamedByClient;
     private readonly bool _needsMatch;
-    private readonly string _key;
-    private readonly string[] _wanted;
     private readonly (string Name, string Key, string[] Wanted) _given;
 
     // The same condition without normalising; null if that changes none of its texts.
@@ -32,13 +30,13 @@ internal sealed class Condition
 
     private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
     {
-        _key = normalize(key);
-        _wanted = Array.ConvertAll(wanted, normalize);
+        Key = normalize(key);
+        Wanted = Array.ConvertAll(wanted, normalize);
         _isNamedByClient = ConditionKeys.IsNamedByClient(key);
-        _wanted = _isNamedByClient ? _wanted : Array.ConvertAll(_wanted, Partitions.StoredIfGlobal);
+        Wanted = _isNamedByClient ? Wanted : Array.ConvertAll(Wanted, Partitions.StoredIfGlobal);
         _given = (name, key, wanted);
-        var rest = name;
-        if (rest.Split(':', 2) is [var quantifier, var quantified])
+        var comparison = name;
+        if (comparison.Split(':', 2) is [var quantifier, var quantified])
         {
             _quantifier = quantifier switch
             {
@@ -46,16 +44,16 @@ internal sealed class Condition
                 "ForAllValues" => Quantifier.AllValues,
                 _ => throw new PolicyException($"{name} is not a condition operator."),
             };
-            rest = quantified;
+            comparison = quantified;
         }
 
-        _holdsWithoutValue = rest.EndsWith(IfExists, StringComparison.Ordinal);
-        rest = _holdsWithoutValue ? rest[..^IfExists.Length] : rest;
-        Comparison = rest;
-        _needsMatch = rest is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
-        if (rest != "Null" || _holdsWithoutValue)
+        _holdsWithoutValue = comparison.EndsWith(IfExists, StringComparison.Ordinal);
+        comparison = _holdsWithoutValue ? comparison[..^IfExists.Length] : comparison;
+        Comparison = comparison;
+        _needsMatch = comparison is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
+        if (comparison != "Null" || _holdsWithoutValue)
         {
-            _operator = ConditionOperator.Find(rest) ?? throw new PolicyException($"{name} is not a condition operator.");
+            _operator = ConditionOperator.Find(comparison) ?? throw new PolicyException($"{name} is not a condition operator.");
         }
 
         if (!ConditionKeys.IsKnown(key))
@@ -68,30 +66,25 @@ internal sealed class Condition
             throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {ConditionKeys.All}.");
         }
 
-        if (
-            Array.Find(wanted, value =>
-                _operator is null ? !bool.TryParse(value, out _) : !value.Contains("${", StringComparison.Ordinal) && !_operator.Takes(value)
-            ) is
-            { } wrong
-        )
+        if (Array.Find(wanted, value => !CanCompare(value)) is { } wrong)
         {
             throw new PolicyException($"{name} of {key} can't be compared with '{wrong}'.");
         }
     }
 
-    public string Key => _key;
+    public string Key { get; }
 
     /// <summary>The operator's name without a quantifier and IfExists.</summary>
     public string Comparison { get; }
 
-    public string[] Wanted => _wanted;
+    public string[] Wanted { get; }
 
     public bool IsNegated => _operator is { IsNegated: true };
 
-    private bool NeedsNoMatch => _operator is { IsNegated: true } && _quantifier == Quantifier.OneValue;
+    private bool NeedsNoMatch => IsNegated && _quantifier == Quantifier.OneValue;
 
     /// <summary>The request's value must match one of these. Empty for negated operators, and for those that don't compare texts.</summary>
-    public string[] RequiredPatterns => _needsMatch ? _wanted : [];
+    public string[] RequiredPatterns => _needsMatch ? Wanted : [];
 
     /// <summary>The condition as a part of a sentence.</summary>
     public string Words => ConditionWords.Of(_given.Name, _given.Key, _given.Wanted);
@@ -100,72 +93,81 @@ internal sealed class Condition
     public bool NeedsValue => !Holds(new Dictionary<string, string[]>(), isDenial: false);
 
     /// <summary>Whether AWS KMS refuses the condition, because it seems to require an entry or a tag, but holds without it.</summary>
-    public bool IsOverlyPermissive =>
-        _quantifier == Quantifier.AllValues
-        && (
-            _key.StartsWith("kms:EncryptionContext:", StringComparison.OrdinalIgnoreCase)
-            || _key.StartsWith("aws:RequestTag/", StringComparison.OrdinalIgnoreCase)
-        );
+    public bool IsOverlyPermissive => _quantifier == Quantifier.AllValues && IsEntryOrTag;
 
-    /// <summary>Whether a value in the policy contains a variable.</summary>
-    public bool HasVariables => Array.Exists(_wanted, Wildcards.HasVariables);
+    private bool IsEntryOrTag =>
+        Key.StartsWith("kms:EncryptionContext:", StringComparison.OrdinalIgnoreCase) || Key.StartsWith("aws:RequestTag/", StringComparison.OrdinalIgnoreCase);
+
+    public bool HasVariables => Array.Exists(Wanted, Wildcards.HasVariables);
 
     /// <summary>The condition's key, and the keys in its variables.</summary>
-    public IEnumerable<string> Keys => _wanted.SelectMany(Wildcards.VariablesOf).Prepend(_key);
+    public IEnumerable<string> Keys => Wanted.SelectMany(Wildcards.VariablesOf).Prepend(Key);
 
     /// <summary>Whether the condition is certainly false for the callers of all other accounts.</summary>
     public bool AdmitsOnly(string account) =>
         _needsMatch
-        && _key.ToUpperInvariant() switch
+        && Key.ToUpperInvariant() switch
         {
-            "KMS:CALLERACCOUNT" or "AWS:PRINCIPALACCOUNT" => Array.TrueForAll(_wanted, wanted => wanted == account),
-            "AWS:PRINCIPALARN" => Array.TrueForAll(_wanted, wanted => wanted.StartsWith($"arn:aws:iam::{account}:", StringComparison.Ordinal)),
+            "KMS:CALLERACCOUNT" or "AWS:PRINCIPALACCOUNT" => Array.TrueForAll(Wanted, wanted => wanted == account),
+            "AWS:PRINCIPALARN" => Array.TrueForAll(Wanted, wanted => wanted.StartsWith($"arn:aws:iam::{account}:", StringComparison.Ordinal)),
             _ => false,
         };
 
     /// <summary>Says how an Allow with this condition admits fewer requests than before release 0.10. Null if it needs no review.</summary>
     public string? DescribeNarrowing()
     {
-        if (NeedsNoMatch && ConditionKeys.CanBeList(_key))
+        if (NeedsNoMatch && ConditionKeys.CanBeList(Key))
         {
-            return $"it no longer applies if only some values of {_key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
+            return $"it no longer applies if only some values of {Key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
         }
 
         // A text in the composed form loses only its look-alikes, so its author has nothing to correct.
-        var wasExact = _key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
-        return wasExact || _exact is null || _operator is { IsNegated: true }
+        var wasExact = Key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
+        var isComposed = _exact is null;
+        return wasExact || isComposed || IsNegated
             ? null
-            : $"its condition on {_key} matches only the unusual Unicode form in which it is written. Write it in the composed form (NFC)";
+            : $"its condition on {Key} matches only the unusual Unicode form in which it is written. Write it in the composed form (NFC)";
     }
 
     /// <summary>
     /// Texts that look the same can name different things, such as two branches. So a Deny or an exclusion also applies to the other Unicode forms, and an
     /// Allow only to the form that it names.
     /// </summary>
-    /// <param name="isDenial">Whether the condition belongs to a Deny statement.</param>
     public bool Holds(PolicyRequest request, bool isDenial)
     {
         if (isDenial)
         {
-            return Holds(request.ContextOfDenials, isDenial);
+            return Holds(request.ContextOfDenials, isDenial: true);
         }
 
+        if (!Holds(request.Context, isDenial: false))
+        {
+            return false;
+        }
+
+        // An Allow must also hold for the texts as they were written, unless normalising has changed none of them.
+        var asWritten = _exact ?? this;
         var hasOneForm = _exact is null && request.Context == request.ExactContext;
-        return Holds(request.Context, isDenial) && (hasOneForm || (_exact ?? this).Holds(request.ExactContext, isDenial));
+        return hasOneForm || asWritten.Holds(request.ExactContext, isDenial: false);
     }
 
     /// <summary>Whether the condition of a Deny holds if its key has these values.</summary>
-    public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [_key] = values }, isDenial: true);
+    public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [Key] = values }, isDenial: true);
+
+    private bool CanCompare(string wanted) =>
+        _operator is null ? bool.TryParse(wanted, out _) : wanted.Contains("${", StringComparison.Ordinal) || _operator.Takes(wanted);
 
     private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
     {
-        var values = context.GetValueOrDefault(_key) ?? [];
+        var values = context.GetValueOrDefault(Key) ?? [];
         if (_operator is null)
         {
-            return _wanted.Any(wanted => bool.Parse(wanted) == (values.Length == 0 || values == ConditionKeys.OmittedFalse));
+            // The operator Null: "true" asks for a missing key, and "false" for a present one.
+            var isMissing = values.Length == 0 || values == ConditionKeys.OmittedFalse;
+            return Wanted.Any(wanted => bool.Parse(wanted) == isMissing);
         }
 
-        if (isDenial && Array.Exists(_wanted, wanted => Wildcards.IsAmbiguous(wanted, context)))
+        if (isDenial && Array.Exists(Wanted, wanted => Wildcards.IsAmbiguous(wanted, context)))
         {
             return true;
         }
@@ -173,7 +175,7 @@ internal sealed class Condition
         // AWS's rule: if the key has no value, ForAllValues and negated operators are true, and all others are false.
         if (values.Length == 0)
         {
-            return _holdsWithoutValue || _quantifier == Quantifier.AllValues || (_operator.IsNegated && _quantifier == Quantifier.OneValue);
+            return _holdsWithoutValue || _quantifier == Quantifier.AllValues || NeedsNoMatch;
         }
 
         return NeedsAll(isDenial) ? values.All(value => Accepts(value, context)) : values.Any(value => Accepts(value, context));
@@ -194,5 +196,5 @@ internal sealed class Condition
     }
 
     private bool Matches(string value, IReadOnlyDictionary<string, string[]> context) =>
-        Array.Exists(_wanted, wanted => _operator!.Matches(value, wanted, context));
+        Array.Exists(Wanted, wanted => _operator!.Matches(value, wanted, context));
 }

@@ -7,7 +7,7 @@ internal static class ConditionCheck
 
     public static string? FindImpossible(Condition[] conditions)
     {
-        foreach (var condition in conditions.Where(one => one is { IsNegated: false, NeedsValue: true, Wanted: not [] }))
+        foreach (var condition in conditions.Where(item => item is { IsNegated: false, NeedsValue: true, Wanted: not [] }))
         {
             if (Array.TrueForAll(condition.Wanted, wanted => !CanMatch(condition, wanted)))
             {
@@ -16,8 +16,8 @@ internal static class ConditionCheck
         }
 
         var contradictory = conditions
-            .Where(one => !one.HasVariables)
-            .GroupBy(one => one.Key, StringComparer.OrdinalIgnoreCase)
+            .Where(item => !item.HasVariables)
+            .GroupBy(item => item.Key, StringComparer.OrdinalIgnoreCase)
             .FirstOrDefault(same => Contradict(same.Key, [.. same]));
         return contradictory is null ? null : $"no value of {contradictory.Key} meets all its conditions. Write one statement for each alternative";
     }
@@ -61,13 +61,13 @@ internal static class ConditionCheck
 
         return condition.Comparison.Replace("Not", "", StringComparison.Ordinal) switch
         {
-            "StringLike" or "ArnLike" or "ArnEquals" => Fits(wanted, hasWildcards: true),
-            "StringEquals" or "BinaryEquals" => Fits(wanted, hasWildcards: false),
-            "StringEqualsIgnoreCase" or "Bool" => Fits(wanted, hasWildcards: false, ignoreCase: true),
-            _ => Fits("1*", hasWildcards: true), // A key with numbers, dates or addresses can begin with a digit.
+            "StringLike" or "ArnLike" or "ArnEquals" => CanMatchForm(wanted, hasWildcards: true),
+            "StringEquals" or "BinaryEquals" => CanMatchForm(wanted, hasWildcards: false),
+            "StringEqualsIgnoreCase" or "Bool" => CanMatchForm(wanted, hasWildcards: false, ignoreCase: true),
+            _ => CanMatchForm("1*", hasWildcards: true), // Numbers, dates and addresses can begin with a digit.
         };
 
-        bool Fits(string text, bool hasWildcards, bool ignoreCase = false) =>
+        bool CanMatchForm(string text, bool hasWildcards, bool ignoreCase = false) =>
             Array.Exists(values.Forms, form => ValueForm.CanMatch(form, text, hasWildcards, ignoreCase));
     }
 
@@ -81,9 +81,9 @@ internal static class ConditionCheck
 
         var candidates = ConditionValues.Of(key) is { IsEnumeration: true } values
             ? values.Forms
-            : Array.Find(conditions, one => one.Comparison == "StringEquals")?.Wanted;
+            : Array.Find(conditions, item => item.Comparison == "StringEquals")?.Wanted;
         return candidates is not null && !Array.Exists(candidates, value => AllHold([value]));
 
-        bool AllHold(string[] given) => Array.TrueForAll(conditions, one => one.HoldsFor(given));
+        bool AllHold(string[] given) => Array.TrueForAll(conditions, item => item.HoldsFor(given));
     }
 }

@@ -155,14 +155,11 @@ public static class ConditionKeys
         Lists.Contains(key)
         || (IsOfOtherService(key) && !key.StartsWith("iam:", StringComparison.OrdinalIgnoreCase) && !key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>All keys in alphabetical order, for messages.</summary>
     public static string All => string.Join(", ", Given.Concat(Absent).Concat(Families.Select(family => family + "…")).Order(StringComparer.OrdinalIgnoreCase));
 
-    /// <summary>Returns the values for one request.</summary>
     internal static Dictionary<string, string[]> Of(Caller caller, string region, string sourceIp, bool isSecure, DateTimeOffset now) =>
         Of(caller, new CallOrigin(sourceIp, isSecure, region), now);
 
-    /// <summary>Returns the values for one request.</summary>
     internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null)
     {
         var context = Of(origin, now);

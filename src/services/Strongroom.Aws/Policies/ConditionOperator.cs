@@ -18,9 +18,9 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     private static Dictionary<string, ConditionOperator> Table()
     {
         var all = new Dictionary<string, ConditionOperator>(StringComparer.Ordinal);
-        AddPattern("StringLike", "StringNotLike", (value, wanted, context) => Wildcards.Match(wanted, value, context));
-        AddPattern("ArnLike", "ArnNotLike", MatchArn);
-        AddPattern("ArnEquals", "ArnNotEquals", MatchArn);
+        AddPair("StringLike", "StringNotLike", (value, wanted, context) => Wildcards.Match(wanted, value, context), _ => true);
+        AddPair("ArnLike", "ArnNotLike", MatchArn, _ => true);
+        AddPair("ArnEquals", "ArnNotEquals", MatchArn, _ => true);
         Add("StringEquals", "StringNotEquals", (value, wanted) => value == wanted, _ => true);
         Add("StringEqualsIgnoreCase", "StringNotEqualsIgnoreCase", (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), _ => true);
         Add(
@@ -33,15 +33,14 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(Date, value, wanted) == 0, wanted => Date(wanted) is not null);
         Add("BinaryEquals", null, (value, wanted) => value == wanted, _ => true);
         Add("Bool", null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
-        foreach (
-            var (name, holds) in ((string, Func<int, bool>)[])
-                [
-                    ("LessThan", order => order < 0),
-                    ("LessThanEquals", order => order <= 0),
-                    ("GreaterThan", order => order > 0),
-                    ("GreaterThanEquals", order => order >= 0),
-                ]
-        )
+        (string Name, Func<int, bool> Holds)[] orders =
+        [
+            ("LessThan", order => order < 0),
+            ("LessThanEquals", order => order <= 0),
+            ("GreaterThan", order => order > 0),
+            ("GreaterThanEquals", order => order >= 0),
+        ];
+        foreach (var (name, holds) in orders)
         {
             Add("Numeric" + name, null, (value, wanted) => Compare(Number, value, wanted) is { } order && holds(order), wanted => Number(wanted) is not null);
             Add("Date" + name, null, (value, wanted) => Compare(Date, value, wanted) is { } order && holds(order), wanted => Date(wanted) is not null);
@@ -49,20 +48,15 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
 
         return all;
 
-        void AddPattern(string name, string negated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> matches)
-        {
-            all.Add(name, new ConditionOperator(false, matches, _ => true));
-            all.Add(negated, new ConditionOperator(true, matches, _ => true));
-        }
+        void Add(string name, string? negated, Func<string, string, bool> matches, Func<string, bool> takes) =>
+            AddPair(name, negated, (value, wanted, context) => Wildcards.Expand(wanted, context) is { } expanded && matches(value, expanded), takes);
 
-        void Add(string name, string? negated, Func<string, string, bool> matches, Func<string, bool> takes)
+        void AddPair(string name, string? negated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> matches, Func<string, bool> takes)
         {
-            bool Compared(string value, string wanted, IReadOnlyDictionary<string, string[]> context) =>
-                Wildcards.Expand(wanted, context) is { } expanded && matches(value, expanded);
-            all.Add(name, new ConditionOperator(false, Compared, takes));
+            all.Add(name, new ConditionOperator(false, matches, takes));
             if (negated is not null)
             {
-                all.Add(negated, new ConditionOperator(true, Compared, takes));
+                all.Add(negated, new ConditionOperator(true, matches, takes));
             }
         }
     }
@@ -86,7 +80,7 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     }
 
     private static int? Compare<T>(Func<string, T?> read, string value, string wanted)
-        where T : struct, IComparable<T> => read(value) is { } one && read(wanted) is { } other ? one.CompareTo(other) : null;
+        where T : struct, IComparable<T> => read(value) is { } left && read(wanted) is { } right ? left.CompareTo(right) : null;
 
     private static decimal? Number(string text) =>
         decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) ? number : null;
@@ -94,10 +88,8 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     // Parses ISO 8601, or seconds since 1970 with an optional fraction.
     private static DateTimeOffset? Date(string text)
     {
-        if (
-            decimal.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out var seconds)
-            && seconds is > 9999 and < 253402300800
-        )
+        const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+        if (decimal.TryParse(text, Styles, CultureInfo.InvariantCulture, out var seconds) && seconds is > 9999 and < 253402300800)
         {
             return DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond));
         }

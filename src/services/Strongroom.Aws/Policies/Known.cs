@@ -9,7 +9,6 @@ public enum Known
     /// <summary>The time, and the address from which the call comes.</summary>
     Origin = 1,
 
-    /// <summary>The resource's ARN.</summary>
     Arn = 2,
 
     /// <summary>The resource's tags and other properties.</summary>

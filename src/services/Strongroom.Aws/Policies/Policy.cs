@@ -48,7 +48,7 @@ public sealed class Policy
 
     /// <summary>Returns the statements that list an action without a wildcard.</summary>
     internal Policy Naming(string action) =>
-        new(Array.FindAll(_statements, one => !one.ExceptActions && one.Actions.Contains(action, StringComparer.OrdinalIgnoreCase)));
+        new(Array.FindAll(_statements, rule => !rule.ExceptActions && rule.Actions.Contains(action, StringComparer.OrdinalIgnoreCase)));
 
     internal bool MayAllow(string action) => Array.Exists(_statements, statement => !statement.IsDenial && statement.Names(action));
 

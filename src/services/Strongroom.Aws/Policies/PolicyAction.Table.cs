@@ -132,11 +132,12 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
 
         var at = resource.AsSpan().IndexOfAny("*?$");
         var fixedPart = at >= 0 ? resource[..at] : null;
-        return (Wildcards.HasVariables(service) || Wildcards.Match(service, OwnerOfResources, context: null))
+        var canBeOfService = Wildcards.HasVariables(service) || Wildcards.Match(service, OwnerOfResources, context: null);
+        return canBeOfService
             && !resource.StartsWith("key/alias/", StringComparison.Ordinal)
-            && Array.Exists(Resources, type =>
-                type != None
-                && (resource.StartsWith(type, StringComparison.Ordinal) || (fixedPart is not null && type.StartsWith(fixedPart, StringComparison.Ordinal)))
-            );
+            && Array.Exists(Resources, type => type != None && CanBeOfType(type));
+
+        bool CanBeOfType(string type) =>
+            resource.StartsWith(type, StringComparison.Ordinal) || (fixedPart is not null && type.StartsWith(fixedPart, StringComparison.Ordinal));
     }
 }

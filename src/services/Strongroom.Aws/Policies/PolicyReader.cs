@@ -38,20 +38,18 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         {
             // .NET counts from 0, and editors from 1.
             var place = malformed is JsonException { LineNumber: { } line } ? $"line {line + 1}: " : "";
-            throw new PolicyException(
-                $"It is not valid JSON: {place}{malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}",
-                malformed
-            );
+            var cause = malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal);
+            throw new PolicyException($"It is not valid JSON: {place}{cause}", malformed);
         }
     }
 
     private Statement ReadStatement(JsonElement statement)
     {
         var members = Members(statement, "A statement", isOfResource ? [.. StatementMembers, "Principal", "NotPrincipal"] : StatementMembers);
-        var written = members.TryGetValue("Effect", out var effect) ? Text(effect, "Effect") : "";
+        var effectText = members.TryGetValue("Effect", out var effect) ? Text(effect, "Effect") : "";
         var (actions, exceptActions) = Either(members, "Action", "NotAction");
         var (resources, exceptResources) = Either(members, "Resource", "NotResource");
-        foreach (var action in actions.Where(action => action != "*" && action.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]))
+        if (Array.Find(actions, name => name != "*" && name.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]) is { } action)
         {
             throw new PolicyException($"The action '{action}' is not * or service:operation.");
         }
@@ -61,19 +59,14 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {ConditionKeys.All}.");
         }
 
-        return new Statement(
-            written switch
-            {
-                "Deny" => true,
-                "Allow" => false,
-                _ => throw new PolicyException("Effect must be Allow or Deny."),
-            },
-            actions,
-            exceptActions,
-            Array.ConvertAll(resources, Partitions.StoredIfGlobal),
-            exceptResources,
-            members.TryGetValue("Condition", out var conditions) ? ReadConditions(conditions) : []
-        )
+        var isDenial = effectText switch
+        {
+            "Deny" => true,
+            "Allow" => false,
+            _ => throw new PolicyException("Effect must be Allow or Deny."),
+        };
+        var conditions = members.TryGetValue("Condition", out var given) ? ReadConditions(given) : [];
+        return new Statement(isDenial, actions, exceptActions, Array.ConvertAll(resources, Partitions.StoredIfGlobal), exceptResources, conditions)
         {
             Principals = isOfResource ? ReadPrincipals(members) : null,
         };
@@ -133,15 +126,17 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             _ => throw new PolicyException($"A statement needs either {name} or {except}."),
         };
 
-    private Dictionary<string, JsonElement> Members(JsonElement value, string what, string[] known)
+    private Dictionary<string, JsonElement> Members(JsonElement value, string what, string[] allowed)
     {
         var members = Object(value, what).ToDictionary(member => member.Name, member => member.Value, StringComparer.Ordinal);
         var policyKind = isOfResource ? "resource" : "user";
-        return members.Keys.FirstOrDefault(name => !known.Contains(name)) is { } unknown
-            ? throw new PolicyException(
-                $"{what} in the policy of a {policyKind} can't have the member {unknown}. Possible members: {string.Join(", ", known)}."
-            )
-            : members;
+        if (members.Keys.FirstOrDefault(name => !allowed.Contains(name)) is { } unknown)
+        {
+            var possible = string.Join(", ", allowed);
+            throw new PolicyException($"{what} in the policy of a {policyKind} can't have the member {unknown}. Possible members: {possible}.");
+        }
+
+        return members;
     }
 
     private static JsonElement.ObjectEnumerator Object(JsonElement value, string what) =>

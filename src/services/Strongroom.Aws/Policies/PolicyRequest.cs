@@ -48,13 +48,11 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
 
         return context
             .GroupBy(entry => TypedText.Normalize(entry.Key), StringComparer.OrdinalIgnoreCase)
-            .ToDictionary(
-                same => same.Key,
-                same =>
-                    same.First().Value == ConditionKeys.OmittedFalse
-                        ? same.First().Value
-                        : [.. same.SelectMany(entry => entry.Value).Select(TypedText.Normalize)],
-                StringComparer.OrdinalIgnoreCase
-            );
+            .ToDictionary(same => same.Key, ValuesOf, StringComparer.OrdinalIgnoreCase);
+
+        static string[] ValuesOf(IEnumerable<KeyValuePair<string, string[]>> same) =>
+            same.First().Value == ConditionKeys.OmittedFalse
+                ? ConditionKeys.OmittedFalse
+                : [.. same.SelectMany(entry => entry.Value).Select(TypedText.Normalize)];
     }
 }

@@ -31,7 +31,8 @@ public static class PolicyText
             throw new PolicyException("Id and Sid must be strings.");
         }
 
-        if (labels.CountBy(label => $"{label}").FirstOrDefault(same => same is { Key: not "", Value: > 1 }).Key is { } repeated)
+        var counts = labels.Select(label => $"{label}").Where(label => label.Length > 0).CountBy(label => label);
+        if (counts.FirstOrDefault(count => count.Value > 1).Key is { } repeated)
         {
             throw new PolicyException($"Statement IDs (SID) in a single policy must be unique. Rename one of the statements {repeated}.");
         }

@@ -14,27 +14,28 @@ internal static class PrincipalText
         var reader = new Utf8JsonReader(text);
         var result = new StringBuilder();
         var copied = 0;
-        var depth = -1; // That of the member Principal while the reader is in it.
+        var principalDepth = -1; // That of the member Principal while the reader is in it.
         var isAws = false;
         while (reader.Read())
         {
-            if (reader.TokenType == JsonTokenType.PropertyName && (depth < 0 || reader.CurrentDepth <= depth))
+            var isInPrincipal = principalDepth >= 0 && reader.CurrentDepth > principalDepth;
+            if (reader.TokenType == JsonTokenType.PropertyName && !isInPrincipal)
             {
-                depth = reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1;
+                principalDepth = reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1;
                 isAws = false;
             }
             else if (reader.TokenType == JsonTokenType.PropertyName)
             {
                 isAws = reader.ValueTextEquals("AWS"u8);
             }
-            else if (
-                isAws
-                && reader.TokenType is JsonTokenType.String or JsonTokenType.Number
-                && replace(reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan)) is { } name
-            )
+            else if (isAws && reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
             {
-                result.Append(Encoding.UTF8.GetString(text.AsSpan(copied..(int)reader.TokenStartIndex))).Append('"').Append(name).Append('"');
-                copied = (int)reader.BytesConsumed;
+                var written = reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
+                if (replace(written) is { } name)
+                {
+                    result.Append(Encoding.UTF8.GetString(text.AsSpan(copied..(int)reader.TokenStartIndex))).Append('"').Append(name).Append('"');
+                    copied = (int)reader.BytesConsumed;
+                }
             }
         }
 

@@ -14,7 +14,6 @@ internal sealed record Principals(string[] Names, bool Except)
     /// <summary>How the statement applies to a caller.</summary>
     public enum Match
     {
-        /// <summary>It does not apply.</summary>
         None,
 
         /// <summary>It applies to the caller's account.</summary>
@@ -24,7 +23,6 @@ internal sealed record Principals(string[] Names, bool Except)
         Caller,
     }
 
-    /// <param name="isDenial">Whether this is a Deny statement.</param>
     public Match Find(Caller caller, bool isDenial)
     {
         var named = Match.None;
@@ -36,7 +34,10 @@ internal sealed record Principals(string[] Names, bool Except)
                 break;
             }
 
-            named = IsAccount(name, caller.AccountId) ? Match.Account : named;
+            if (IsAccount(name, caller.AccountId))
+            {
+                named = Match.Account;
+            }
         }
 
         if (!Except)
@@ -45,7 +46,8 @@ internal sealed record Principals(string[] Names, bool Except)
         }
 
         // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
-        return named == Match.None || (isDenial && named == Match.Account) ? Match.Caller : Match.None;
+        var isCovered = named == Match.None || (isDenial && named == Match.Account);
+        return isCovered ? Match.Caller : Match.None;
     }
 
     // The account's number, or the ARN of its root.

@@ -10,8 +10,14 @@ public readonly record struct ResourceDecision(bool IsDenied, bool AllowsCaller,
     /// Combines the result with that of the caller's own policies. For a caller in the resource's account, one of the two must allow the
     /// call; the caller's own policies count only if the resource's policy allows its account. A caller in another account needs both.
     /// </summary>
-    public bool Allows(Decision own, bool isSameAccount) =>
-        own != Decision.Denied
-        && !IsDenied
-        && (isSameAccount ? AllowsCaller || (AllowsAccount && own == Decision.Allowed) : (AllowsCaller || AllowsAccount) && own == Decision.Allowed);
+    public bool Allows(Decision own, bool isSameAccount)
+    {
+        if (own == Decision.Denied || IsDenied)
+        {
+            return false;
+        }
+
+        var isAllowedByBoth = own == Decision.Allowed && (AllowsCaller || AllowsAccount);
+        return isAllowedByBoth || (isSameAccount && AllowsCaller);
+    }
 }

@@ -24,25 +24,19 @@ public sealed class ResourcePolicy
     /// <summary>All accounts and users in the policy.</summary>
     public IEnumerable<string> Principals => _statements.SelectMany(statement => statement.Principals!.Names).Where(name => name != "*").Distinct();
 
-    /// <summary>The principals that Deny statements name.</summary>
-    public IEnumerable<string> Denied => _statements.Where(one => one.IsDenial).SelectMany(one => one.Principals!.Names.Concat(one.Principals.Federated));
+    public IEnumerable<string> Denied => _statements.Where(rule => rule.IsDenial).SelectMany(rule => rule.Principals!.Names.Concat(rule.Principals.Federated));
 
     internal IEnumerable<string> Providers => _statements.SelectMany(statement => statement.Principals!.Federated);
 
     internal IReadOnlyList<Statement> Statements => _statements;
 
-    /// <summary>Length of a policy as AWS counts it: without white space.</summary>
     public static int LengthOf(string document) => document.Count(letter => !char.IsWhiteSpace(letter));
 
-    /// <param name="document">The policy in JSON.</param>
     /// <param name="longest">Maximum length, see <see cref="LengthOf"/>.</param>
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
     public static ResourcePolicy Parse(string document, int longest) => new(new PolicyReader(longest, isOfResource: true).Read(document), document);
 
     /// <summary>Like <see cref="Parse"/>, but a statement without a resource applies to the resource that has the policy.</summary>
-    /// <param name="document">The policy in JSON.</param>
-    /// <param name="longest">Maximum length, see <see cref="LengthOf"/>.</param>
-    /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
     public static ResourcePolicy ParseAboutItself(string document, int longest) =>
         AboutItself(new PolicyReader(longest, isOfResource: true).Read(document), document);
 
@@ -54,7 +48,8 @@ public sealed class ResourcePolicy
         PolicyText.RequireUnicode(_document);
         StatementCheck.RequireNew(_statements);
         StatementCheck.RequireDenialsAbout(service, _statements);
-        return _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true })
+        var allowsByNotPrincipal = _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true });
+        return allowsByNotPrincipal
             ? throw new PolicyException("NotPrincipal can be used only with Effect Deny. With Allow, it would allow access to everybody else.")
             : this;
     }
@@ -64,16 +59,8 @@ public sealed class ResourcePolicy
     /// </summary>
     /// <param name="ids">The unique ids by ARN. Principals without an id are not changed.</param>
     public ResourcePolicy With(IReadOnlyDictionary<string, string> ids) =>
-        new([
-            .. _statements.Select(statement =>
-                statement with
-                {
-                    Principals = statement.Principals! with { Names = [.. statement.Principals.Names.Select(name => ids.GetValueOrDefault(name, name))] },
-                }
-            ),
-        ]);
+        new(Array.ConvertAll(_statements, rule => WithNames(rule, rule.Principals!.Names.Select(name => ids.GetValueOrDefault(name, name)))));
 
-    /// <summary>Parses and checks a role's new trust policy.</summary>
     /// <exception cref="PolicyException">The policy is malformed or has a rule that this server does not support, or AWS would refuse
     /// it.</exception>
     public static ResourcePolicy ParseNewTrust(string document)
@@ -97,11 +84,7 @@ public sealed class ResourcePolicy
 
     /// <summary>Returns the policy without these principals where a name gives access: in an Allow, and in the NotPrincipal of a Deny.</summary>
     public ResourcePolicy WithoutAllowing(string[] names) =>
-        new(
-            Array.ConvertAll(_statements, one =>
-                one.IsDenial != one.Principals!.Except ? one : one with { Principals = one.Principals with { Names = [.. one.Principals.Names.Except(names)] } }
-            )
-        );
+        new(Array.ConvertAll(_statements, rule => rule.IsDenial != rule.Principals!.Except ? rule : WithNames(rule, rule.Principals.Names.Except(names))));
 
     /// <summary>
     /// Parses a role's trust policy, which lists the principals that may assume the role. Its statements have no resource, because they
@@ -123,7 +106,6 @@ public sealed class ResourcePolicy
     public IEnumerable<string> FindOutdated(string service) => StatementCheck.FindOutdated(_statements, () => RequireNew(service));
 
     /// <summary>Describes the first Deny that does not cover the resource which has this policy. Null if there is none.</summary>
-    /// <param name="arn">The resource.</param>
     /// <param name="inAnyRegion">Whether replicas in other regions may share the policy.</param>
     public string? FindDenialOfOthers(string arn, bool inAnyRegion = false)
     {
@@ -135,12 +117,11 @@ public sealed class ResourcePolicy
     public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
 
     /// <summary>Describes those conditions, as far as they matter for a caller's request.</summary>
-    public IEnumerable<string> DescribeOpen(Caller caller, Outlook outlook, PolicyRequest request) =>
-        UnknownValues.Describe(
-            _statements.Where(statement => statement.Principals!.Find(caller, statement.IsDenial) != Policies.Principals.Match.None),
-            outlook,
-            request
-        );
+    public IEnumerable<string> DescribeOpen(Caller caller, Outlook outlook, PolicyRequest request)
+    {
+        var forCaller = _statements.Where(rule => rule.Principals!.Find(caller, rule.IsDenial) != Policies.Principals.Match.None);
+        return UnknownValues.Describe(forCaller, outlook, request);
+    }
 
     /// <summary>Whether a statement without conditions allows something to every caller.</summary>
     public bool IsPublic =>
@@ -199,28 +180,28 @@ public sealed class ResourcePolicy
 
     private static bool IsOutside(string principal, string account) => principal != account && principal.Split(':').ElementAtOrDefault(4) != account;
 
-    // Conditions and variables can match in some request.
-    private IEnumerable<Statement> Applying(string action, string resource) =>
-        _statements.Where(statement =>
-            (
-                Array.Exists(statement.Resources, Wildcards.HasVariables)
-                    ? statement with
-                    {
-                        Conditions = [],
-                        Resources = ["*"],
-                        ExceptResources = false,
-                    }
-                    : statement with
-                    {
-                        Conditions = [],
-                    }
-            ).AppliesTo(PolicyRequest.WithoutValues(action, resource))
-        );
+    private static Statement WithNames(Statement statement, IEnumerable<string> names) =>
+        statement with
+        {
+            Principals = statement.Principals! with { Names = [.. names] },
+        };
 
-    private static string WordsOf(Statement statement) =>
-        statement.Conditions.Select(condition => condition.Words).Concat(VariableResource(statement)).ToArray() is [_, ..] words
-            ? $"if {string.Join(" and ", words)}"
-            : "";
+    private IEnumerable<Statement> Applying(string action, string resource) =>
+        _statements.Where(statement => Widen(statement).AppliesTo(PolicyRequest.WithoutValues(action, resource)));
+
+    // Conditions and variables can match in some request.
+    private static Statement Widen(Statement statement)
+    {
+        var unconditional = statement with { Conditions = [] };
+        var hasVariables = Array.Exists(statement.Resources, Wildcards.HasVariables);
+        return hasVariables ? unconditional with { Resources = ["*"], ExceptResources = false } : unconditional;
+    }
+
+    private static string WordsOf(Statement statement)
+    {
+        string[] words = [.. statement.Conditions.Select(condition => condition.Words), .. VariableResource(statement)];
+        return words is [] ? "" : $"if {string.Join(" and ", words)}";
+    }
 
     private static string[] VariableResource(Statement statement) =>
         Array.Exists(statement.Resources, Wildcards.HasVariables)
@@ -228,8 +209,5 @@ public sealed class ResourcePolicy
             : [];
 
     private static ResourcePolicy AboutItself(Statement[] statements, string document) =>
-        new(
-            [.. statements.Select(statement => statement.Resources.Length > 0 || statement.ExceptResources ? statement : statement with { Resources = ["*"] })],
-            document
-        );
+        new(Array.ConvertAll(statements, rule => rule is { Resources: [], ExceptResources: false } ? rule with { Resources = ["*"] } : rule), document);
 }

@@ -1,7 +1,6 @@
 namespace Strongroom.Aws.Policies;
 
 /// <summary>A rule of a policy. It applies if the action, the resource and all conditions match.</summary>
-/// <param name="IsDenial">True for Deny, false for Allow.</param>
 /// <param name="Actions">Patterns, compared without regard to case.</param>
 /// <param name="ExceptActions">True for NotAction: the statement applies to all other actions.</param>
 /// <param name="Resources">Patterns.</param>
@@ -12,7 +11,6 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     /// <summary>The callers that the statement applies to. Null in a user's own policy.</summary>
     public Principals? Principals { get; init; }
 
-    /// <summary>Whether a resource or a condition contains a variable.</summary>
     public bool HasVariables { get; } = Array.Exists(Resources, Wildcards.HasVariables) || Array.Exists(Conditions, condition => condition.HasVariables);
 
     /// <summary>Whether the policy has the version 2012-10-17. AWS replaces variables only in such policies.</summary>

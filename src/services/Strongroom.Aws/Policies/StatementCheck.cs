@@ -51,10 +51,10 @@ internal static class StatementCheck
 
     /// <summary>Says for each statement that can never apply, or that restricts less than it seems to, why that is so.</summary>
     public static IEnumerable<string> FindIdle(Statement[] statements, bool admitsProviders = false) =>
-        from one in statements.Index()
-        let found = FindIdleCause(one.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIdlePart(one.Item)
+        from numbered in statements.Index()
+        let found = FindIdleCause(numbered.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIdlePart(numbered.Item)
         where found is not null
-        select $"statement {one.Index + 1} {found}";
+        select $"statement {numbered.Index + 1} {found}";
 
     /// <summary>Says why a stored policy could not be stored again, and which of its statements allow less than before release 0.10.</summary>
     /// <param name="requireNew">The check of new policies of its kind.</param>
@@ -62,12 +62,12 @@ internal static class StatementCheck
     {
         List<string> found =
         [
-            .. from one in statements.Index()
-            where !one.Item.IsDenial
-            from condition in one.Item.Conditions
+            .. from numbered in statements.Index()
+            where !numbered.Item.IsDenial
+            from condition in numbered.Item.Conditions
             let change = condition.DescribeNarrowing()
             where change is not null
-            select $"statement {one.Index + 1} is read more strictly since release 0.10: {change}",
+            select $"statement {numbered.Index + 1} is read more strictly since release 0.10: {change}",
         ];
         try
         {
@@ -101,10 +101,9 @@ internal static class StatementCheck
         }
 
         // An issuer can have any name, so WebTrust checks the keys of its claims.
-        if (
-            statement.Principals is not { Federated: not [] }
-            && FirstFault(statement.Conditions.SelectMany(one => one.Keys), ServiceNames.FindTypo) is { } typo
-        )
+        var isForTokens = statement.Principals is { Federated: not [] };
+        var conditionKeys = statement.Conditions.SelectMany(condition => condition.Keys);
+        if (!isForTokens && FirstFault(conditionKeys, ServiceNames.FindTypo) is { } typo)
         {
             return $"a condition key is misspelt: {typo}";
         }
@@ -116,26 +115,25 @@ internal static class StatementCheck
     private static string? FindEmptyRestriction(Statement statement)
     {
         // A misspelt action is harmless only where it would allow something.
-        if (statement.IsDenial != statement.ExceptActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action)
+        var restrictsActions = statement.IsDenial != statement.ExceptActions;
+        if (restrictsActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action)
         {
             return $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}";
         }
 
-        if (statement.IsDenial != statement.ExceptActions && FirstFault(statement.Actions, ServiceNames.FindTypo) is { } typo)
+        if (restrictsActions && FirstFault(statement.Actions, ServiceNames.FindTypo) is { } typo)
         {
             return typo;
         }
 
-        if (statement.IsDenial != statement.ExceptResources && FirstFault(statement.Resources, ResourceCheck.FindUnmatchable) is { } unmatchable)
+        var restrictsResources = statement.IsDenial != statement.ExceptResources;
+        if (restrictsResources && FirstFault(statement.Resources, ResourceCheck.FindUnmatchable) is { } unmatchable)
         {
             return unmatchable;
         }
 
-        if (
-            statement is { IsDenial: false, ExceptResources: true }
-            && Actions(statement) is [_, ..] allowed
-            && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout))
-        )
+        var allowed = statement is { IsDenial: false, ExceptResources: true } ? KnownActionsOf(statement) : null;
+        if (allowed is [_, ..] && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout)))
         {
             return $"its NotResource would except nothing, because {OtherResources(allowed[0])}";
         }
@@ -151,7 +149,8 @@ internal static class StatementCheck
 
     private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {
-        if (statement.Principals is { Names: [], Except: false } others && !(admitsProviders && others.Federated is not []))
+        var admitsWebIdentity = admitsProviders && statement.Principals is { Federated: not [] };
+        if (statement.Principals is { Names: [], Except: false } others && !admitsWebIdentity)
         {
             return $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}";
         }
@@ -181,13 +180,14 @@ internal static class StatementCheck
     // These statements can apply, so they are not refused.
     private static string? FindIdlePart(Statement statement)
     {
-        var restrictions = statement.Conditions.Where(one => one.IsNegated != statement.IsDenial);
+        var restrictions = statement.Conditions.Where(condition => condition.IsNegated != statement.IsDenial);
         if (restrictions.Select(ConditionCheck.FindWrongValue).FirstOrDefault(fault => fault is not null) is { } wrong)
         {
             return $"has a value without effect: {wrong}";
         }
 
-        if (statement.IsDenial == statement.ExceptResources)
+        var restrictsResources = statement.IsDenial != statement.ExceptResources;
+        if (!restrictsResources)
         {
             return null;
         }
@@ -216,11 +216,10 @@ internal static class StatementCheck
             return "its Principal is empty";
         }
 
-        if (
-            (statement.ExceptActions && statement.Actions.Contains("*"))
-            || (statement.ExceptResources && statement.Resources.Contains("*"))
-            || (statement.Principals is { Except: true } excepted && excepted.Names.Contains("*"))
-        )
+        var exceptsAllActions = statement.ExceptActions && statement.Actions.Contains("*");
+        var exceptsAllResources = statement.ExceptResources && statement.Resources.Contains("*");
+        var exceptsEverybody = statement.Principals is { Except: true } excepted && excepted.Names.Contains("*");
+        if (exceptsAllActions || exceptsAllResources || exceptsEverybody)
         {
             return "it excepts everything";
         }
@@ -230,7 +229,7 @@ internal static class StatementCheck
             return $"{statement.Resources[0]} is not an ARN";
         }
 
-        if (Actions(statement) is not { } named)
+        if (KnownActionsOf(statement) is not { } named)
         {
             return statement.ExceptActions || statement.Actions.Length > 1 ? null : ServiceNames.FindTypo(statement.Actions[0]);
         }
@@ -254,10 +253,12 @@ internal static class StatementCheck
         statement.IsDenial && condition.Key.Equals("kms:EncryptionAlgorithm", StringComparison.OrdinalIgnoreCase);
 
     // Returns null if the statement may also name actions that the table lacks.
-    private static PolicyAction[]? Actions(Statement statement) =>
-        statement.ExceptActions || !Array.TrueForAll(statement.Actions, action => PolicyAction.IsComplete(action) || PolicyAction.All.ContainsKey(action))
-            ? null
-            : [.. statement.Actions.SelectMany(PolicyAction.Matching)];
+    private static PolicyAction[]? KnownActionsOf(Statement statement)
+    {
+        static bool IsInTable(string action) => PolicyAction.IsComplete(action) || PolicyAction.All.ContainsKey(action);
+        var areAllKnown = !statement.ExceptActions && Array.TrueForAll(statement.Actions, IsInTable);
+        return areAllKnown ? [.. statement.Actions.SelectMany(PolicyAction.Matching)] : null;
+    }
 
     private static string Suggest(string action)
     {

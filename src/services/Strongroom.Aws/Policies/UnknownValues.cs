@@ -27,8 +27,8 @@ internal static class UnknownValues
     public static Statement[] Rewrite(IEnumerable<Statement> statements, Outlook outlook) =>
         [
             .. from statement in statements
-            let closed = Close(statement, outlook)
-            where ReferenceEquals(closed, statement) || (statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst)
+            let closed = WithoutOpen(statement, outlook)
+            where ReferenceEquals(closed, statement) || CountsWhileOpen(statement, outlook)
             where !(outlook.IgnoresActions && statement.IsDenial)
             select outlook.IgnoresActions ? closed with { Actions = ["*"], ExceptActions = false } : closed,
         ];
@@ -36,13 +36,15 @@ internal static class UnknownValues
     /// <summary>Describes the open conditions of the statements that can apply to a request.</summary>
     public static IEnumerable<string> Describe(IEnumerable<Statement> statements, Outlook outlook, PolicyRequest request) =>
         from statement in statements
-        let closed = Close(statement, outlook)
+        let closed = WithoutOpen(statement, outlook)
         where !ReferenceEquals(closed, statement) && closed.AppliesTo(request)
         let words = statement.Conditions.Except(closed.Conditions).Select(condition => condition.Words + KnownValues(condition, outlook, request))
-        let resource = closed.Resources == statement.Resources
-            ? []
-            : (string[])[$"the key {(statement.ExceptResources ? "is not" : "is")} {string.Join(" or ", statement.Resources)}"]
+        let verb = statement.ExceptResources ? "is not" : "is"
+        let resource = closed.Resources == statement.Resources ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
         select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", words.Concat(resource))}";
+
+    private static bool CountsWhileOpen(Statement statement, Outlook outlook) =>
+        statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst;
 
     // An open condition can compare an unknown value with a known one, such as a tag of the key.
     private static string KnownValues(Condition condition, Outlook outlook, PolicyRequest request) =>
@@ -53,20 +55,19 @@ internal static class UnknownValues
         );
 
     // Returns the statement without its open conditions. Returns the same object if it has none.
-    private static Statement Close(Statement statement, Outlook outlook)
+    private static Statement WithoutOpen(Statement statement, Outlook outlook)
     {
         var conditions = Array.FindAll(statement.Conditions, condition => condition.Keys.All(key => IsKnown(key, outlook)));
         var hasResource =
             (outlook.Known.HasFlag(Known.Arn) && statement.Resources.SelectMany(Wildcards.VariablesOf).All(key => IsKnown(key, outlook)))
             || (!statement.ExceptResources && statement.Resources.Contains("*"));
-        return hasResource && conditions.Length == statement.Conditions.Length
-            ? statement
-            : statement with
-            {
-                Conditions = conditions,
-                Resources = hasResource ? statement.Resources : ["*"],
-                ExceptResources = hasResource && statement.ExceptResources,
-            };
+        if (!hasResource)
+        {
+            return statement with { Conditions = conditions, Resources = ["*"], ExceptResources = false };
+        }
+
+        var areAllKnown = conditions.Length == statement.Conditions.Length;
+        return areAllKnown ? statement : statement with { Conditions = conditions };
     }
 
     private static bool IsKnown(string key, Outlook outlook)

@@ -22,7 +22,8 @@ internal static class ValueForm
                 var next = new bool[reached.Length];
                 for (var at = 0; at < form.Length; at++)
                 {
-                    next[IsRun(form[at]) ? at : at + 1] |= reached[at] && ((hasWildcards && letter == '?') || Fits(form[at], letter, ignoreCase));
+                    var accepts = (hasWildcards && letter == '?') || Fits(form[at], letter, ignoreCase);
+                    next[IsRun(form[at]) ? at : at + 1] |= reached[at] && accepts;
                 }
 
                 reached = next;

@@ -48,23 +48,26 @@ internal static class WebTrust
     {
         var named = trust
             .Statements.Select((statement, at) => (Statement: statement, Number: at + 1))
-            .Where(one => one.Statement.Principals!.Federated.Contains(providerArn) || (one.Statement.IsDenial && one.Statement.Principals.Names.Contains("*")))
-            .Where(one => one.Statement.Names(request.Action))
-            .ToLookup(one => one.Statement.IsDenial);
-        var failed =
-            from one in named[false]
-            from condition in one.Statement.Conditions
-            where !condition.Holds(request, isDenial: false)
-            select $"statement {one.Number} of the trust policy requires that {condition.Words}";
-        if (named[true].FirstOrDefault(one => one.Statement.AppliesTo(request)) is { Number: > 0 } denial)
+            .Where(rule => Concerns(rule.Statement, providerArn) && rule.Statement.Names(request.Action))
+            .ToArray();
+        if (Array.Find(named, rule => rule.Statement.IsDenial && rule.Statement.AppliesTo(request)) is { Number: > 0 } denial)
         {
             return $"statement {denial.Number} of the trust policy denies it";
         }
 
-        return named[false].Any(one => one.Statement.AppliesTo(request))
+        var allows = Array.FindAll(named, rule => !rule.Statement.IsDenial);
+        var failed =
+            from rule in allows
+            from condition in rule.Statement.Conditions
+            where !condition.Holds(request, isDenial: false)
+            select $"statement {rule.Number} of the trust policy requires that {condition.Words}";
+        return allows.Any(rule => rule.Statement.AppliesTo(request))
             ? null
             : string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
     }
+
+    private static bool Concerns(Statement statement, string providerArn) =>
+        statement.Principals!.Federated.Contains(providerArn) || (statement.IsDenial && statement.Principals.Names.Contains("*"));
 
     private static bool CanApply(Statement denial)
     {

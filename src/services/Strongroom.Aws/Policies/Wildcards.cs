@@ -10,10 +10,7 @@ namespace Strongroom.Aws.Policies;
 internal static partial class Wildcards
 {
     /// <summary>Whether the whole of <paramref name="text"/> matches the pattern.</summary>
-    /// <param name="pattern">May contain wildcards and variables.</param>
-    /// <param name="text">A value of the request.</param>
     /// <param name="context">Values of the variables. Null where variables are not allowed.</param>
-    /// <param name="ignoreCase">Whether upper and lower case are treated as equal.</param>
     public static bool Match(string pattern, string text, IReadOnlyDictionary<string, string[]>? context, bool ignoreCase = false)
     {
         if (pattern == "*")
@@ -72,7 +69,6 @@ internal static partial class Wildcards
     /// <summary>Whether a pattern contains a variable, or one of ${*}, ${?} and ${$}.</summary>
     public static bool HasVariables(string pattern) => Variable().IsMatch(pattern);
 
-    /// <summary>Returns the condition keys that a pattern uses as variables.</summary>
     public static IEnumerable<string> VariablesOf(string pattern) =>
         Variable().Matches(pattern).Select(variable => Parts(variable.Groups[1].Value).Name).Where(name => name is not ("*" or "?" or "$"));
 
@@ -88,14 +84,17 @@ internal static partial class Wildcards
     private static string? ValueOf(string variable, IReadOnlyDictionary<string, string[]> context)
     {
         var (name, otherwise) = Parts(variable);
-        return name is "*" or "?" or "$"
-            ? name
-            : context.GetValueOrDefault(name) switch
-            {
-                [var only] => only,
-                null or [] => otherwise,
-                _ => null,
-            };
+        if (name is "*" or "?" or "$")
+        {
+            return name;
+        }
+
+        return context.GetValueOrDefault(name) switch
+        {
+            [var only] => only,
+            null or [] => otherwise,
+            _ => null,
+        };
     }
 
     // A variable can have a default value: ${aws:PrincipalTag/team, 'everybody'}.
@@ -109,26 +108,26 @@ internal static partial class Wildcards
     // times that of the text. If isLiteral is empty, every * and ? is a wildcard.
     private static bool Match(ReadOnlySpan<char> pattern, ReadOnlySpan<bool> isLiteral, string text, bool ignoreCase)
     {
-        var p = 0;
-        var t = 0;
-        var star = -1;
-        var resume = 0;
-        while (t < text.Length)
+        var inPattern = 0;
+        var inText = 0;
+        var lastStar = -1;
+        var afterStar = 0;
+        while (inText < text.Length)
         {
-            if (p < pattern.Length && IsWild(pattern, isLiteral, p, '*'))
+            if (inPattern < pattern.Length && IsWild(pattern, isLiteral, inPattern, '*'))
             {
-                star = p++;
-                resume = t;
+                lastStar = inPattern++;
+                afterStar = inText;
             }
-            else if (p < pattern.Length && (IsWild(pattern, isLiteral, p, '?') || Same(pattern[p], text[t], ignoreCase)))
+            else if (inPattern < pattern.Length && (IsWild(pattern, isLiteral, inPattern, '?') || Same(pattern[inPattern], text[inText], ignoreCase)))
             {
-                p++;
-                t++;
+                inPattern++;
+                inText++;
             }
-            else if (star >= 0)
+            else if (lastStar >= 0)
             {
-                p = star + 1;
-                t = ++resume;
+                inPattern = lastStar + 1;
+                inText = ++afterStar;
             }
             else
             {
@@ -136,12 +135,12 @@ internal static partial class Wildcards
             }
         }
 
-        while (p < pattern.Length && IsWild(pattern, isLiteral, p, '*'))
+        while (inPattern < pattern.Length && IsWild(pattern, isLiteral, inPattern, '*'))
         {
-            p++;
+            inPattern++;
         }
 
-        return p == pattern.Length;
+        return inPattern == pattern.Length;
     }
 
     private static bool IsWild(ReadOnlySpan<char> pattern, ReadOnlySpan<bool> isLiteral, int at, char wildcard) =>

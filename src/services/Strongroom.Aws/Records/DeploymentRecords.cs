@@ -23,11 +23,11 @@ public sealed class DeploymentRecords(string folder)
 
     private readonly RecordFile _file = new(folder);
 
-    // Guards _file, and the writing of _seen. Readers of _seen need no lock, because it is replaced as a whole.
+    // Guards _file, and the writing of _last. Readers of _last need no lock, because it is replaced as a whole.
     private readonly Lock _lock = new();
-    private volatile Seen? _seen;
+    private volatile Snapshot? _last;
 
-    private sealed record Seen(LocalRecords Local, RecordSet Current, long At);
+    private sealed record Snapshot(LocalRecords Local, RecordSet Current, long At);
 
     public string Folder => folder;
 
@@ -54,7 +54,7 @@ public sealed class DeploymentRecords(string folder)
 
     private LocalRecords Missing => HasKms() ? LocalRecords.Lost : LocalRecords.Empty;
 
-    private Seen Recent => _seen is { } seen && Environment.TickCount64 - seen.At < Interval.TotalMilliseconds ? seen : Look();
+    private Snapshot Recent => _last is { } last && Environment.TickCount64 - last.At < Interval.TotalMilliseconds ? last : Reread();
 
     /// <summary>Returns the records as this machine knows them. Before a server authenticates with them, it must call <see cref="FollowAsync"/>.</summary>
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
@@ -68,7 +68,7 @@ public sealed class DeploymentRecords(string folder)
     public RecordSet ReadNewest()
     {
         Refresh();
-        return Look().Current;
+        return Reread().Current;
     }
 
     /// <summary>Changes the records. When this returns, the change is durable, and every server uses it within a second.</summary>
@@ -76,13 +76,18 @@ public sealed class DeploymentRecords(string folder)
     /// <exception cref="IdentityException">The change was not committed, or it is not known whether it was.</exception>
     public RecordSet Change(Func<RecordSet, RecordSet> change)
     {
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < CommitWithin; Thread.Sleep(RandomNumberGenerator.GetInt32(20)))
+        var began = Stopwatch.GetTimestamp();
+        while (Stopwatch.GetElapsedTime(began) < CommitWithin)
         {
-            if ((Refresh() ? TryCommit(change) : TryChangeHere(change)) is { } changed)
+            var isKmsServing = Refresh();
+            var changed = isKmsServing ? TryCommit(change) : TryChangeHere(change);
+            if (changed is not null)
             {
                 Thread.Sleep(SeenWithin);
                 return changed;
             }
+
+            Thread.Sleep(RandomNumberGenerator.GetInt32(20));
         }
 
         throw new IdentityException("Nothing was changed: for a minute, other changes of the shared records came first. Repeat the command.");
@@ -122,7 +127,7 @@ public sealed class DeploymentRecords(string folder)
                 _file.Write(after with { Version = before.Version + 1 });
             }
 
-            return Look().Local;
+            return Reread().Local;
         }
     }
 
@@ -144,36 +149,37 @@ public sealed class DeploymentRecords(string folder)
         }
     }
 
-    private Seen Look()
+    private Snapshot Reread()
     {
         lock (_lock)
         {
             var now = Environment.TickCount64;
             var local = _file.Read() ?? Earlier?.Read() ?? Missing;
-            return _seen = new Seen(local, _seen is { } seen && ReferenceEquals(seen.Local, local) ? seen.Current : local.WithQueue(), now);
+            var current = _last is { } last && ReferenceEquals(last.Local, local) ? last.Current : local.WithQueue();
+            return _last = new Snapshot(local, current, now);
         }
     }
 
     // Returns whether the KMS serves, and has updated the copy.
     private bool Refresh()
     {
-        var answer = Look().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(0, []);
+        var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(0, []);
         if (answer is { Outcome: not CommitOutcome.Committed, Cause.Length: > 0 })
         {
-            RequireAlone(answer.Cause);
+            RequireSingleMachine(answer.Cause);
         }
 
         return answer.Outcome == CommitOutcome.Committed;
     }
 
-    private void RequireAlone(string cause)
+    private void RequireSingleMachine(string cause)
     {
-        if (Look().Local is { Home: RecordHome.SharedKms } local)
+        if (Reread().Local is { Home: RecordHome.SharedKms } local)
         {
             var need = local.Committed.Folders.Any()
                 ? "The cluster has several machines, and this one can't use their common records"
                 : "This machine has no copy of the shared records yet";
-            throw new IdentityException($"{need}: {cause.TrimEnd('.')}. Nothing was changed. " + "Use another machine, or run: strongroom status");
+            throw new IdentityException($"{need}: {cause.TrimEnd('.')}. Nothing was changed. Use another machine, or run: strongroom status");
         }
     }
 
@@ -185,16 +191,16 @@ public sealed class DeploymentRecords(string folder)
     // Returns null if the change must be tried again.
     private RecordSet? TryCommit(Func<RecordSet, RecordSet> change)
     {
-        var (local, before, _) = Look();
+        var (local, before, _) = Reread();
         var answer = before.WritesTo(change(before)) is [_, ..] writes ? Ask(local.Version, writes) : new(CommitOutcome.Committed);
         if (answer.Outcome == CommitOutcome.Away)
         {
-            RequireAlone(answer.Cause);
+            RequireSingleMachine(answer.Cause);
         }
 
         return answer.Outcome switch
         {
-            CommitOutcome.Committed => Look().Current,
+            CommitOutcome.Committed => Reread().Current,
             CommitOutcome.Away => TryChangeHere(change),
             CommitOutcome.Failed when answer.IsRefused => throw IdentityException.Denied(answer.Cause),
             CommitOutcome.Failed => throw new IdentityException(answer.Cause),

@@ -23,6 +23,5 @@ public sealed record LocalRecords(RecordSet Committed, RecordHome Home)
     /// <summary>Whether callers may be authenticated with this copy while the KMS does not serve.</summary>
     public bool StandsAlone => Home != RecordHome.SharedKms && !IsWithdrawn;
 
-    /// <summary>Returns the records with the queued changes.</summary>
     public RecordSet WithQueue() => Committed.Apply(Queue.SelectMany(change => change.Writes));
 }

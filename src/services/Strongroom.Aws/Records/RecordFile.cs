@@ -22,7 +22,7 @@ internal sealed class RecordFile(string folder)
     private readonly string _root = Path.Combine(folder, "root.key");
 
     // The file as it was last read or written: its first bytes, the end of its last complete frame, and its content.
-    private (byte[] Mark, long End, LocalRecords Records)? _seen;
+    private (byte[] Mark, long End, LocalRecords Records)? _last;
 
     public string FullName { get; } = Path.Combine(folder, Name);
 
@@ -41,7 +41,7 @@ internal sealed class RecordFile(string folder)
     public LocalRecords? Read()
     {
         // An idle server asks several times a second, and an exception costs more than the check.
-        if (_seen is null && !Path.Exists(FullName) && !Path.Exists(_root))
+        if (_last is null && !Path.Exists(FullName) && !Path.Exists(_root))
         {
             return null;
         }
@@ -51,21 +51,21 @@ internal sealed class RecordFile(string folder)
             using var file = File.OpenHandle(FullName, share: FileShare.ReadWrite | FileShare.Delete);
             var mark = ReadAt(file, 0, MarkSize);
             var length = RandomAccess.GetLength(file);
-            var seen = _seen is { } last && mark.AsSpan().SequenceEqual(last.Mark) && last.End <= length ? _seen : null;
-            var end = seen?.End ?? 0;
-            var records = seen?.Records ?? LocalRecords.Empty;
+            var unchanged = _last is { } last && mark.AsSpan().SequenceEqual(last.Mark) && last.End <= length ? _last : null;
+            var end = unchanged?.End ?? 0;
+            var records = unchanged?.Records ?? LocalRecords.Empty;
             while ((end == 0 || end < length) && ReadFrame(file, mark, end, length) is { } frame)
             {
                 end = frame.End;
                 records = RecordFrame.Read(records, frame.Content, FullName);
             }
 
-            _seen = (mark, end, records);
+            _last = (mark, end, records);
             return records;
         }
         catch (Exception none) when (none is FileNotFoundException or DirectoryNotFoundException)
         {
-            _seen = null;
+            _last = null;
             return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -78,20 +78,20 @@ internal sealed class RecordFile(string folder)
     public void Write(LocalRecords records)
     {
         using var root = OpenRoot();
-        if (_seen is (var mark, var end, var before) && end > SmallFile && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
+        if (_last is (var mark, var end, var before) && end > SmallFile && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
         {
             var change = WithLength(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
             using var file = File.OpenHandle(FullName, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
             RandomAccess.SetLength(file, end); // An interrupted write may have left a part of a frame.
             RandomAccess.Write(file, change, end);
             DiskSync.File(file, FullName);
-            _seen = (mark, end + change.Length, records);
+            _last = (mark, end + change.Length, records);
             return;
         }
 
         var all = WithLength(root.Seal(PurposeOf([], 0), RecordFrame.Write(LocalRecords.Empty, records)));
         DurableFile.Replace(FullName, all, OwnerOnly);
-        _seen = (all[..MarkSize], all.Length, records);
+        _last = (all[..MarkSize], all.Length, records);
     }
 
     /// <summary>Renames a file that can't be read. The caller must have called <see cref="Lock"/>.</summary>
@@ -127,7 +127,8 @@ internal sealed class RecordFile(string folder)
             return (content, end);
         }
 
-        if (offset > 0 && (!isComplete || end == fileLength))
+        var isLast = !isComplete || end == fileLength;
+        if (offset > 0 && isLast)
         {
             return null;
         }

@@ -19,7 +19,6 @@ public sealed class RecordSet
 
     public static RecordSet Empty { get; } = new([]);
 
-    /// <summary>The kinds that have records.</summary>
     public IEnumerable<string> Folders => _folders.Where(folder => !folder.Value.IsEmpty).Select(folder => folder.Key);
 
     public T? Find<T>(RecordKind<T> kind, string name)
@@ -40,12 +39,16 @@ public sealed class RecordSet
     public RecordSet Without<T>(RecordKind<T> kind, Func<T, bool> isMeant)
         where T : class => WithFolder(kind.Folder, In(kind.Folder).RemoveRange(All(kind).Where(isMeant).Select(kind.NameOf)));
 
-    /// <summary>Replaces all records of a kind.</summary>
     public RecordSet WithOnly<T>(RecordKind<T> kind, IReadOnlyCollection<T> records)
         where T : class
     {
-        var kept = In(kind.Folder).RemoveRange(In(kind.Folder).Keys.Except(records.Select(kind.NameOf)));
-        return WithFolder(kind.Folder, records.Aggregate(kept, (folder, record) => Put(folder, kind, record)));
+        var folder = In(kind.Folder).RemoveRange(In(kind.Folder).Keys.Except(records.Select(kind.NameOf)));
+        foreach (var record in records)
+        {
+            folder = Put(folder, kind, record);
+        }
+
+        return WithFolder(kind.Folder, folder);
     }
 
     /// <returns>Null if there is no such record.</returns>
@@ -112,7 +115,13 @@ public sealed class RecordSet
         {
             try
             {
-                return Parsed as T ?? (T)(Parsed = JsonSerializer.Deserialize(content, kind.Type) ?? throw new JsonException("It is empty."));
+                if (Parsed is not T parsed)
+                {
+                    parsed = JsonSerializer.Deserialize(content, kind.Type) ?? throw new JsonException("It is empty.");
+                    Parsed = parsed;
+                }
+
+                return parsed;
             }
             catch (JsonException broken)
             {

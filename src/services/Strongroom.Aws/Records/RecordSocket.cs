@@ -33,7 +33,6 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
             stop
         );
 
-    /// <summary>Whether a process accepts connections at a path.</summary>
     public static bool Listens(string path)
     {
         using var socket = Calls.Connect(path);

@@ -8,7 +8,7 @@ public sealed record ServiceSettings(string Service, string Machine, int Port)
     public const string Vault = "vault";
     public const string Kmip = "kmip";
 
-    public static RecordKind<ServiceSettings> Kind { get; } = new("services", SettingJson.Default.ServiceSettings, one => $"{one.Service}/{one.Machine}");
+    public static RecordKind<ServiceSettings> Kind { get; } = new("services", SettingJson.Default.ServiceSettings, entry => $"{entry.Service}/{entry.Machine}");
 
     /// <summary>For Vault's API: the region whose keys it uses.</summary>
     public string? Region { get; init; }
@@ -19,13 +19,13 @@ public sealed record ServiceSettings(string Service, string Machine, int Port)
     /// <summary>Returns this machine's own settings, or else those of another machine. Returns null if the service is off.</summary>
     public static ServiceSettings? Find(DeploymentRecords records, string service)
     {
-        var all = records.Read().All(Kind).Where(one => one.Service == service).ToArray();
+        var all = records.Read().All(Kind).Where(entry => entry.Service == service).ToArray();
         if (all.Length <= 1)
         {
             return all.FirstOrDefault();
         }
 
-        var own = records.Machine;
-        return Array.Find(all, one => one.Machine == own) ?? all[0];
+        var machine = records.Machine;
+        return Array.Find(all, settings => settings.Machine == machine) ?? all[0];
     }
 }

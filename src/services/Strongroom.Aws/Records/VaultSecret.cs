@@ -31,7 +31,8 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
     public static VaultSecret[] At(RecordSet records, string path)
     {
         VaultSecret[] all = [.. records.All(Kind).Where(secret => secret.Path == path)];
-        return all.Any(secret => secret.Ciphertext is not null) ? [.. all.Where(secret => secret.Ciphertext is not null)] : [.. all.Take(1)];
+        var generated = Array.FindAll(all, secret => secret.Ciphertext is not null);
+        return generated.Length > 0 ? generated : [.. all.Take(1)];
     }
 
     public static bool AreDifferent(IEnumerable<VaultSecret> secrets) => secrets.Select(secret => secret.Ciphertext).OfType<string>().Distinct().Count() > 1;

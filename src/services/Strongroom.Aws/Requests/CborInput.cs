@@ -85,7 +85,8 @@ internal sealed class CborInput
             var name = found is CborReaderState.TextString or CborReaderState.StartIndefiniteLengthTextString
                 ? _reader.ReadTextString()
                 : throw Malformed("The name of a member is not a text string.");
-            if ((shape.Kind == ShapeKind.Map ? shape.Item : shape.Members.GetValueOrDefault(name)) is not { } member)
+            var member = shape.Kind == ShapeKind.Map ? shape.Item : shape.Members.GetValueOrDefault(name);
+            if (member is null)
             {
                 Skip();
             }
@@ -122,7 +123,8 @@ internal sealed class CborInput
         CborReaderState found;
         do
         {
-            switch (found = Peek())
+            found = Peek();
+            switch (found)
             {
                 case CborReaderState.Tag:
                     _reader.ReadTag();

@@ -19,13 +19,8 @@ internal sealed class InputValidation
         validation.CheckMembers(input, shape, "");
         if (validation._problems is { Count: > 0 } problems)
         {
-            throw new AwsException(
-                "ValidationException",
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{problems.Count} validation error{(problems.Count == 1 ? "" : "s")} detected: {string.Join("; ", problems)}"
-                )
-            );
+            var plural = problems.Count == 1 ? "" : "s";
+            throw new AwsException("ValidationException", $"{problems.Count} validation error{plural} detected: {string.Join("; ", problems)}");
         }
     }
 
@@ -73,28 +68,29 @@ internal sealed class InputValidation
 
             // For lists of simple items, AWS's message contains the whole list and all constraints.
             case (JsonArray items, ShapeKind.List) when items.Any(item => !IsValid(item!, shape.Item!)):
-                Add(value, shape, path, $"Member must satisfy constraint: [{All(shape.Item!)}]");
+                Add(value, shape, path, $"Member must satisfy constraint: [{ConstraintsOf(shape.Item!)}]");
                 break;
 
             case (JsonObject entries, ShapeKind.Map):
                 if (entries.Any(entry => !IsValid(JsonValue.Create(entry.Key), shape.Key!)))
                 {
-                    Add(value, shape, path, $"Map keys must satisfy constraint: [{All(shape.Key!)}]");
+                    Add(value, shape, path, $"Map keys must satisfy constraint: [{ConstraintsOf(shape.Key!)}]");
                 }
 
                 if (entries.Any(entry => !IsValid(entry.Value!, shape.Item!)))
                 {
-                    Add(value, shape, path, $"Map value must satisfy constraint: [{All(shape.Item!)}]");
+                    Add(value, shape, path, $"Map value must satisfy constraint: [{ConstraintsOf(shape.Item!)}]");
                 }
 
                 break;
         }
     }
 
-    private void Add(JsonNode value, Shape shape, string path, string constraint) =>
-        _problems.Add(
-            $"Value {(shape.IsSensitive || shape.Kind == ShapeKind.Blob ? "" : $"'{Print(value)}' ")}at '{path}' failed to satisfy constraint: {constraint}"
-        );
+    private void Add(JsonNode value, Shape shape, string path, string constraint)
+    {
+        var shown = shape.IsSensitive || shape.Kind == ShapeKind.Blob ? "" : $"'{Print(value)}' ";
+        _problems.Add($"Value {shown}at '{path}' failed to satisfy constraint: {constraint}");
+    }
 
     private static bool IsValid(JsonNode value, Shape shape) =>
         Violated(value, shape).Count == 0 && (value is not JsonArray items || items.All(item => IsValid(item!, shape.Item!)));
@@ -128,20 +124,18 @@ internal sealed class InputValidation
     }
 
     // Returns all constraints of a shape, in AWS's order.
-    private static string All(Shape shape) =>
-        string.Join(
-            ", ",
-            (
-                (string?[])
-                    [
-                        shape.Max is null ? null : MaxText(shape),
-                        shape.Min is null ? null : MinText(shape),
-                        shape.Pattern is null ? null : Pattern(shape),
-                        shape.Values.Count == 0 ? null : Enumeration(shape),
-                        shape.Kind == ShapeKind.List ? $"Member must satisfy constraint: [{All(shape.Item!)}]" : null,
-                    ]
-            ).OfType<string>()
-        );
+    private static string ConstraintsOf(Shape shape)
+    {
+        string?[] constraints =
+        [
+            shape.Max is null ? null : MaxText(shape),
+            shape.Min is null ? null : MinText(shape),
+            shape.Pattern is null ? null : Pattern(shape),
+            shape.Values.Count == 0 ? null : Enumeration(shape),
+            shape.Kind == ShapeKind.List ? $"Member must satisfy constraint: [{ConstraintsOf(shape.Item!)}]" : null,
+        ];
+        return string.Join(", ", constraints.OfType<string>());
+    }
 
     private static string Pattern(Shape shape) => $"Member must satisfy regular expression pattern: {shape.Pattern}";
 

@@ -64,9 +64,9 @@ internal ref struct JsonInput
                 _reader.TryGetBytesFromBase64(out var bytes) ? bytes : throw Malformed("A blob is not valid base64.")
             ),
             (JsonTokenType.True or JsonTokenType.False, ShapeKind.Boolean) => JsonValue.Create(_reader.GetBoolean()),
-            (JsonTokenType.Number, ShapeKind.Integer) => JsonValue.Create((int)Whole(int.MinValue, int.MaxValue)),
-            (JsonTokenType.Number, ShapeKind.Long) => JsonValue.Create(Whole(long.MinValue, long.MaxValue)),
-            (JsonTokenType.Number, ShapeKind.Float or ShapeKind.Double or ShapeKind.Timestamp) => JsonValue.Create(Fraction()),
+            (JsonTokenType.Number, ShapeKind.Integer) => JsonValue.Create((int)ReadWhole(int.MinValue, int.MaxValue)),
+            (JsonTokenType.Number, ShapeKind.Long) => JsonValue.Create(ReadWhole(long.MinValue, long.MaxValue)),
+            (JsonTokenType.Number, ShapeKind.Float or ShapeKind.Double or ShapeKind.Timestamp) => JsonValue.Create(ReadDouble()),
             (JsonTokenType.StartObject, _) => throw Malformed("Start of structure or map found where not expected."),
             (JsonTokenType.StartArray, _) => throw Malformed("Start of list found where not expected."),
             (var found, ShapeKind.Structure or ShapeKind.Map) => throw Malformed($"{Name(found)} found where a structure or map is expected."),
@@ -86,10 +86,8 @@ internal ref struct JsonInput
             if (member is null)
             {
                 _reader.Skip();
-                continue;
             }
-
-            if (ReadValue(member) is { } value && !read.TryAdd(name, value))
+            else if (ReadValue(member) is { } value && !read.TryAdd(name, value))
             {
                 throw Malformed($"The member {name} occurs twice.");
             }
@@ -114,20 +112,18 @@ internal ref struct JsonInput
     }
 
     // 5.0 and 5e0 are also integers.
-    private readonly long Whole(long least, long most)
+    private readonly long ReadWhole(long min, long max)
     {
         if (!_reader.TryGetInt64(out var number))
         {
-            number =
-                _reader.TryGetDecimal(out var exact) && decimal.IsInteger(exact) && exact >= least && exact <= most
-                    ? (long)exact
-                    : throw Malformed("A number is not an integer, or is too large.");
+            var fits = _reader.TryGetDecimal(out var exact) && decimal.IsInteger(exact) && exact >= min && exact <= max;
+            number = fits ? (long)exact : throw Malformed("A number is not an integer, or is too large.");
         }
 
-        return number >= least && number <= most ? number : throw Malformed("A number is too large.");
+        return number >= min && number <= max ? number : throw Malformed("A number is too large.");
     }
 
-    private readonly double Fraction() => _reader.TryGetDouble(out var number) && double.IsFinite(number) ? number : throw Malformed("A number is too large.");
+    private readonly double ReadDouble() => _reader.TryGetDouble(out var value) && double.IsFinite(value) ? value : throw Malformed("A number is too large.");
 
     private static string Name(JsonTokenType found) =>
         found switch

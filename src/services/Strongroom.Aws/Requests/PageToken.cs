@@ -12,7 +12,6 @@ public static class PageToken
     private const int ChecksumSize = 9;
 
     /// <param name="call">The call that lists the items. The token is valid only for the same operation, account and region.</param>
-    /// <param name="last">The sort key of the last item on the page.</param>
     public static string Write(AwsCall call, string last)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{call.Operation}/{call.Caller.AccountId}/{call.Region}/{last}"));

@@ -66,11 +66,12 @@ internal static class QueryInput
         };
     }
 
-    private static JsonObject? TakeMembers(Dictionary<string, string> unread, string prefix, Shape shape) =>
-        Members.Compact(new(shape.Members.Select(member => KeyValuePair.Create(member.Key, Take(unread, prefix + member.Key, member.Value)))))
-            is { Count: > 0 } found
-            ? found
-            : null;
+    private static JsonObject? TakeMembers(Dictionary<string, string> unread, string prefix, Shape shape)
+    {
+        var members = shape.Members.Select(member => KeyValuePair.Create(member.Key, Take(unread, prefix + member.Key, member.Value)));
+        var found = Members.Compact(new JsonObject(members));
+        return found.Count > 0 ? found : null;
+    }
 
     // An empty list is sent as its name without a value.
     private static JsonArray? TakeItems(Dictionary<string, string> unread, string name, Shape shape)

@@ -27,6 +27,5 @@ internal static class RequestLimits
     /// <summary>Maximum size of all headers of a request together, in bytes. A session token can have 2,000.</summary>
     public const int Headers = 16 * 1024;
 
-    /// <summary>Time limit for a client to send its headers.</summary>
     public static readonly TimeSpan HeadersWithin = TimeSpan.FromSeconds(10);
 }

@@ -15,6 +15,12 @@ namespace Strongroom.Aws.Serving;
 public sealed class ApiHandler : IDisposable
 {
     private readonly WebOrigins _origins;
+    private readonly IamProtocol _iam;
+    private readonly JsonProtocol _json;
+    private readonly StsProtocol _sts;
+    private readonly CborProtocol _cbor;
+    private readonly IOwnPath? _ownPath;
+    private readonly ILogger _log;
 
     /// <param name="unknown">Null except in development mode.</param>
     public ApiHandler(
@@ -32,21 +38,15 @@ public sealed class ApiHandler : IDisposable
     {
         Uses = new AccessKeyUses(identities.Records.Folder, time);
         var authentication = new Authentication(identities, Uses, time) { UnknownCallers = unknown };
-        var iam = new IamProtocol(identities, authentication, time);
-        var services = new ServedServices(apis, () => iam.IsOn);
-        var json = new JsonProtocol(apis, services, authentication, time);
-        var sts = new StsProtocol(identities, services, authentication, issuers ?? new(identities, time), time);
-        var log = loggers.CreateLogger("api");
-        var cbor = new CborProtocol(apis, sts, services, authentication, time);
-        var watched = new WatchedServer(
-            ServedCall.Unknown,
-            calls ?? new CallCounters(),
-            WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
-            (http, call) => AnswerAsync(http, call, json, cbor, sts, iam, own, log)
-        )
-        {
-            Log = logged,
-        };
+        _iam = new IamProtocol(identities, authentication, time);
+        var services = new ServedServices(apis, () => _iam.IsOn);
+        _json = new JsonProtocol(apis, services, authentication, time);
+        _sts = new StsProtocol(identities, services, authentication, issuers ?? new(identities, time), time);
+        _log = loggers.CreateLogger("api");
+        _cbor = new CborProtocol(apis, _sts, services, authentication, time);
+        _ownPath = own;
+        var health = WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time);
+        var watched = new WatchedServer(ServedCall.Unknown, calls ?? new(), health, DispatchAsync) { Log = logged };
         _origins = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
     }
 
@@ -78,16 +78,7 @@ public sealed class ApiHandler : IDisposable
         return null;
     }
 
-    private static async Task AnswerAsync(
-        HttpContext http,
-        ServedCall call,
-        JsonProtocol json,
-        CborProtocol cbor,
-        StsProtocol sts,
-        IamProtocol iam,
-        IOwnPath? own,
-        ILogger log
-    )
+    private async Task DispatchAsync(HttpContext http, ServedCall call)
     {
         var requestId = RequestId.Next();
         call.RequestId = requestId;
@@ -95,21 +86,25 @@ public sealed class ApiHandler : IDisposable
         var isCbor = CborProtocol.IsMeant(http.Request);
         try
         {
-            if (own is not null && http.Request.Path == own.Path)
+            if (_ownPath is not null && http.Request.Path == _ownPath.Path)
             {
-                await own.AnswerAsync(http, call);
+                await _ownPath.AnswerAsync(http, call);
             }
             else if (isCbor)
             {
-                await cbor.AnswerAsync(http, call, requestId);
+                await _cbor.AnswerAsync(http, call, requestId);
             }
             else if (http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader))
             {
-                await json.AnswerAsync(http, call, requestId);
+                await _json.AnswerAsync(http, call, requestId);
+            }
+            else if (IamProtocol.IsMeant(http.Request))
+            {
+                await _iam.AnswerAsync(http, call, requestId);
             }
             else
             {
-                await (IamProtocol.IsMeant(http.Request) ? iam.AnswerAsync(http, call, requestId) : sts.AnswerAsync(http, call, requestId));
+                await _sts.AnswerAsync(http, call, requestId);
             }
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
@@ -120,11 +115,11 @@ public sealed class ApiHandler : IDisposable
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            log.RequestFailed(failure, requestId);
+            _log.RequestFailed(failure, requestId);
             call.Error = JsonProtocol.Failure;
             if (!http.Response.HasStarted)
             {
-                await (isCbor ? cbor.WriteFailureAsync(http) : json.WriteFailureAsync(http));
+                await (isCbor ? _cbor.WriteFailureAsync(http) : _json.WriteFailureAsync(http));
             }
         }
     }

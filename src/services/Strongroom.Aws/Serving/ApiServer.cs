@@ -25,14 +25,11 @@ public sealed class ApiServer : IAsyncDisposable
         Url = new Uri($"{scheme}://{server.EndPoint}");
     }
 
-    /// <summary>The address for clients.</summary>
     public Uri Url { get; }
 
     /// <summary>Starts to accept connections.</summary>
     /// <param name="certificate">Null: plain HTTP, which is allowed only on a loopback address.</param>
-    /// <param name="identities">The principals that may call the APIs.</param>
     /// <param name="apis">The APIs to serve in addition to STS.</param>
-    /// <param name="time">The clock for signatures and sessions.</param>
     /// <param name="calls">Counts the calls. Null if nobody reads the counters.</param>
     /// <param name="origins">Returns the origins of the web pages that may call the APIs, see <see cref="WebOrigins"/>. Null if there are none.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address is not available.</exception>

@@ -8,21 +8,15 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Finds out who sent a request, and reads its body.</summary>
 internal sealed class Authentication(IdentityStore identities, AccessKeyUses uses, TimeProvider time)
 {
-    private readonly SessionTokens _sessions = new(identities);
-
     /// <summary>A request with a valid signature.</summary>
-    /// <param name="Caller">The principal that signed the request.</param>
     /// <param name="AccessKeyId">The access key that signed the request, or that began the session.</param>
-    /// <param name="IsSession">Whether the request was signed with temporary credentials.</param>
-    /// <param name="Region">The region that the request was signed for.</param>
-    /// <param name="Body">The complete body.</param>
     /// <param name="Identities">The identities at the time when the signature was checked.</param>
     public sealed record Authenticated(Caller Caller, string AccessKeyId, bool IsSession, string Region, byte[] Body, KnownIdentities Identities);
 
     /// <summary>Null except in development mode.</summary>
     public UnknownCallers? UnknownCallers { get; init; }
 
-    public SessionTokens Sessions => _sessions;
+    public SessionTokens Sessions { get; } = new(identities);
 
     /// <summary>
     /// Checks everything except the signature itself before it reads the body. So nobody without an access key can make the server read a
@@ -33,30 +27,30 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
     {
         await identities.Records.FollowAsync(needsKms: service == "kms", http.HttpContext.RequestAborted);
-        if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), _sessions) is (var admin, var region))
+        if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), Sessions) is (var admin, var region))
         {
             return new Authenticated(admin.Caller, admin.AccessKeyId, false, region, await ReadBodyAsync(http), identities.Read());
         }
 
         var request = SignedRequest.Of(http);
         var authorization = Authorization.Read(request, mayBePresigned);
-        var known = identities.Read();
-        var credential = Find(authorization, known);
+        var current = identities.Read();
+        var credential = Find(authorization, current);
         SignatureCheck.CheckScope(request, authorization, service, time.GetUtcNow());
         var body = await ReadBodyAsync(http);
         SignatureCheck.Check(request, authorization, credential.Secret, body);
         uses.Note(credential.AccessKeyId, service, authorization.Region);
-        return new Authenticated(credential.Caller, credential.AccessKeyId, credential.IsSession, authorization.Region, body, known);
+        return new Authenticated(credential.Caller, credential.AccessKeyId, credential.IsSession, authorization.Region, body, current);
     }
 
-    private Credential Find(Authorization authorization, KnownIdentities known)
+    private Credential Find(Authorization authorization, KnownIdentities current)
     {
         if (authorization.Token is null)
         {
-            return known.FindKey(authorization.AccessKeyId) ?? throw Unknown();
+            return current.FindKey(authorization.AccessKeyId) ?? throw UnknownKey();
         }
 
-        var session = _sessions.Open(authorization.Token, authorization.AccessKeyId) ?? throw Unknown();
+        var session = Sessions.Open(authorization.Token, authorization.AccessKeyId) ?? throw UnknownKey();
         if (session.Expires <= time.GetUtcNow())
         {
             throw new SignatureException(SignatureProblem.ExpiredToken, "The security token included in the request is expired");
@@ -64,13 +58,13 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
 
         if (EndedConsoleSession.Covers(identities.Records.Read(), session))
         {
-            throw Unknown();
+            throw UnknownKey();
         }
 
-        var owner = known.FindKey(session.ParentKeyId);
+        var owner = current.FindKey(session.ParentKeyId);
         if (session.RoleId is null)
         {
-            var user = owner?.Caller ?? throw Unknown();
+            var user = owner?.Caller ?? throw UnknownKey();
             return CredentialOf(user with { AccessKeyId = session.KeyId, SessionBegan = session.Began });
         }
 
@@ -79,26 +73,25 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         var hasParent =
             owner is not null
             || session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)
-            || known.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId);
-        if (!hasParent || Array.Find(known.Record.AllRoles(), one => one.Id == session.RoleId) is not { } role)
+            || current.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId);
+        if (!hasParent || Array.Find(current.Record.AllRoles(), role => role.Id == session.RoleId) is not { } role)
         {
-            throw Unknown();
+            throw UnknownKey();
         }
 
-        return CredentialOf(
-            RoleSessions.CallerOf(role, session.Name!) with
-            {
-                AccessKeyId = session.KeyId,
-                TakenOnBy = session.TakenOnBy,
-                Scope = session.Scope,
-                SessionBegan = session.Began,
-            }
-        );
+        var assumed = RoleSessions.CallerOf(role, session.Name!) with
+        {
+            AccessKeyId = session.KeyId,
+            TakenOnBy = session.TakenOnBy,
+            Scope = session.Scope,
+            SessionBegan = session.Began,
+        };
+        return CredentialOf(assumed);
 
         Credential CredentialOf(Caller caller) => new(session.ParentKeyId, session.Secret, caller, IsSession: true);
     }
 
-    private static SignatureException Unknown() => new(SignatureProblem.UnknownKey, "The security token included in the request is invalid.");
+    private static SignatureException UnknownKey() => new(SignatureProblem.UnknownKey, "The security token included in the request is invalid.");
 
     public static AwsException TooLarge(int limit) => new("RequestEntityTooLargeException", $"The request has more than {limit} bytes.");
 

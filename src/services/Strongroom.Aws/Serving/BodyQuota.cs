@@ -65,7 +65,6 @@ internal sealed class BodyQuota(long limit)
     {
         private readonly CancellationTokenSource _refused = CancellationTokenSource.CreateLinkedTokenSource(aborted);
 
-        /// <summary>Cancelled when the body is refused.</summary>
         public CancellationToken Refused => _refused.Token;
 
         public long Bytes { get; set; }

@@ -8,7 +8,6 @@ namespace Strongroom.Aws.Serving;
 /// <param name="check">is cancelled after 1.5 s, and has half a second more to say why it has no result. Both are longer on an overloaded machine</param>
 /// <param name="fresh">how long a result is good</param>
 /// <param name="late">the result if there is none in time</param>
-/// <param name="time">for both</param>
 public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeSpan fresh, T late, TimeProvider time)
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(1.5);

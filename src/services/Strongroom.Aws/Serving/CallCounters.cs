@@ -14,7 +14,6 @@ public sealed class CallCounters
     /// <summary>The listeners that have served since the process started.</summary>
     public IEnumerable<ListenerLoad> Listeners => _listeners.Values.OrderBy(listener => listener.Name, StringComparer.Ordinal);
 
-    /// <summary>The number of all calls that were refused or have failed.</summary>
     public long Errors => _errors.Values.Sum(tally => (long)tally.Count);
 
     /// <summary>Adds a listener. If its name is known, returns the earlier one, so that its counters continue.</summary>
@@ -39,12 +38,12 @@ public sealed class CallCounters
     public IEnumerable<Histogram> ReadLatencies() =>
         _cells.Select(cell => cell.Value.Latencies.Read("strongroom_call_seconds", Labels(cell.Key.Api, cell.Key.Operation)));
 
-    internal void Count(ServedCall call, HttpContext http) =>
-        Count(
-            call,
-            http.Response.StatusCode >= StatusCodes.Status500InternalServerError,
-            !http.Response.HasStarted && http.RequestAborted.IsCancellationRequested
-        );
+    internal void Count(ServedCall call, HttpContext http)
+    {
+        var isOwnFault = http.Response.StatusCode >= StatusCodes.Status500InternalServerError;
+        var hasClientLeft = !http.Response.HasStarted && http.RequestAborted.IsCancellationRequested;
+        Count(call, isOwnFault, hasClientLeft);
+    }
 
     public void Count(ServedCall call, bool isOwnFault, bool hasClientLeft = false)
     {

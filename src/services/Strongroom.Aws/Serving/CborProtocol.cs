@@ -4,6 +4,7 @@ using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Requests;
 using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Serving;
 
@@ -37,11 +38,8 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             if (api is null && operation.Name == WebIdentity.WebSessions.Operation)
             {
                 var unsigned = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
-                await WriteAsync(
-                    http,
-                    StatusCodes.Status200OK,
-                    CborOutput.Bytes(await sts.RunAsync(http, call, null, operation.Name, unsigned), operation.Output)
-                );
+                var session = await sts.RunAsync(http, call, null, operation.Name, unsigned);
+                await WriteAsync(http, StatusCodes.Status200OK, CborOutput.Bytes(session, operation.Output));
                 return;
             }
 
@@ -50,19 +48,10 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             using var received = new ClearedBytes(who.Body);
             var input = CborInput.Read(who.Body, operation.Input);
             var origin = CallOrigin.Of(http, who.Region);
+            var signer = (who.Caller, who.Identities);
             var output = api is null
                 ? await sts.RunAsync(http, call, who, operation.Name, input)
-                : await CheckedCall.AnswerAsync(
-                    api,
-                    operation,
-                    input,
-                    (who.Caller, who.Identities),
-                    origin,
-                    requestId,
-                    time.GetUtcNow(),
-                    http.RequestAborted,
-                    call
-                );
+                : await CheckedCall.AnswerAsync(api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
             using var response = new ClearedBytes(operation.Output is null ? default : CborOutput.Bytes(output, operation.Output));
             Plaintexts.Clear(output);
             await WriteAsync(http, StatusCodes.Status200OK, response.Bytes);
@@ -71,7 +60,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
         {
             var (code, status) = refusal switch
             {
-                StsException own => (own.Code, own.Status),
+                StsException refused => (refused.Code, refused.Status),
                 SignatureException wrong when api is null => StsProtocol.ErrorOf(wrong.Problem),
                 SignatureException wrong => (JsonProtocol.CodeOf(wrong.Problem), StatusCodes.Status400BadRequest),
                 _ => (((AwsException)refusal).Code, JsonProtocol.StatusOf(model, ((AwsException)refusal).Code)),
@@ -127,11 +116,11 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             return default;
         }
 
-        var api = apis.FirstOrDefault(one => IsNamed(one.Model));
+        var api = apis.FirstOrDefault(candidate => IsNamed(candidate.Model));
         var model = api?.Model ?? (IsNamed(ServiceModel.Sts) ? ServiceModel.Sts : null);
         return (api, model, model?.Operations.GetValueOrDefault(operation));
 
-        bool IsNamed(ServiceModel one) => service == one.TargetPrefix || service == $"{one.Namespace}.{one.TargetPrefix}";
+        bool IsNamed(ServiceModel candidate) => service == candidate.TargetPrefix || service == $"{candidate.Namespace}.{candidate.TargetPrefix}";
     }
 
     // The type is the error's absolute shape id. The message has the name that the model gives it, and "message" in errors that no model has.
@@ -142,7 +131,8 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
         var error = new JsonObject { ["__type"] = $"{model?.Namespace ?? "com.amazon.coral.service"}#{name}" };
         if (message.Length > 0)
         {
-            error[model?.Errors.GetValueOrDefault(name)?.Members.ContainsKey("Message") == true ? "Message" : "message"] = message;
+            var isCapitalized = model?.Errors.GetValueOrDefault(name)?.Members.ContainsKey("Message") == true;
+            error[isCapitalized ? "Message" : "message"] = message;
         }
 
         return WriteAsync(http, status, CborOutput.Bytes(error, shape: null));

@@ -10,7 +10,6 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Runs a call after its caller is identified. Checks the request against the model, then the caller's rights.</summary>
 internal static class CheckedCall
 {
-    /// <summary>Runs a call whose input is JSON.</summary>
     /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
     public static Task<JsonObject> AnswerAsync(
         IAwsApi api,

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.SigV4;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Serving;
 
@@ -14,7 +15,6 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
     /// <summary>The code of an error whose cause the client does not learn.</summary>
     public const string Failure = "InternalFailure";
 
-    /// <summary>The message of <see cref="Failure"/>.</summary>
     public const string FailureMessage = "The request processing has failed because of an unknown error, exception or failure.";
 
     // By the value of the header X-Amz-Target.
@@ -37,25 +37,16 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
 
             call.Operation = operation.Name;
             var who = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
-            var (caller, _, _, region, body, identities) = who;
             call.Identify(who);
-            using var received = new ClearedBytes(body);
+            using var received = new ClearedBytes(who.Body);
             if (Stages.ShouldYield)
             {
                 await Task.Yield();
             }
 
-            var output = await CheckedCall.AnswerAsync(
-                api,
-                operation,
-                body,
-                (caller, identities),
-                CallOrigin.Of(http, region),
-                requestId,
-                time.GetUtcNow(),
-                http.RequestAborted,
-                call
-            );
+            var origin = CallOrigin.Of(http, who.Region);
+            var signer = (who.Caller, who.Identities);
+            var output = await CheckedCall.AnswerAsync(api, operation, who.Body, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
         }
         catch (SignatureException refusal)

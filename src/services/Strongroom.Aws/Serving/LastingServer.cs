@@ -54,8 +54,6 @@ public static class LastingServer
     /// <summary>Serves until the file's settings change.</summary>
     /// <param name="application">Must not be started yet.</param>
     /// <param name="what">Name and address of the server, for the log.</param>
-    /// <param name="isSame">Whether the file's settings are unchanged.</param>
-    /// <param name="log">Receives the start.</param>
     /// <param name="state">Receives the server's state, for other threads. May be null.</param>
     public static async Task ServeAsync(
         WebApplication application,

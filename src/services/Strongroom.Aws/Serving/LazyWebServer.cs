@@ -15,10 +15,10 @@ public sealed class LazyWebServer : IAsyncDisposable
     private readonly FirstConnection _first;
     private readonly Task<WebApplication?> _application;
 
-    private LazyWebServer(FirstConnection first, Task<WebApplication?> application)
+    private LazyWebServer(IPEndPoint endPoint, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers, ListedProxies? proxies, ListenerLoad? load)
     {
-        _first = first;
-        _application = application;
+        _first = new FirstConnection(endPoint);
+        _application = ServeAsync(tls, answer, loggers, proxies, load);
     }
 
     /// <summary>With the port that the system chose, if it was asked to.</summary>
@@ -34,11 +34,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         ILoggerFactory loggers,
         ListedProxies? proxies = null,
         ListenerLoad? load = null
-    )
-    {
-        var first = new FirstConnection(endPoint);
-        return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers, proxies, load));
-    }
+    ) => new(endPoint, tls, answer, loggers, proxies, load);
 
     public async ValueTask DisposeAsync()
     {
@@ -52,16 +48,9 @@ public sealed class LazyWebServer : IAsyncDisposable
     }
 
     // Null if the server was stopped before anyone connected, or could not be created.
-    private static async Task<WebApplication?> ServeAsync(
-        FirstConnection first,
-        TlsServer? tls,
-        RequestDelegate answer,
-        ILoggerFactory loggers,
-        ListedProxies? proxies,
-        ListenerLoad? load
-    )
+    private async Task<WebApplication?> ServeAsync(TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers, ListedProxies? proxies, ListenerLoad? load)
     {
-        if (await first.WaitAsync() is not { } socket)
+        if (await _first.WaitAsync() is not { } socket)
         {
             return null;
         }
@@ -69,7 +58,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         WebApplication? application = null;
         try
         {
-            application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket, proxies is null ? null : proxies.ServeAsync, load);
+            application = WebServer.Create(_first.EndPoint, tls, answer, loggers, socket, proxies is null ? null : proxies.ServeAsync, load);
             await application.StartAsync();
         }
 #pragma warning disable CA1031 // Nobody waits for this task but the end of the server.

@@ -27,6 +27,9 @@ public static class ProxyHeader
             var length = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(14));
             var content = length <= MaxContentLength ? new byte[length] : throw Invalid();
             await connection.ReadExactlyAsync(content, cancel);
+
+            // Byte 12 is the version (2) and the command: 0x20 LOCAL, 0x21 PROXY.
+            // Byte 13 is the protocol: 0x00 unknown, 0x11 TCP/IPv4, 0x21 TCP/IPv6.
             return (bytes[12], bytes[13], content.Length) switch
             {
                 (0x20, _, _) or (0x21, 0x00, _) => null,
@@ -36,10 +39,20 @@ public static class ProxyHeader
             };
         }
 
-        var end = bytes.AsSpan().StartsWith("PROXY "u8) ? 15 : throw Invalid();
-        for (; !bytes.AsSpan(0, end).EndsWith("\r\n"u8); end++)
+        if (!bytes.AsSpan().StartsWith("PROXY "u8))
         {
-            await connection.ReadExactlyAsync(bytes.AsMemory(end < MaxLineLength ? end : throw Invalid(), 1), cancel);
+            throw Invalid();
+        }
+
+        var end = 15;
+        while (!bytes.AsSpan(0, end).EndsWith("\r\n"u8))
+        {
+            if (end == MaxLineLength)
+            {
+                throw Invalid();
+            }
+
+            await connection.ReadExactlyAsync(bytes.AsMemory(end++, 1), cancel);
         }
 
         return Encoding.ASCII.GetString(bytes, 0, end - 2).Split(' ') switch

@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Requests;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Serving;
 

@@ -9,25 +9,25 @@ namespace Strongroom.Aws.Serving;
 internal static class RequestId
 {
     private const int Size = 16;
-    private const int Together = 256;
+    private const int IdsPerRead = 256;
 
     // One buffer for each thread.
     [ThreadStatic]
-    private static byte[]? _drawn;
+    private static byte[]? _random;
 
     [ThreadStatic]
     private static int _used;
 
     public static string Next()
     {
-        if (_drawn is null || _used == _drawn.Length)
+        if (_random is null || _used == _random.Length)
         {
-            _drawn ??= new byte[Together * Size];
-            RandomNumberGenerator.Fill(_drawn);
+            _random ??= new byte[IdsPerRead * Size];
+            RandomNumberGenerator.Fill(_random);
             _used = 0;
         }
 
-        var id = _drawn.AsSpan(_used, Size);
+        var id = _random.AsSpan(_used, Size);
         _used += Size;
 
         // Version and variant (RFC 9562 5.4).

@@ -71,14 +71,12 @@ public sealed class ServedCall(string api)
         }
     }
 
-    /// <summary>Notes the caller of an AWS API.</summary>
     internal void Identify(Authentication.Authenticated who)
     {
         Caller = who.Caller;
         Origin = Origin with { Region = who.Region };
     }
 
-    /// <summary>Notes a refusal of an AWS API.</summary>
     internal void Refuse(string code, Exception refusal)
     {
         Error = code;

@@ -79,7 +79,8 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
         var old = _served ?? throw new CryptographicException(cause, unusable);
         if (_loggedCause != cause)
         {
-            log.RenewalRefused(_loggedCause = cause);
+            _loggedCause = cause;
+            log.RenewalRefused(cause);
         }
 
         return old;
@@ -87,19 +88,19 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
 
     private SslStreamCertificateContext Read()
     {
-        var own = X509Certificate2.CreateFromPemFile(certificate, key);
-        if (own.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(usages => usages.EnhancedKeyUsages[ServerAuthentication] is null))
+        var leaf = X509Certificate2.CreateFromPemFile(certificate, key);
+        if (leaf.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(usages => usages.EnhancedKeyUsages[ServerAuthentication] is null))
         {
             throw new CryptographicException("Its extended key usage lacks serverAuth. Use a certificate for TLS servers.");
         }
 
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(certificate);
-        var read = Files.CertificateContext.Create(own, chain);
+        var context = Files.CertificateContext.Create(leaf, chain);
 
         // libssl refuses more than .NET does, for example short keys.
-        using var trial = new TlsContext(own, read.IntermediateCertificates, new());
-        return read;
+        using var trial = new TlsContext(leaf, context.IntermediateCertificates, new());
+        return context;
     }
 
     // Kubernetes renews a certificate behind a link that does not change.

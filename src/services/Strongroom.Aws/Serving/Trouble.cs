@@ -8,6 +8,5 @@ public sealed record Trouble(string Reason, string? Detail = null)
     /// <summary>The deployment does not have this part, so nobody misses it.</summary>
     public static Trouble Absent { get; } = new("the deployment does not have it");
 
-    /// <summary>All of it, for the operator.</summary>
     public string Text => Detail is null ? Reason : $"{Reason}: {Detail}";
 }

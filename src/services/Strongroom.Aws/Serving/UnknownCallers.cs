@@ -13,10 +13,10 @@ public sealed class UnknownCallers(string user, string region)
     // Access keys from before release 0.8.0 have no checksum. If a deleted one became the admin, a test of a policy would pass by mistake.
     private readonly ConcurrentDictionary<string, bool> _issued = new();
 
-    /// <summary>Remembers the present access keys until the process ends.</summary>
-    private void Note(IdentityRecord record)
+    // Remembers the present access keys until the process ends.
+    private void Remember(IdentityRecord record)
     {
-        foreach (var key in record.Users.SelectMany(one => one.Keys))
+        foreach (var key in record.Users.SelectMany(owner => owner.Keys))
         {
             _issued.TryAdd(Unquoted(key.Id), true);
         }
@@ -26,21 +26,24 @@ public sealed class UnknownCallers(string user, string region)
     private static string Unquoted(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
 
     /// <summary>Returns null if the request must be checked as usual. That includes disabled access keys and expired sessions.</summary>
-    internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities known, SessionTokens sessions)
+    internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities identities, SessionTokens sessions)
     {
         // A web page can send an unsigned form to STS without asking, but it can't set this header.
         var isUnsigned =
             http.Headers.Authorization.Count == 0 && !http.Query.ContainsKey("X-Amz-Credential") && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
         var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
-        Note(known.Record);
-        var users = known.Record.Users;
+        Remember(identities.Record);
         var id = signed is null ? null : Unquoted(signed.AccessKeyId);
-        var isKnown =
-            (id is not null && (UniqueId.IsIssued(id) || _issued.ContainsKey(id)))
-            || ((signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault()) is { } token && sessions.IsIssued(token));
-        var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);
-        return !isKnown && keys.Select(key => known.FindKey(key.Id)).FirstOrDefault(found => found is not null) is { } credential
-            ? (credential, signed is not null && RegionName.IsValid(signed.Region) ? signed.Region : region)
-            : null;
+        var token = signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault();
+        var isIssuedKey = id is not null && (UniqueId.IsIssued(id) || _issued.ContainsKey(id));
+        if (isIssuedKey || (token is not null && sessions.IsIssued(token)))
+        {
+            return null;
+        }
+
+        var keys = identities.Record.Users.Where(owner => owner.Account == identities.Record.Accounts[0] && owner.Name == user).SelectMany(owner => owner.Keys);
+        var credential = keys.Select(key => identities.FindKey(key.Id)).FirstOrDefault(found => found is not null);
+        var signedRegion = signed is not null && RegionName.IsValid(signed.Region) ? signed.Region : region;
+        return credential is null ? null : (credential, signedRegion);
     }
 }

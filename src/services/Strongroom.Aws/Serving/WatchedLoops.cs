@@ -15,7 +15,7 @@ public sealed class WatchedLoops(ILogger log, TimeProvider time)
 
     /// <summary>Describes a loop that has failed recently. Null if there is none.</summary>
     public string? Trouble =>
-        _failures.Where(one => time.GetElapsedTime(one.Value.When) < ReportedFor).Select(one => $"{one.Key} failed: {one.Value.Cause}").FirstOrDefault();
+        _failures.Where(loop => time.GetElapsedTime(loop.Value.When) < ReportedFor).Select(loop => $"{loop.Key} failed: {loop.Value.Cause}").FirstOrDefault();
 
     /// <summary>Returns when all loops have returned or are stopped. Never throws.</summary>
     public Task RunAsync(CancellationToken stop, params (string Name, Func<CancellationToken, Task> Run)[] loops) =>

@@ -22,7 +22,6 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
     public static CachedCheck<Trouble?> Check(Func<CancellationToken, Task<Trouble?>> find, TimeProvider time) =>
         new(find, Fresh, new Trouble("the server does not find out in time whether it can do its work"), time);
 
-    /// <summary>Answers a request.</summary>
     public async Task AnswerAsync(HttpContext http)
     {
         ArgumentNullException.ThrowIfNull(http);

@@ -6,10 +6,7 @@ using Strongroom.Files;
 namespace Strongroom.Aws.SigV4;
 
 /// <summary>The description of a request's signature. It is in the header Authorization, or in the query string of a presigned request.</summary>
-/// <param name="AccessKeyId">The first part of the credential.</param>
 /// <param name="Date">The day in the credential, yyyyMMdd.</param>
-/// <param name="Region">The region that the request was signed for.</param>
-/// <param name="Service">The service that the request was signed for.</param>
 /// <param name="Terminator">aws4_request.</param>
 /// <param name="SignedHeaders">The names of the signed headers as sent, in lower case.</param>
 /// <param name="Signature">64 hexadecimal digits.</param>
@@ -33,6 +30,7 @@ internal sealed record Authorization(
     public const string SignatureParameter = "X-Amz-Signature";
     public const string TimeFormat = RequestSigner.TimeFormat;
     private const int MaxValidity = 604800;
+    private const string TokenName = "X-Amz-Security-Token";
 
     // On the same day, a client's requests have the same header except for its last part, the signature. So the first part is parsed only
     // once and cached.
@@ -40,7 +38,7 @@ internal sealed record Authorization(
     private const int SignatureLength = 64;
     private const int MaxKeptLength = 512;
     private const int MaxKept = 1000;
-    private static readonly ConcurrentDictionary<string, Authorization> Kept = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, Authorization> Cache = new(StringComparer.Ordinal);
 
     /// <exception cref="SignatureException">The request has no signature, or the description of its signature is incomplete.</exception>
     public static Authorization Read(SignedRequest request, bool mayBePresigned)
@@ -58,30 +56,34 @@ internal sealed record Authorization(
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
         var end = header.Length - SignatureLength - LastPart.Length;
-        if (end is <= 0 or > MaxKeptLength || !header.AsSpan(end).StartsWith(LastPart) || header.AsSpan(end + LastPart.Length).Contains(','))
+        var isCacheable = end is > 0 and <= MaxKeptLength && header.AsSpan(end).StartsWith(LastPart) && !header.AsSpan(end + LastPart.Length).Contains(',');
+        if (!isCacheable)
         {
             return ReadAll(header, headers);
         }
 
-        if (!Kept.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(header.AsSpan(0, end), out var known))
+        if (!Cache.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(header.AsSpan(0, end), out var cached))
         {
-            known = ReadAll(header, headers);
-            if (Kept.Count >= MaxKept)
+            cached = ReadAll(header, headers);
+            if (Cache.Count >= MaxKept)
             {
-                Kept.Clear();
+                Cache.Clear();
             }
 
-            Kept[header[..end]] = known with { Token = null };
+            Cache[header[..end]] = cached with { Token = null };
         }
 
-        return TimeOf(headers) is { } time
-            ? known with
-            {
-                Signature = header[^SignatureLength..],
-                Time = time,
-                Token = headers["X-Amz-Security-Token"],
-            }
-            : ReadAll(header, headers);
+        if (TimeOf(headers) is not { } time)
+        {
+            return ReadAll(header, headers);
+        }
+
+        return cached with
+        {
+            Signature = header[^SignatureLength..],
+            Time = time,
+            Token = headers[TokenName],
+        };
     }
 
     private static Authorization ReadAll(string header, IHeaderDictionary headers)
@@ -102,21 +104,20 @@ internal sealed record Authorization(
             }
         }
 
-        string[] missing =
-        [
-            .. ((string[])["Credential", "Signature", "SignedHeaders"])
-                .Where(name => !parts.ContainsKey(name))
-                .Select(name => $"Authorization header requires '{name}' parameter."),
-        ];
+        string[] required = ["Credential", "Signature", "SignedHeaders"];
+        var missing = required.Except(parts.Keys).Select(name => $"Authorization header requires '{name}' parameter.").ToList();
         var time = TimeOf(headers);
-        if (missing.Length > 0 || time is null)
+        if (time is null)
         {
-            throw Incomplete(
-                string.Join(' ', time is null ? [.. missing, "Authorization header requires existence of either a 'X-Amz-Date' or a 'Date' header."] : missing)
-            );
+            missing.Add("Authorization header requires existence of either a 'X-Amz-Date' or a 'Date' header.");
         }
 
-        return Of(parts["Credential"], parts["SignedHeaders"], parts["Signature"], time, headers["X-Amz-Security-Token"], validFor: null);
+        if (missing.Count > 0)
+        {
+            throw Incomplete(string.Join(' ', missing));
+        }
+
+        return Of(parts["Credential"], parts["SignedHeaders"], parts["Signature"], time!, headers[TokenName], validFor: null);
     }
 
     private static Authorization ReadQuery(string query)
@@ -124,19 +125,15 @@ internal sealed record Authorization(
         Dictionary<string, string> parts;
         try
         {
-            parts = QueryParameters.Parse(query).GroupBy(pair => pair.Key).ToDictionary(same => same.Key, same => same.First().Value, StringComparer.Ordinal);
+            parts = QueryParameters.Parse(query).DistinctBy(pair => pair.Key).ToDictionary(StringComparer.Ordinal);
         }
         catch (FormatException error)
         {
             throw Incomplete(error.Message);
         }
 
-        string[] missing =
-        [
-            .. ((string[])["X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date", "X-Amz-Expires", "X-Amz-SignedHeaders", SignatureParameter])
-                .Where(name => !parts.ContainsKey(name))
-                .Select(name => $"AWS query-string parameters must include '{name}'."),
-        ];
+        string[] required = ["X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date", "X-Amz-Expires", "X-Amz-SignedHeaders", SignatureParameter];
+        string[] missing = [.. required.Except(parts.Keys).Select(name => $"AWS query-string parameters must include '{name}'.")];
         if (missing.Length > 0)
         {
             throw Incomplete(string.Join(' ', missing));
@@ -147,35 +144,20 @@ internal sealed record Authorization(
             throw Incomplete($"Unsupported AWS 'algorithm': '{parts["X-Amz-Algorithm"]}'.");
         }
 
-        return int.TryParse(parts["X-Amz-Expires"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= MaxValidity
-            ? Of(
-                parts["X-Amz-Credential"],
-                parts["X-Amz-SignedHeaders"],
-                parts[SignatureParameter],
-                parts["X-Amz-Date"],
-                parts.GetValueOrDefault("X-Amz-Security-Token"),
-                TimeSpan.FromSeconds(seconds)
-            )
-            : throw Incomplete($"X-Amz-Expires must be a number of seconds from 0 to {MaxValidity}.");
+        if (!int.TryParse(parts["X-Amz-Expires"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds > MaxValidity)
+        {
+            throw Incomplete($"X-Amz-Expires must be a number of seconds from 0 to {MaxValidity}.");
+        }
+
+        var token = parts.GetValueOrDefault(TokenName);
+        var validFor = TimeSpan.FromSeconds(seconds);
+        return Of(parts["X-Amz-Credential"], parts["X-Amz-SignedHeaders"], parts[SignatureParameter], parts["X-Amz-Date"], token, validFor);
     }
 
     private static Authorization Of(string credential, string signedHeaders, string signature, string time, string? token, TimeSpan? validFor) =>
-        credential.Split('/') switch
-        {
-            [var key, var date, var region, var service, var terminator] => new(
-                key,
-                date,
-                region,
-                service,
-                terminator,
-                signedHeaders.Split(';'),
-                signature,
-                time,
-                token,
-                validFor
-            ),
-            _ => throw Incomplete($"Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, got '{credential}'."),
-        };
+        credential.Split('/') is [var key, var date, var region, var service, var terminator]
+            ? new(key, date, region, service, terminator, signedHeaders.Split(';'), signature, time, token, validFor)
+            : throw Incomplete($"Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, got '{credential}'.");
 
     // X-Amz-Date is preferred to Date. Date has the format of RFC 9110 if the client's HTTP library wrote it.
     private static string? TimeOf(IHeaderDictionary headers)

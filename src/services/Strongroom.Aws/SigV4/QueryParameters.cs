@@ -33,21 +33,21 @@ internal static class QueryParameters
     /// Returns the parameters, sorted by name and then by value, both in the URI encoding of RFC 3986. The parameter with the signature
     /// itself is omitted.
     /// </summary>
-    public static string Canonical(string query) =>
-        query.Length == 0
-            ? ""
-            : string.Join(
-                '&',
-                Parse(query)
-                    .Where(pair => pair.Key != Authorization.SignatureParameter)
-                    .Select(pair => (Name: Encode(pair.Key), Value: Encode(pair.Value)))
-                    .OrderBy(pair => pair.Name, StringComparer.Ordinal)
-                    .ThenBy(pair => pair.Value, StringComparer.Ordinal)
-                    .Select(pair => $"{pair.Name}={pair.Value}")
-            );
+    public static string Canonical(string query)
+    {
+        if (query.Length == 0)
+        {
+            return "";
+        }
+
+        // Uri.EscapeDataString keeps exactly the unreserved characters of RFC 3986.
+        var pairs = Parse(query)
+            .Where(pair => pair.Key != Authorization.SignatureParameter)
+            .Select(pair => (Name: Uri.EscapeDataString(pair.Key), Value: Uri.EscapeDataString(pair.Value)))
+            .OrderBy(pair => pair.Name, StringComparer.Ordinal)
+            .ThenBy(pair => pair.Value, StringComparer.Ordinal);
+        return string.Join('&', pairs.Select(pair => $"{pair.Name}={pair.Value}"));
+    }
 
     private static string Decode(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
-
-    // Uri.EscapeDataString does not change exactly the unreserved characters of RFC 3986.
-    private static string Encode(string text) => Uri.EscapeDataString(text);
 }

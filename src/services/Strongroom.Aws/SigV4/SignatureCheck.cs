@@ -24,19 +24,14 @@ internal static partial class SignatureCheck
     private static ArrayBufferWriter<byte>? _text;
 
     // The last time that was parsed, because all requests of one second have the same. Replaced as a whole.
-    private static volatile Tuple<string, DateTimeOffset>? _lastTime;
+    private static volatile ParsedTime? _lastTime;
+
+    private sealed record ParsedTime(string Text, DateTimeOffset Value);
 
     /// <summary>Checks region, service and time. Also checks that the signature covers everything that changes the effect of the request.</summary>
-    /// <exception cref="SignatureException">The signature is for something else.</exception>
-    public static void CheckScope(SignedRequest request, Authorization authorization, string service, DateTimeOffset now) =>
-        CheckScope(request, authorization, service, now, mayOmitHeaders: false);
-
-    /// <summary>Like the other overload, with a choice for AWS's headers.</summary>
-    /// <param name="request">The signed request.</param>
-    /// <param name="authorization">The description of the request's signature.</param>
-    /// <param name="service">The service that the request must be signed for.</param>
     /// <param name="mayOmitHeaders">Whether AWS's own headers may be unsigned, because the service ignores them.</param>
-    public static void CheckScope(SignedRequest request, Authorization authorization, string service, DateTimeOffset now, bool mayOmitHeaders)
+    /// <exception cref="SignatureException">The signature is for something else.</exception>
+    public static void CheckScope(SignedRequest request, Authorization authorization, string service, DateTimeOffset now, bool mayOmitHeaders = false)
     {
         var problems = new List<string>();
         if (!RegionName.IsValid(authorization.Region))
@@ -162,12 +157,8 @@ internal static partial class SignatureCheck
 
     private static string OneBlank(string? value)
     {
-        if (value is null)
-        {
-            return "";
-        }
-
-        return value.Contains("  ", StringComparison.Ordinal) ? Blanks().Replace(value.Trim(), " ") : value.Trim();
+        var trimmed = value?.Trim() ?? "";
+        return trimmed.Contains("  ", StringComparison.Ordinal) ? Blanks().Replace(trimmed, " ") : trimmed;
     }
 
     // Host, the time and all of AWS's own headers must be signed. Otherwise an attacker could change X-Amz-Target of an intercepted request
@@ -187,24 +178,22 @@ internal static partial class SignatureCheck
 
         foreach (var (name, _) in request.Headers)
         {
-            if (
-                !mayOmitHeaders
-                && name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase)
-                && !name.Equals("X-Amz-Date", StringComparison.OrdinalIgnoreCase)
-                && !IsSigned(name)
-            )
+            if (!mayOmitHeaders && MustBeSigned(name) && !IsSigned(name))
             {
                 Add(name);
             }
         }
 
+        static bool MustBeSigned(string name) =>
+            name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase) && !name.Equals("X-Amz-Date", StringComparison.OrdinalIgnoreCase);
+
         void Add(string name) => problems.Add($"'{name}' must be a 'SignedHeader' in the AWS Authorization.");
 
         bool IsSigned(string name)
         {
-            foreach (var one in signed)
+            foreach (var signedName in signed)
             {
-                if (one.Equals(name, StringComparison.OrdinalIgnoreCase))
+                if (signedName.Equals(name, StringComparison.OrdinalIgnoreCase))
                 {
                     return true;
                 }
@@ -216,28 +205,21 @@ internal static partial class SignatureCheck
 
     private static DateTimeOffset TimeOf(Authorization authorization)
     {
-        if (_lastTime is { } last && last.Item1 == authorization.Time)
+        var text = authorization.Time;
+        if (_lastTime is { } last && last.Text == text)
         {
-            return last.Item2;
+            return last.Value;
         }
 
-        if (
-            !DateTimeOffset.TryParseExact(
-                authorization.Time,
-                Authorization.TimeFormat,
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.AssumeUniversal,
-                out var signed
-            )
-        )
+        if (!DateTimeOffset.TryParseExact(text, Authorization.TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var signed))
         {
             throw new SignatureException(
                 SignatureProblem.Incomplete,
-                $"Date must be in ISO-8601 'basic format'. Got '{authorization.Time}'. See http://en.wikipedia.org/wiki/ISO_8601"
+                $"Date must be in ISO-8601 'basic format'. Got '{text}'. See http://en.wikipedia.org/wiki/ISO_8601"
             );
         }
 
-        _lastTime = Tuple.Create(authorization.Time, signed);
+        _lastTime = new(text, signed);
         return signed;
     }
 

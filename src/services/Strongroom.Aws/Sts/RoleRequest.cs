@@ -40,17 +40,14 @@ internal sealed partial class RoleRequest
             );
         }
 
-        Lists = QueryInput.Read(
-            parameters.Where(pair => pair.Key.Split('.')[0] is "PolicyArns" or "Tags" or "TransitiveTagKeys"),
-            ServiceModel.Sts.Operations["AssumeRole"].Input
-        );
+        var lists = parameters.Where(pair => pair.Key.Split('.')[0] is "PolicyArns" or "Tags" or "TransitiveTagKeys");
+        Lists = QueryInput.Read(lists, ServiceModel.Sts.Operations["AssumeRole"].Input);
     }
 
     public string Arn { get; }
 
     public string Name { get; }
 
-    /// <summary>The parameters that are lists.</summary>
     public JsonObject Lists { get; }
 
     public static string Required(Dictionary<string, string> parameters, string name) =>
@@ -83,7 +80,7 @@ internal sealed partial class RoleRequest
 
         _transitive = transitive
             .Select(key =>
-                _tags?.Keys.FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase))
+                _tags?.Keys.FirstOrDefault(tagKey => tagKey.Equals(key, StringComparison.OrdinalIgnoreCase))
                 ?? throw Invalid("Each transitive tag key must be the key of a session tag.")
             )
             .Union(inherited)
@@ -114,7 +111,11 @@ internal sealed partial class RoleRequest
 
         try
         {
-            _ = policy is null ? null : Policy.Parse(policy).RequireNew();
+            if (policy is not null)
+            {
+                Policy.Parse(policy).RequireNew();
+            }
+
             var ids = arns.Select(item => record.FindManagedPolicy(role.Account, (string)item!["arn"]!).Id).OrNull();
             var scope = new SessionScope
             {

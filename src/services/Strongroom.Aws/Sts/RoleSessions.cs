@@ -12,14 +12,14 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
     private const string Action = "sts:AssumeRole";
 
     // These parameters would change the session, but this server does not support them. So it must refuse them instead of ignoring them.
-    private static readonly string[] Unknown = ["SerialNumber", "TokenCode", "SourceIdentity", "ProvidedContexts.member.1.ProviderArn"];
+    private static readonly string[] Unsupported = ["SerialNumber", "TokenCode", "SourceIdentity", "ProvidedContexts.member.1.ProviderArn"];
 
     /// <param name="rights">What the caller's own policies allow, with the request's condition keys.</param>
     /// <exception cref="StsException">The caller is not authorised, or the request is not valid.</exception>
     public JsonObject Begin(Authentication.Authenticated caller, Dictionary<string, string> parameters, CallerRights rights)
     {
         var request = new RoleRequest(parameters);
-        if (Array.Find(Unknown, parameters.ContainsKey) is { } unknown)
+        if (Array.Find(Unsupported, parameters.ContainsKey) is { } unknown)
         {
             throw RoleRequest.Invalid($"{unknown.Split('.')[0]} is not supported by this server.");
         }
@@ -33,18 +33,15 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
         var role = Authorize(caller, request, rights);
         if (caller.AccessKeyId == ConsoleCredentials.Parent)
         {
-            throw new StsException("AccessDenied", StatusCodes.Status403Forbidden, "Credentials from the console can't assume a role.");
+            throw StsException.Denied("Credentials from the console can't assume a role.");
         }
 
         // Sessions from an earlier release do not contain the access key that began them. So new sessions would continue after that key is
         // deleted.
         if (caller.AccessKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal))
         {
-            throw new StsException(
-                "ExpiredToken",
-                StatusCodes.Status403Forbidden,
-                "This session was created by an earlier release of this server. Create a new one with the access key."
-            );
+            const string Message = "This session was created by an earlier release of this server. Create a new one with the access key.";
+            throw new StsException("ExpiredToken", StatusCodes.Status403Forbidden, Message);
         }
 
         var issued = sessions.Issue(
@@ -59,21 +56,19 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
         return Answer(issued, role, Partitions.Of(caller.Region));
     }
 
-    /// <summary>Returns the caller that a role's session represents.</summary>
     public static Caller CallerOf(Role role, string session) =>
         new(role.Account, $"arn:aws:sts::{role.Account}:assumed-role/{role.Name}/{session}", $"{role.Id}:{session}") { RoleArn = role.Arn };
 
     public static JsonObject Answer((SessionTokens.Session Session, string Token) issued, Role role, string partition)
     {
         var caller = CallerOf(role, issued.Session.Name!);
-        return Members.Compact(
-            new()
-            {
-                ["Credentials"] = StsProtocol.Credentials(issued.Session, issued.Token),
-                ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = caller.UserId, ["Arn"] = $"arn:{partition}:{caller.Arn.Split(':', 3)[2]}" },
-                ["PackedPolicySize"] = issued.Session.Scope is { } scope ? JsonValue.Create(RoleRequest.PackedSize(scope)) : null,
-            }
-        );
+        var answer = new JsonObject
+        {
+            ["Credentials"] = StsProtocol.Credentials(issued.Session, issued.Token),
+            ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = caller.UserId, ["Arn"] = $"arn:{partition}:{caller.Arn.Split(':', 3)[2]}" },
+            ["PackedPolicySize"] = issued.Session.Scope is { } scope ? JsonValue.Create(RoleRequest.PackedSize(scope)) : null,
+        };
+        return Members.Compact(answer);
     }
 
     private static Role Authorize(Authentication.Authenticated caller, RoleRequest request, CallerRights rights)
@@ -82,12 +77,9 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
         request.AddTo(rights.Context, role);
         foreach (var action in request.ActionsWith(Action))
         {
-            var own = rights.Decide(action, Partitions.Shown(role.Arn, caller.Region));
-            if (
-                !role.ReadTrust()
-                    .Decide(caller.Caller, new PolicyRequest(action, request.Arn, rights.Context))
-                    .Allows(own, role.Account == caller.Caller.AccountId)
-            )
+            var byOwnPolicies = rights.Decide(action, Partitions.Shown(role.Arn, caller.Region));
+            var byTrust = role.ReadTrust().Decide(caller.Caller, new PolicyRequest(action, request.Arn, rights.Context));
+            if (!byTrust.Allows(byOwnPolicies, isSameAccount: role.Account == caller.Caller.AccountId))
             {
                 throw Denied(action);
             }
@@ -101,9 +93,7 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
         return role;
 
         StsException Denied(string action, string reason = "") =>
-            new(
-                "AccessDenied",
-                StatusCodes.Status403Forbidden,
+            StsException.Denied(
                 $"User: {Partitions.Shown(caller.Caller.Arn, caller.Region)} is not authorized to perform: {action} on resource: {request.Arn}{reason}"
             );
     }

@@ -37,30 +37,25 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         {
             if (!IsQuery(http.Request) || SignedService(http.Request) is not (null or "sts"))
             {
-                throw new StsException("InvalidAction", StatusCodes.Status400BadRequest, services.Refusal);
+                throw RoleRequest.Invalid(services.Refusal, "InvalidAction");
             }
 
             var (authenticated, parameters) = await ReadAsync(http, call);
             var action = parameters.GetValueOrDefault("Action", "");
-            call.Operation = Array.Find(Actions, known => known == action) ?? ServedCall.Unknown;
+            call.Operation = Actions.Contains(action) ? action : ServedCall.Unknown;
             var result = await RunLoggedAsync(http, call, authenticated, parameters);
             await Answer.WriteAsync(http, action, result, requestId);
         }
-        catch (StsException refusal)
+        catch (Exception refusal) when (refusal is StsException or SignatureException or AwsException)
         {
-            call.Refuse(refusal.Code, refusal);
-            await Answer.WriteErrorAsync(http, requestId, refusal.Status, refusal.Code, refusal.Message);
-        }
-        catch (SignatureException refusal)
-        {
-            var (code, status) = ErrorOf(refusal.Problem);
+            var (code, status) = refusal switch
+            {
+                StsException sts => (sts.Code, sts.Status),
+                AwsException aws => (aws.Code, JsonProtocol.StatusOf(null, aws.Code)),
+                _ => ErrorOf(((SignatureException)refusal).Problem),
+            };
             call.Refuse(code, refusal);
             await Answer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
-        }
-        catch (AwsException refusal)
-        {
-            call.Refuse(refusal.Code, refusal);
-            await Answer.WriteErrorAsync(http, requestId, JsonProtocol.StatusOf(null, refusal.Code), refusal.Code, refusal.Message);
         }
     }
 
@@ -75,7 +70,14 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     }
 
     public static (string Code, int Status) ErrorOf(SignatureProblem problem) =>
-        (CodeOf(problem), problem == SignatureProblem.Incomplete ? StatusCodes.Status400BadRequest : StatusCodes.Status403Forbidden);
+        problem switch
+        {
+            SignatureProblem.Missing => ("MissingAuthenticationToken", StatusCodes.Status403Forbidden),
+            SignatureProblem.Incomplete => ("IncompleteSignature", StatusCodes.Status400BadRequest),
+            SignatureProblem.UnknownKey => ("InvalidClientTokenId", StatusCodes.Status403Forbidden),
+            SignatureProblem.ExpiredToken => ("ExpiredToken", StatusCodes.Status403Forbidden),
+            _ => ("SignatureDoesNotMatch", StatusCodes.Status403Forbidden),
+        };
 
     // Returns the parameters that the query protocol has for a value, such as Tags.member.1.Key.
     private static IEnumerable<(string Name, string Value)> Flatten(string name, JsonNode value) =>
@@ -94,13 +96,12 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         Dictionary<string, string> parameters
     )
     {
-        call.Parameters = new(
-            Logged
-                .Where(parameters.ContainsKey)
-                .Select(name =>
-                    KeyValuePair.Create($"{char.ToLowerInvariant(name[0])}{name[1..]}", (JsonNode?)string.Concat(parameters[name].EnumerateRunes().Take(600)))
-                )
-        );
+        call.Parameters = [];
+        foreach (var name in Logged.Where(parameters.ContainsKey))
+        {
+            call.Parameters[$"{char.ToLowerInvariant(name[0])}{name[1..]}"] = string.Concat(parameters[name].EnumerateRunes().Take(600));
+        }
+
         if (call.Operation is "GetSessionToken" or "AssumeRole")
         {
             call.BeginChange();
@@ -113,16 +114,12 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     }
 
     // Tags can give rights, so the log has them.
-    private static JsonObject Describe(SessionTokens.Session session) =>
-        Members.Compact(
-            new()
-            {
-                ["credentials"] = new JsonObject { ["accessKeyId"] = session.KeyId, ["expiration"] = session.Expires.ToUnixTimeSeconds() },
-                ["principalTags"] = session.Scope?.Tags is { } tags
-                    ? new JsonObject(tags.Select(tag => KeyValuePair.Create(tag.Key, (JsonNode?)tag.Value)))
-                    : null,
-            }
-        );
+    private static JsonObject Describe(SessionTokens.Session session)
+    {
+        var tags = session.Scope?.Tags?.Select(tag => KeyValuePair.Create(tag.Key, (JsonNode?)tag.Value));
+        var credentials = new JsonObject { ["accessKeyId"] = session.KeyId, ["expiration"] = session.Expires.ToUnixTimeSeconds() };
+        return Members.Compact(new() { ["credentials"] = credentials, ["principalTags"] = tags is null ? null : new JsonObject(tags) });
+    }
 
     private JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters) =>
         (parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version")) switch
@@ -130,10 +127,9 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             ("GetCallerIdentity", Version) => Identity(authenticated),
             ("GetSessionToken", Version) => Session(authenticated, parameters),
             ("AssumeRole", Version) => AssumeRole(http, authenticated, parameters),
-            var (action, version) => throw new StsException(
-                "InvalidAction",
-                StatusCodes.Status400BadRequest,
-                $"Could not find operation {action} for version {version ?? "NO_VERSION_SPECIFIED"}"
+            var (action, version) => throw RoleRequest.Invalid(
+                $"Could not find operation {action} for version {version ?? "NO_VERSION_SPECIFIED"}",
+                "InvalidAction"
             ),
         };
 
@@ -158,12 +154,12 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     {
         if (authenticated.IsSession)
         {
-            throw new StsException("AccessDenied", StatusCodes.Status403Forbidden, "Cannot call GetSessionToken with session credentials");
+            throw StsException.Denied("Cannot call GetSessionToken with session credentials");
         }
 
         if (parameters.ContainsKey("SerialNumber") || parameters.ContainsKey("TokenCode"))
         {
-            throw new StsException("AccessDenied", StatusCodes.Status403Forbidden, "MultiFactorAuthentication failed: this user has no MFA device.");
+            throw StsException.Denied("MultiFactorAuthentication failed: this user has no MFA device.");
         }
 
         var seconds = DefaultSession;
@@ -172,9 +168,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             && (!int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds) || seconds is < MinSession or > MaxSession)
         )
         {
-            throw new StsException(
-                "ValidationError",
-                StatusCodes.Status400BadRequest,
+            throw RoleRequest.Invalid(
                 $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value from {MinSession} to {MaxSession}"
             );
         }
@@ -218,14 +212,4 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         call.Identify(authenticated);
         return (authenticated, QueryInput.Parameters(request, authenticated.Body));
     }
-
-    private static string CodeOf(SignatureProblem problem) =>
-        problem switch
-        {
-            SignatureProblem.Missing => "MissingAuthenticationToken",
-            SignatureProblem.Incomplete => "IncompleteSignature",
-            SignatureProblem.UnknownKey => "InvalidClientTokenId",
-            SignatureProblem.ExpiredToken => "ExpiredToken",
-            _ => "SignatureDoesNotMatch",
-        };
 }

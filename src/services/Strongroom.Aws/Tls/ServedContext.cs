@@ -35,15 +35,11 @@ public sealed class ServedContext(Func<SslStreamCertificateContext> certificate,
 
     private static Served Load(SslStreamCertificateContext certificate, SslStreamCertificateContext? second, TlsOptions options)
     {
-        var served = new Served(
-            certificate,
-            second,
-            new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, options),
-            Stopwatch.GetTimestamp()
-        );
+        var context = new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, options);
+        var served = new Served(certificate, second, context, Stopwatch.GetTimestamp());
         if (second is not null)
         {
-            served.Context.AddCertificate(second.TargetCertificate);
+            context.AddCertificate(second.TargetCertificate);
         }
 
         return served;

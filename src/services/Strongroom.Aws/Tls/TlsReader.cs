@@ -20,7 +20,6 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
 
     private ReadOnlySequence<byte> Unconsumed => new(_plain, _start, _end - _start);
 
-    /// <summary>Moves the records of a read into the session.</summary>
     public static void Receive(TlsSession session, PipeReader network, in ReadResult read)
     {
         try

@@ -25,16 +25,16 @@ public sealed class TlsServer
     /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
     /// <param name="refuseClient">See <see cref="TlsOptions.RefuseClient"/>. Null: clients need no certificate.</param>
     /// <exception cref="CryptographicException">The certificate or its key can't be used.</exception>
-    public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, string?>? refuseClient = null) =>
-        _context = new(
-            certificate,
-            new()
-            {
-                AllowsTls12 = true,
-                AllowsResumption = refuseClient is null,
-                RefuseClient = refuseClient,
-            }
-        );
+    public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, string?>? refuseClient = null)
+    {
+        var options = new TlsOptions
+        {
+            AllowsTls12 = true,
+            AllowsResumption = refuseClient is null,
+            RefuseClient = refuseClient,
+        };
+        _context = new(certificate, options);
+    }
 
     internal Func<bool> ShouldYield { get; init; } = static () => Stages.ShouldYield;
 
@@ -43,7 +43,6 @@ public sealed class TlsServer
         init => _context.Lifetime = value;
     }
 
-    /// <summary>Does the handshake and serves the connection.</summary>
     /// <param name="failed">Gets the cause of a failed handshake. It is not called for a client that only disconnects.</param>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Action<ConnectionContext, string> failed)
     {

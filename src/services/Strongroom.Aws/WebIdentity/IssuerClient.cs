@@ -23,10 +23,9 @@ internal static class IssuerClient
         using var handler = new Outgoing().CreateHandler();
         handler.UseProxy = !address.IsLoopback;
         handler.SslOptions.CertificateChainPolicy = provider.Authorities is { } pem ? PrivateCa.Policy(pem) : MachineCas.Policy();
-        handler.SslOptions.RemoteCertificateValidationCallback = provider.Thumbprints is []
-            ? null
-            : (_, _, chain, errors) =>
-                errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsPinned(chain!, provider.Thumbprints));
+        bool IsTrustedOrPinned(X509Chain? chain, SslPolicyErrors errors) =>
+            errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsPinned(chain!, provider.Thumbprints));
+        handler.SslOptions.RemoteCertificateValidationCallback = provider.Thumbprints is [] ? null : (_, _, chain, errors) => IsTrustedOrPinned(chain, errors);
         using var http = new HttpClient(handler) { Timeout = AnswerWithin, MaxResponseContentBufferSize = IssuerFiles.MaxLength };
 
         // Web application firewalls often refuse requests without this header.
@@ -39,28 +38,24 @@ internal static class IssuerClient
                 throw new IdentityException($"It names another issuer: {found.Issuer}");
             }
 
-            address =
-                Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) && keys.Scheme == Uri.UriSchemeHttps
-                    ? keys
-                    : throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
+            if (!Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) || keys.Scheme != Uri.UriSchemeHttps)
+            {
+                throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
+            }
+
+            address = keys;
             var published = Encoding.UTF8.GetString(await http.GetByteArrayAsync(address));
-            return JsonNode.Parse(published) is JsonObject set && set.TryGetPropertyValue("keys", out var list) && list is null or JsonArray
-                ? published
-                : throw new IdentityException("The answer is not a JSON Web Key Set.");
+            var isKeySet = JsonNode.Parse(published) is JsonObject set && set.TryGetPropertyValue("keys", out var list) && list is null or JsonArray;
+            return isKeySet ? published : throw new IdentityException("The answer is not a JSON Web Key Set.");
         }
-        catch (Exception failed)
-            when (failed
-                    is HttpRequestException
-                        or OperationCanceledException
-                        or JsonException
-                        or ArgumentException
-                        or InvalidOperationException
-                        or IdentityException
-            )
+        catch (Exception failed) when (IsFetchFailure(failed))
         {
             throw new IdentityException($"{address}: {(failed is HttpRequestException ? failed.GetBaseException() : failed).Message}", failed);
         }
     }
+
+    private static bool IsFetchFailure(Exception failed) =>
+        failed is HttpRequestException or OperationCanceledException or JsonException or ArgumentException or InvalidOperationException or IdentityException;
 
     /// <summary>Whether the chain has one of these certificates, and its only fault is that it reaches no trusted root.</summary>
     public static bool IsPinned(X509Chain chain, string[] thumbprints) =>

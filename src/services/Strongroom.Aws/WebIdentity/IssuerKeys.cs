@@ -43,13 +43,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
         lock (_entries)
         {
-            return
-            [
-                .. from entry in _entries.Values
-                let fault = entry.Last?.Fault
-                where fault is not null
-                select (entry.Provider.Arn, $"this server gets no keys from {entry.Provider.Url}: {fault.TrimEnd('.')}"),
-            ];
+            var failing = _entries.Values.Select(entry => (entry.Provider, entry.Last?.Fault)).Where(entry => entry.Fault is not null);
+            return [.. failing.Select(entry => (entry.Provider.Arn, $"this server gets no keys from {entry.Provider.Url}: {entry.Fault!.TrimEnd('.')}"))];
         }
     }
 
@@ -73,15 +68,15 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
     internal Task BeginDue(bool onlyUsed = false) =>
-        Task.WhenAll(FollowProviders().Where(provider => !onlyUsed || WasAsked(provider)).Select(provider => Begin(provider, RefreshAfter).Next));
+        Task.WhenAll(FollowProviders().Where(provider => !onlyUsed || WasAsked(provider)).Select(provider => FetchIfDue(provider, RefreshAfter).Next));
 
     /// <summary>Stores keys that have changed, and confirms the others from time to time.</summary>
     internal void Share()
     {
-        PublishedKeys[] own;
+        PublishedKeys[] fetched;
         lock (_entries)
         {
-            own = [.. _entries.Values.Select(entry => entry.Last?.Published).OfType<PublishedKeys>().Where(IsCurrent)];
+            fetched = [.. _entries.Values.Select(entry => entry.Last?.Published).OfType<PublishedKeys>().Where(IsCurrent)];
         }
 
         var before = identities.Records.Read();
@@ -90,11 +85,16 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             identities.Records.Change(Merge);
         }
 
-        RecordSet Merge(RecordSet records) =>
-            own.Where(keys => Replaces(keys, records.Find(PublishedKeys.Kind, keys.Source)))
-                .Aggregate(records.Without(PublishedKeys.Kind, keys => time.GetUtcNow() - keys.At > 2 * MaxAge), (next, keys) =>
-                    next.With(PublishedKeys.Kind, keys)
-                );
+        RecordSet Merge(RecordSet records)
+        {
+            var merged = records.Without(PublishedKeys.Kind, keys => time.GetUtcNow() - keys.At > 2 * MaxAge);
+            foreach (var newer in fetched.Where(keys => Replaces(keys, records.Find(PublishedKeys.Kind, keys.Source))))
+            {
+                merged = merged.With(PublishedKeys.Kind, newer);
+            }
+
+            return merged;
+        }
     }
 
     /// <param name="keyId">The key that a token names. Only an unknown key makes the caller wait for the issuer.</param>
@@ -106,38 +106,37 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             return PublishedKeys.Parse(provider.Keys);
         }
 
-        var known = KeysOf(provider, Begin(provider, RefreshAfter).Last);
-        if (known.Any(key => keyId.Length == 0 || key.Kid == keyId))
+        var cached = KeysOf(provider, FetchIfDue(provider, RefreshAfter).Last);
+        if (cached.Any(key => keyId.Length == 0 || key.Kid == keyId))
         {
-            return known;
+            return cached;
         }
 
-        var attempt = await Begin(provider, MinPause).Next.WaitAsync(cancel);
-        return attempt.IsAnswered
-            ? PublishedKeys.Parse(attempt.Published!.Keys)
-            : throw StsException.WithHiddenCause(
-                "IDPCommunicationError",
-                StatusCodes.Status400BadRequest,
-                $"The keys of {provider.Url} can't be fetched",
-                attempt.Fault!
-            );
+        var attempt = await FetchIfDue(provider, MinPause).Next.WaitAsync(cancel);
+        if (!attempt.IsAnswered)
+        {
+            var message = $"The keys of {provider.Url} can't be fetched";
+            throw StsException.WithHiddenCause("IDPCommunicationError", StatusCodes.Status400BadRequest, message, attempt.Fault!);
+        }
+
+        return PublishedKeys.Parse(attempt.Published!.Keys);
     }
 
     private static async Task<Attempt> FetchAsync(OidcProvider provider, PublishedKeys? earlier, TimeProvider time)
     {
-        var none = new PublishedKeys(PublishedKeys.SourceOf(provider), null, time.GetUtcNow());
+        var empty = new PublishedKeys(PublishedKeys.SourceOf(provider), null, time.GetUtcNow());
         string? answer = null;
         try
         {
             answer = await IssuerClient.FetchAsync(provider);
-            return new(none with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), null);
+            return new(empty with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), null);
         }
 #pragma warning disable CA1031 // The loop does not wait for this task, so each failure must become a finding.
         catch (Exception failed)
 #pragma warning restore CA1031
         {
             // A key set without a usable key is not an outage: the issuer has withdrawn its keys.
-            return new(answer is null ? earlier : none, IsAnswered: answer is not null, time.GetTimestamp(), failed.Message);
+            return new(answer is null ? earlier : empty, IsAnswered: answer is not null, time.GetTimestamp(), failed.Message);
         }
     }
 
@@ -164,7 +163,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    private Entry Begin(OidcProvider provider, TimeSpan pause)
+    private Entry FetchIfDue(OidcProvider provider, TimeSpan pause)
     {
         var source = PublishedKeys.SourceOf(provider);
         lock (_entries)
@@ -191,8 +190,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     private bool IsCurrent(PublishedKeys keys) => keys.At > time.GetUtcNow() - MaxAge && keys.At < time.GetUtcNow() + Skew;
 
-    private bool Replaces(PublishedKeys own, PublishedKeys? stored) =>
-        stored is null || !IsCurrent(stored) || own.At - stored.At >= ConfirmAfter || (own.At > stored.At && !own.HasSameKeys(stored));
+    private bool Replaces(PublishedKeys fetched, PublishedKeys? stored) =>
+        stored is null || !IsCurrent(stored) || fetched.At - stored.At >= ConfirmAfter || (fetched.At > stored.At && !fetched.HasSameKeys(stored));
 
     // Published is the last answer, also if this attempt got none.
     private sealed record Attempt(PublishedKeys? Published, bool IsAnswered, long Ended, string? Fault);

@@ -11,7 +11,6 @@ namespace Strongroom.Aws.WebIdentity;
 /// The keys that an issuer published at one time. They are one of the deployment's records, for servers that restart or can't reach the issuer. They are
 /// not in the provider's record, because each change of that needs approvals and a backup.
 /// </summary>
-/// <param name="Source">See <see cref="SourceOf"/>.</param>
 /// <param name="Keys">A JSON Web Key Set. Null if the issuer had no usable key.</param>
 /// <param name="At">When the fetch began.</param>
 internal sealed record PublishedKeys(string Source, string? Keys, DateTimeOffset At)

@@ -44,8 +44,13 @@ public sealed class UnsignedRequests(TimeProvider time)
         {
             ref var fullAt = ref _fullAt[(uint)HashCode.Combine(address) % _fullAt.Length];
             var next = Math.Max(fullAt, now) + cost;
-            fullAt = next - now <= MaxBurst * cost ? next : fullAt;
-            return fullAt == next;
+            if (next - now > MaxBurst * cost)
+            {
+                return false;
+            }
+
+            fullAt = next;
+            return true;
         }
     }
 }

@@ -39,11 +39,8 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
         var scope = request.ScopeOf(record, role, token.SessionKeys(provider));
         var lifetime = request.Lifetime(role, isChained: false);
         call.BeginChange();
-        var answer = RoleSessions.Answer(
-            sessions.Issue(provider.Id, time.GetUtcNow(), lifetime, role.Id, request.Name, $"{provider.Arn}:{token.Subject}", scope),
-            role,
-            partition
-        );
+        var issued = sessions.Issue(provider.Id, time.GetUtcNow(), lifetime, role.Id, request.Name, $"{provider.Arn}:{token.Subject}", scope);
+        var answer = RoleSessions.Answer(issued, role, partition);
         answer["SubjectFromWebIdentityToken"] = token.Subject;
         answer["Audience"] = audience;
         answer["Provider"] = provider.Url;
@@ -67,10 +64,8 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
         {
             await identities.Records.FollowAsync(needsKms: false, cancel);
             var all = identities.Read().Record;
-            return (
-                all,
-                all.ProviderOf(account, token.Issuer) ?? throw WebToken.Invalid($"No OpenIDConnect provider found in your account for {token.Issuer}")
-            );
+            var found = all.ProviderOf(account, token.Issuer);
+            return (all, found ?? throw WebToken.Invalid($"No OpenIDConnect provider found in your account for {token.Issuer}"));
         }
     }
 

@@ -56,17 +56,19 @@ internal sealed class WebToken
     {
         try
         {
-            var token =
-                text.Length <= MaxLength ? new JsonWebToken(text.Trim()) : throw RoleRequest.Invalid($"WebIdentityToken has more than {MaxLength} characters.");
+            if (text.Length > MaxLength)
+            {
+                throw RoleRequest.Invalid($"WebIdentityToken has more than {MaxLength} characters.");
+            }
+
+            var token = new JsonWebToken(text.Trim());
             if (token.IsEncrypted || !Algorithms.Contains(token.Alg) || token.TryGetHeaderValue("crit", out object _))
             {
                 throw Invalid($"The token must be signed with one of {string.Join(", ", Algorithms)}, without encryption or critical headers.");
             }
 
-            var claims = JsonNode.Parse(
-                Base64UrlEncoder.Decode(token.EncodedPayload),
-                documentOptions: new() { AllowDuplicateProperties = false, MaxDepth = MaxDepth }
-            );
+            var strict = new JsonDocumentOptions { AllowDuplicateProperties = false, MaxDepth = MaxDepth };
+            var claims = JsonNode.Parse(Base64UrlEncoder.Decode(token.EncodedPayload), documentOptions: strict);
             return new(token, claims as JsonObject ?? []);
         }
         catch (Exception malformed)
@@ -94,10 +96,9 @@ internal sealed class WebToken
             throw result.Exception switch
             {
                 SecurityTokenInvalidLifetimeException { Expires: null } => Invalid("The token has no claim exp."),
-                SecurityTokenInvalidLifetimeException { Expires: { } end } when end < now.UtcDateTime => new StsException(
-                    "ExpiredTokenException",
-                    StatusCodes.Status400BadRequest,
-                    $"Token expired at {end:s}Z. Get a new one from its issuer."
+                SecurityTokenInvalidLifetimeException { Expires: { } end } when end < now.UtcDateTime => RoleRequest.Invalid(
+                    $"Token expired at {end:s}Z. Get a new one from its issuer.",
+                    "ExpiredTokenException"
                 ),
                 SecurityTokenInvalidLifetimeException => Invalid("The token is not valid yet. Check the clocks of its issuer and of this server."),
                 SecurityTokenInvalidAudienceException => Invalid(
@@ -114,8 +115,11 @@ internal sealed class WebToken
     }
 
     /// <summary>Returns the token's audiences that are registered.</summary>
-    public string[] AudiencesOf(OidcProvider provider) =>
-        [.. Texts(_claims[provider.ChecksAzp && Texts(_claims["azp"]) is not [] ? "azp" : "aud"]).Intersect(provider.Audiences)];
+    public string[] AudiencesOf(OidcProvider provider)
+    {
+        var usesAzp = provider.ChecksAzp && Texts(_claims["azp"]) is not [];
+        return [.. Texts(_claims[usesAzp ? "azp" : "aud"]).Intersect(provider.Audiences)];
+    }
 
     /// <summary>Returns the condition keys that the session keeps.</summary>
     public Dictionary<string, string[]> SessionKeys(OidcProvider provider) =>

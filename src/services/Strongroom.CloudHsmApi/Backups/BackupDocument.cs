@@ -27,12 +27,11 @@ internal static class BackupDocument
         );
 
     public static string State(BackupEntry backup) =>
-        backup.IsDeleted
-            ? "DELETED"
-            : backup.State switch
-            {
-                BackupState.Creating => "CREATE_IN_PROGRESS",
-                BackupState.Ready => "READY",
-                _ => "PENDING_DELETION",
-            };
+        backup.State switch
+        {
+            _ when backup.IsDeleted => "DELETED",
+            BackupState.Creating => "CREATE_IN_PROGRESS",
+            BackupState.Ready => "READY",
+            _ => "PENDING_DELETION",
+        };
 }

@@ -13,31 +13,27 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
     public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
         var filters = Filters.Read(call.Input, "backupIds", "sourceBackupIds", "clusterIds", "states", "neverExpires");
-        var isShared = call.Input.Flag("Shared", otherwise: false);
-        var asked = records.Current.Backups.Where(backup =>
-            (isShared ? backup.Region == call.Region && SharedBackups.IsSharedWith(backup, call, SharedBackups.Describe) : backup.BelongsTo(call))
+        var isShared = call.Input.Flag("Shared");
+        bool IsVisible(BackupEntry backup) =>
+            isShared ? backup.Region == call.Region && SharedBackups.IsSharedWith(backup, call, SharedBackups.Describe) : backup.BelongsTo(call);
+        var matches = records.Current.Backups.Where(backup =>
+            IsVisible(backup)
             && filters.Admit("backupIds", backup.Backup)
             && filters.Admit("sourceBackupIds", backup.Origin?.Backup)
             && filters.Admit("clusterIds", backup.Origin is null ? backup.Content : null)
             && filters.Admit("states", BackupDocument.State(backup))
             && filters.Admit("neverExpires", backup.NeverExpires ? "true" : "false")
         );
-        var page = ListPage.Of(
-            asked,
-            backup => ListPage.ByTime(backup.Created, backup.Backup),
-            call,
-            MaxListed,
-            descending: !call.Input.Flag("SortAscending", otherwise: false)
-        );
-        return Task.FromResult(
-            Members.Compact(new JsonObject { ["Backups"] = Members.Array(page.Items.Select(BackupDocument.Write)), ["NextToken"] = page.NextToken })
-        );
+        var isDescending = !call.Input.Flag("SortAscending");
+        var page = ListPage.Of(matches, backup => ListPage.ByTime(backup.Created, backup.Backup), call, MaxListed, isDescending);
+        var backups = Members.Array(page.Items.Select(BackupDocument.Write));
+        return Task.FromResult(Members.Compact(new JsonObject { ["Backups"] = backups, ["NextToken"] = page.NextToken }));
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
-        var meant = Require(records.Current.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
-        records.PermitDeletion(meant.Content, $"{meant.Backup} of {meant.Created:u}: delete it in {DeletionNotices.Period.Days} days");
+        var target = Require(records.Current.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
+        records.PermitDeletion(target.Content, $"{target.Backup} of {target.Created:u}: delete it in {DeletionNotices.Period.Days} days");
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
         var answer = await ChangeAsync(call, backup =>
             Require(backup, BackupState.Ready) with
@@ -62,13 +58,11 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
 
         // A backup that is ready but announced is from an earlier call that could not reach the repository.
         var answer = await ChangeAsync(call, backup =>
-            Require(backup, backup is { State: BackupState.Ready, IsAnnounced: true } ? BackupState.Ready : BackupState.PendingDeletion) with
-            {
-                State = BackupState.Ready,
-                Deletion = null,
-                Restored = time.GetUtcNow(),
-            }
-        );
+        {
+            var state = backup is { State: BackupState.Ready, IsAnnounced: true } ? BackupState.Ready : BackupState.PendingDeletion;
+            var entry = Require(backup, state);
+            return entry with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() };
+        });
         if (await UpdateNoticeAsync(call, cancel) is { } cause && records.Current.OwnBackup(call, before.Backup).IsAnnounced)
         {
             throw new AwsException(
@@ -81,7 +75,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
     }
 
     public Task<JsonObject> ModifyAttributesAsync(AwsCall call, CancellationToken cancel) =>
-        ChangeAsync(call, backup => Require(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires", otherwise: false) });
+        ChangeAsync(call, backup => Require(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires") });
 
     /// <summary>Any region can be the destination, because each region is only a directory of the deployment.</summary>
     public Task<JsonObject> CopyToRegionAsync(AwsCall call, CancellationToken cancel)
@@ -119,18 +113,14 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
             return record.With(copy);
         });
         work.Wake();
-        return Task.FromResult(
-            new JsonObject
-            {
-                ["DestinationBackup"] = new JsonObject
-                {
-                    ["CreateTimestamp"] = Members.Seconds(copy!.Created),
-                    ["SourceRegion"] = copy.Origin!.Region,
-                    ["SourceBackup"] = copy.Origin.Backup,
-                    ["SourceCluster"] = copy.Content,
-                },
-            }
-        );
+        var destination = new JsonObject
+        {
+            ["CreateTimestamp"] = Members.Seconds(copy!.Created),
+            ["SourceRegion"] = copy.Origin!.Region,
+            ["SourceBackup"] = copy.Origin.Backup,
+            ["SourceCluster"] = copy.Content,
+        };
+        return Task.FromResult(new JsonObject { ["DestinationBackup"] = destination });
     }
 
     /// <summary>Returns the backup, or throws if it is in another state.</summary>
@@ -141,9 +131,8 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
             return backup;
         }
 
-        throw Refusal.Invalid(
-            $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
-        );
+        var needed = BackupDocument.State(backup with { State = state, IsDeleted = false });
+        throw Refusal.Invalid($"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {needed}.");
     }
 
     // Returns why the repository could not be used; null if it could.

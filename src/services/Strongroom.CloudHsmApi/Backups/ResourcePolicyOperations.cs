@@ -44,7 +44,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
             // A backup can be shared with an account before that is created.
             var invited = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.Denied);
-            return call.Rights.Bind(policy.Principals.Except(invited).Except(deleted.Select(one => one.Id)));
+            return call.Rights.Bind(policy.Principals.Except(invited).Except(deleted.Select(entry => entry.Id)));
         }
         catch (PolicyException malformed)
         {

@@ -14,11 +14,8 @@ internal static class SharedBackups
     /// <summary>Whether a caller from another account may do this. Both the owner's resource policy and the caller's own policies must allow it.</summary>
     public static bool IsSharedWith(BackupEntry backup, AwsCall call, string action)
     {
-        if (
-            backup is not { Policy: { } document, State: BackupState.Ready }
-            || backup.Account == call.Caller.AccountId
-            || FindPolicy(document) is not { } policy
-        )
+        var isOwn = backup.Account == call.Caller.AccountId;
+        if (isOwn || backup is not { Policy: { } document, State: BackupState.Ready } || FindPolicy(document) is not { } policy)
         {
             return false;
         }

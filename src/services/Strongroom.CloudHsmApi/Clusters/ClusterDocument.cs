@@ -10,41 +10,38 @@ namespace Strongroom.CloudHsmApi.Clusters;
 /// <summary>Writes clusters and HSMs as the API shows them.</summary>
 internal static class ClusterDocument
 {
-    /// <param name="cluster">The API's record of the cluster.</param>
-    /// <param name="snapshot">The state that the cluster's HSMs report.</param>
     /// <param name="certificates">The cluster's certificates; null if it has none.</param>
     /// <param name="trouble">Why a step of the cluster keeps failing; null if none fails.</param>
     public static JsonObject Write(ClusterEntry cluster, ClusterSnapshot snapshot, GetCertificatesReply? certificates, string? trouble)
     {
         var (state, message) = State(cluster, snapshot);
-        return Members.Compact(
-            new JsonObject
-            {
-                ["BackupPolicy"] = "DEFAULT",
-                ["BackupRetentionPolicy"] = new JsonObject { ["Type"] = "DAYS", ["Value"] = cluster.RetentionDays.ToString(CultureInfo.InvariantCulture) },
-                ["ClusterId"] = cluster.Cluster,
-                ["CreateTimestamp"] = Members.Seconds(cluster.Created),
-                ["Hsms"] = Members.Array([
-                    .. snapshot.Hsms.Select(hsm => WriteHsm(cluster, hsm, trouble)),
-                    .. TasksWithoutHsm(cluster, snapshot).Select(task => WriteHsm(cluster, task, trouble)),
-                ]),
-                ["HsmType"] = cluster.HsmType,
-                ["PreCoPassword"] = cluster.ActivationCode,
-                ["SecurityGroup"] = Arns.NetworkId("sg", cluster.Cluster),
-                ["SourceBackupId"] = cluster.SourceBackup,
-                ["State"] = state,
-                ["StateMessage"] = message ?? trouble,
-                ["SubnetMapping"] = new JsonObject(
-                    cluster.Subnets.Select(subnet => KeyValuePair.Create<string, JsonNode?>(ZoneName.InRegion(cluster.Region, subnet.Zone), subnet.Subnet))
-                ),
-                ["VpcId"] = Vpc(cluster),
-                ["NetworkType"] = "IPV4",
-                // Scripts sign the certificate signing request as soon as it is shown. So it is shown only when the cluster can be initialized.
-                ["Certificates"] = Certificates(cluster is { Stage: ClusterStage.New, Tasks.Length: > 0 } ? null : certificates),
-                ["TagList"] = TagList.Write(cluster.Tags),
-                ["Mode"] = cluster.Mode,
-            }
-        );
+        var document = new JsonObject
+        {
+            ["BackupPolicy"] = "DEFAULT",
+            ["BackupRetentionPolicy"] = new JsonObject { ["Type"] = "DAYS", ["Value"] = cluster.RetentionDays.ToString(CultureInfo.InvariantCulture) },
+            ["ClusterId"] = cluster.Cluster,
+            ["CreateTimestamp"] = Members.Seconds(cluster.Created),
+            ["Hsms"] = Members.Array([
+                .. snapshot.Hsms.Select(hsm => WriteHsm(cluster, hsm, trouble)),
+                .. TasksWithoutHsm(cluster, snapshot).Select(task => WriteHsm(cluster, task, trouble)),
+            ]),
+            ["HsmType"] = cluster.HsmType,
+            ["PreCoPassword"] = cluster.ActivationCode,
+            ["SecurityGroup"] = Arns.NetworkId("sg", cluster.Cluster),
+            ["SourceBackupId"] = cluster.SourceBackup,
+            ["State"] = state,
+            ["StateMessage"] = message ?? trouble,
+            ["SubnetMapping"] = new JsonObject(
+                cluster.Subnets.Select(subnet => KeyValuePair.Create<string, JsonNode?>(ZoneName.InRegion(cluster.Region, subnet.Zone), subnet.Subnet))
+            ),
+            ["VpcId"] = Vpc(cluster),
+            ["NetworkType"] = "IPV4",
+            // Scripts sign the certificate signing request as soon as it is shown. So it is shown only when the cluster can be initialized.
+            ["Certificates"] = Certificates(cluster is { Stage: ClusterStage.New, Tasks.Length: > 0 } ? null : certificates),
+            ["TagList"] = TagList.Write(cluster.Tags),
+            ["Mode"] = cluster.Mode,
+        };
+        return Members.Compact(document);
     }
 
     /// <summary>The id of the cluster's VPC. An account has one VPC in each region.</summary>
@@ -59,7 +56,8 @@ internal static class ClusterDocument
             { Stage: ClusterStage.New } => ("UNINITIALIZED", null),
             { Stage: ClusterStage.Initialized } => ("INITIALIZED", null),
             { Tasks.Length: > 0 } => ("UPDATE_IN_PROGRESS", null),
-            _ => snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsServing) is { } down ? ("DEGRADED", $"{down.Hsm}: {Cause(down)}") : ("ACTIVE", null),
+            _ when snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsServing) is { } down => ("DEGRADED", $"{down.Hsm}: {Cause(down)}"),
+            _ => ("ACTIVE", null),
         };
 
     /// <summary>Writes an HSM that is still to be created, or whose deletion is nearly done.</summary>
@@ -70,21 +68,20 @@ internal static class ClusterDocument
     {
         var task = cluster.Tasks.FirstOrDefault(task => task.Hsm == hsm.Hsm);
         var address = IPAddress.TryParse(hsm.Address, out var parsed) ? parsed : null;
-        return Members.Compact(
-            new JsonObject
-            {
-                ["AvailabilityZone"] = ZoneName.InRegion(cluster.Region, hsm.Zone),
-                ["ClusterId"] = cluster.Cluster,
-                ["SubnetId"] = cluster.Subnets.FirstOrDefault(subnet => subnet.Zone == hsm.Zone)?.Subnet,
-                ["EniId"] = hsm.EniId,
-                ["EniIp"] = address?.AddressFamily == AddressFamily.InterNetwork ? hsm.Address : null,
-                ["EniIpV6"] = address?.AddressFamily == AddressFamily.InterNetworkV6 ? hsm.Address : null,
-                ["HsmId"] = hsm.Hsm,
-                ["HsmType"] = cluster.HsmType,
-                ["State"] = StateOf(hsm, task),
-                ["StateMessage"] = task is null ? MessageOf(cluster, hsm) : trouble,
-            }
-        );
+        var document = new JsonObject
+        {
+            ["AvailabilityZone"] = ZoneName.InRegion(cluster.Region, hsm.Zone),
+            ["ClusterId"] = cluster.Cluster,
+            ["SubnetId"] = cluster.Subnets.FirstOrDefault(subnet => subnet.Zone == hsm.Zone)?.Subnet,
+            ["EniId"] = hsm.EniId,
+            ["EniIp"] = address?.AddressFamily == AddressFamily.InterNetwork ? hsm.Address : null,
+            ["EniIpV6"] = address?.AddressFamily == AddressFamily.InterNetworkV6 ? hsm.Address : null,
+            ["HsmId"] = hsm.Hsm,
+            ["HsmType"] = cluster.HsmType,
+            ["State"] = StateOf(hsm, task),
+            ["StateMessage"] = task is null ? MessageOf(cluster, hsm) : trouble,
+        };
+        return Members.Compact(document);
     }
 
     // An HSM is listed until its task has ended, because other operations count it until then.
@@ -104,12 +101,12 @@ internal static class ClusterDocument
         shown switch
         {
             { ClusterCertificate: { Length: > 0 } certificate } => new JsonObject { ["ClusterCertificate"] = certificate },
-            { ClusterCsr.Length: > 0 } young => new JsonObject
+            { ClusterCsr.Length: > 0 } uninitialized => new JsonObject
             {
-                ["ClusterCsr"] = young.ClusterCsr,
-                ["HsmCertificate"] = young.HsmCertificate,
-                ["AwsHardwareCertificate"] = young.OwnerHardwareCertificate,
-                ["ManufacturerHardwareCertificate"] = young.ManufacturerHardwareCertificate,
+                ["ClusterCsr"] = uninitialized.ClusterCsr,
+                ["HsmCertificate"] = uninitialized.HsmCertificate,
+                ["AwsHardwareCertificate"] = uninitialized.OwnerHardwareCertificate,
+                ["ManufacturerHardwareCertificate"] = uninitialized.ManufacturerHardwareCertificate,
             },
             _ => [],
         };
@@ -132,7 +129,7 @@ internal static class ClusterDocument
         }
 
         return cluster.Replaced.Contains(hsm.Hsm)
-            ? $"It has been replaced. An admin must remove it with the command strongroom hsm remove. {Cause(hsm)}"
+            ? $"It has been replaced. An admin must remove it with the command strongroom hsm delete. {Cause(hsm)}"
             : Cause(hsm);
     }
 }

@@ -26,21 +26,16 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         }
 
         var type = HsmTypes.Check(call.Input.Text("HsmType"));
-        var retention = Retention(call.Input) ?? ClusterEntry.DefaultRetentionDays;
+        var retention = ReadRetentionDays(call.Input) ?? ClusterEntry.DefaultRetentionDays;
         var tags = TagList.Read(call.Input);
         TagConditions.Require(call, tags, "cluster");
-        ClusterEntry? made = null;
+        ClusterEntry? created = null;
         records.Change(record =>
         {
             var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
-            made = new ClusterEntry(
-                source?.Content ?? fleet.NewClusterId(),
-                call.Caller.AccountId,
-                call.Region,
-                type,
-                Mode(type, call.Input.OptionalText("Mode"), source),
-                time.GetUtcNow()
-            )
+            var id = source?.Content ?? fleet.NewClusterId();
+            var mode = Mode(type, call.Input.OptionalText("Mode"), source);
+            created = new ClusterEntry(id, call.Caller.AccountId, call.Region, type, mode, time.GetUtcNow())
             {
                 // In AWS, each subnet is in a zone. Here the order of the list decides: the first subnet is in zone a, the second in zone b, and so on.
                 Subnets = [.. subnets.Select((subnet, index) => new ZoneSubnet(((char)('a' + index)).ToString(), subnet))],
@@ -50,68 +45,58 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
                 Tags = tags,
                 Sharing = new(IsChanged: true),
             };
-            if (record.Find(made.Cluster) is { Deleted: null })
+            if (record.Find(created.Cluster) is { Deleted: null })
             {
                 throw Refusal.Invalid(
-                    $"{made.Cluster} exists. A cluster that is created from a backup has the id of the backup's cluster, so delete that one first, or restore into another deployment with the command strongroom restore."
+                    $"{created.Cluster} exists. A cluster that is created from a backup has the id of the backup's cluster, so delete that one first, or restore into another deployment with the command strongroom restore."
                 );
             }
 
-            return record.With(made);
+            return record.With(created);
         });
-        return Task.FromResult(Answer(made!, "CREATE_IN_PROGRESS"));
+        return Task.FromResult(Answer(created!, "CREATE_IN_PROGRESS"));
     }
 
     public async Task<JsonObject> ModifyAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
         var type = call.Input.OptionalText("HsmType") is { } asked ? HsmTypes.Check(asked) : null;
-        var retention = Retention(call.Input);
-        var changed = records
-            .ChangeSettings(id, record =>
+        var retention = ReadRetentionDays(call.Input);
+        var changed = records.ChangeSettings(id, record =>
+        {
+            var old = NotDeleting(record.OwnCluster(call, id));
+            if (type is HsmTypes.Oldest && old.HsmType != type)
             {
-                var cluster = NotDeleting(record.OwnCluster(call, id));
-                if (type is HsmTypes.Oldest && cluster.HsmType != type)
-                {
-                    throw Refusal.Invalid($"A cluster of type {cluster.HsmType} can't become one of type {type}.");
-                }
+                throw Refusal.Invalid($"A cluster of type {old.HsmType} can't become one of type {type}.");
+            }
 
-                return record.With(cluster with { HsmType = type ?? cluster.HsmType, RetentionDays = retention ?? cluster.RetentionDays });
-            })
-            .OwnCluster(call, id);
-        var (cluster, snapshot) = await watch.LookAsync(changed, cancel);
+            var days = retention ?? old.RetentionDays;
+            return record.With(old with { HsmType = type ?? old.HsmType, RetentionDays = days });
+        });
+        var (cluster, snapshot) = await watch.LookAsync(changed.OwnCluster(call, id), cancel);
         return new JsonObject { ["Cluster"] = ClusterDocument.Write(cluster, snapshot, await fleet.ReadCertificatesAsync(id, snapshot, cancel), null) };
     }
 
     public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var deleting = records
-            .Change(record =>
+        var changed = records.Change(record =>
+        {
+            var cluster = NotDeleting(record.OwnCluster(call, id));
+            if (cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id))
             {
-                var cluster = NotDeleting(record.OwnCluster(call, id));
-                if (cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id))
-                {
-                    throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.");
-                }
+                throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.");
+            }
 
-                return record.With(cluster with { IsDeleting = true });
-            })
-            .Find(id)!;
+            return record.With(cluster with { IsDeleting = true });
+        });
         work.Wake();
-        return Task.FromResult(Answer(deleting, "DELETE_IN_PROGRESS"));
+        return Task.FromResult(Answer(changed.Find(id)!, "DELETE_IN_PROGRESS"));
     }
 
     /// <summary>Returns the cluster, or throws if it is being deleted.</summary>
-    public static ClusterEntry NotDeleting(ClusterEntry cluster)
-    {
-        if (cluster.IsDeleting)
-        {
-            throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.");
-        }
-
-        return cluster;
-    }
+    public static ClusterEntry NotDeleting(ClusterEntry cluster) =>
+        cluster.IsDeleting ? throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.") : cluster;
 
     // The answer shows a cluster without HSMs, in a state that the cluster leaves immediately.
     private static JsonObject Answer(ClusterEntry cluster, string state)
@@ -144,17 +129,15 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         return mode;
     }
 
-    private static int? Retention(JsonObject input)
+    private static int? ReadRetentionDays(JsonObject input)
     {
         if (input["BackupRetentionPolicy"] is not JsonObject policy)
         {
             return null;
         }
 
-        return
-            policy.OptionalText("Type") is "DAYS"
-            && int.TryParse(policy.OptionalText("Value"), NumberStyles.None, CultureInfo.InvariantCulture, out var days)
-            && days is >= MinRetention and <= MaxRetention
+        var value = policy.OptionalText("Type") is "DAYS" ? policy.OptionalText("Value") : null;
+        return int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var days) && days is >= MinRetention and <= MaxRetention
             ? days
             : throw Refusal.Invalid($"BackupRetentionPolicy must have the type DAYS and a value from {MinRetention} to {MaxRetention}.");
     }

@@ -7,7 +7,6 @@ namespace Strongroom.CloudHsmApi.Clusters;
 /// Updates the API's records after changes that are made outside the API: people activate clusters, and create and delete them with commands.
 /// </summary>
 /// <param name="account">The account that owns clusters created by commands.</param>
-/// <param name="time">The wall clock.</param>
 internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string account, string region, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -19,16 +18,16 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     /// <summary>Adds new clusters from strongroom.json to the API's records. Marks clusters as deleted if strongroom.json no longer lists them.</summary>
     public void FollowDeployment()
     {
-        ApiRecord before;
-        ApiRecord followed;
-        do
+        while (true)
         {
             // Read the record first, then strongroom.json. If the API changes a cluster between the two, the record has changed too, and both are read again.
-            before = records.Current;
-            followed = Followed(before, fleet.Read());
-        } while (
-            !ReferenceEquals(followed, before) && !ReferenceEquals(followed, records.Change(record => ReferenceEquals(record, before) ? followed : record))
-        );
+            var before = records.Current;
+            var followed = Followed(before, fleet.Read());
+            if (ReferenceEquals(followed, before) || TryReplace(before, followed))
+            {
+                return;
+            }
+        }
     }
 
     /// <summary>Whether it is time to check if people have initialized or activated a cluster.</summary>
@@ -46,17 +45,20 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
             var after = RecordStage(cluster, snapshot);
 
             // If a task has ended meanwhile, the snapshot can lack a new HSM or show a deleted one.
-            if (before.Tasks.All(task => after.Tasks.Any(open => open.Hsm == task.Hsm)))
+            if (before.Tasks.All(task => after.Tasks.Any(openTask => openTask.Hsm == task.Hsm)))
             {
                 return (after, snapshot);
             }
         }
     }
 
+    private bool TryReplace(ApiRecord expected, ApiRecord next) =>
+        ReferenceEquals(next, records.Change(record => ReferenceEquals(record, expected) ? next : record));
+
     private ClusterEntry RecordStage(ClusterEntry cluster, ClusterSnapshot snapshot)
     {
         var record = records.Current;
-        if (record.Find(cluster.Cluster) is { } known && snapshot.Stage > known.Stage)
+        if (record.Find(cluster.Cluster) is { } recorded && snapshot.Stage > recorded.Stage)
         {
             record = records.Change(current =>
                 current.Find(cluster.Cluster) is { } entry && snapshot.Stage > entry.Stage && IsStillThere(snapshot)
@@ -69,7 +71,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     }
 
     // The HSMs may have been deleted since they were asked. The users of a new cluster are then deleted too.
-    private bool IsStillThere(ClusterSnapshot snapshot) => fleet.Read().Hsms.Any(hsm => snapshot.Hsms.Any(seen => seen.Hsm == hsm.Hsm));
+    private bool IsStillThere(ClusterSnapshot snapshot) => fleet.Read().Hsms.Any(hsm => snapshot.Hsms.Any(asked => asked.Hsm == hsm.Hsm));
 
     private static ClusterEntry Advance(ClusterEntry cluster, ClusterStage stage) =>
         cluster with
@@ -80,23 +82,18 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
 
     private ApiRecord Followed(ApiRecord record, DeploymentRecord deployment)
     {
-        foreach (
-            var cluster in deployment.Clusters.Where(cluster =>
-                cluster.Mode != DeployedCluster.UnknownMode && record.Find(cluster.Cluster) is null or { Deleted: not null }
-            )
-        )
+        var newClusters = deployment.Clusters.Where(cluster =>
+            cluster.Mode != DeployedCluster.UnknownMode && record.Find(cluster.Cluster) is null or { Deleted: not null }
+        );
+        foreach (var cluster in newClusters)
         {
             record = record.With(Adopt(cluster, deployment));
         }
 
-        foreach (
-            var gone in record.Clusters.Where(entry =>
-                entry is { IsDeployed: true, IsDeleting: false, Deleted: null, Tasks: [] }
-                && deployment.Clusters.All(cluster => cluster.Cluster != entry.Cluster)
-            )
-        )
+        var deployed = record.Clusters.Where(entry => entry is { IsDeployed: true, IsDeleting: false, Deleted: null, Tasks: [] });
+        foreach (var deleted in deployed.Where(entry => deployment.Clusters.All(cluster => cluster.Cluster != entry.Cluster)))
         {
-            record = record.With(gone with { Deleted = time.GetUtcNow() });
+            record = record.With(deleted with { Deleted = time.GetUtcNow() });
         }
 
         return record;

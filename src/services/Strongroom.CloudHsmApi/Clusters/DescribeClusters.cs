@@ -18,23 +18,16 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
             && filters.Admit("clusterIds", cluster.Cluster)
             && filters.Admit("vpcIds", ClusterDocument.Vpc(cluster))
         );
-        var seen = await Task.WhenAll(asked.Select(cluster => watch.LookAsync(cluster, cancel)));
-        var page = ListPage.Of(
-            seen.Where(one => filters.Admit("states", ClusterDocument.State(one.Cluster, one.Snapshot).State)),
-            one => ListPage.ByTime(one.Cluster.Created, one.Cluster.Cluster),
-            call,
-            MaxListed
-        );
-        var documents = await Task.WhenAll(
-            page.Items.Select(async one =>
-                ClusterDocument.Write(
-                    one.Cluster,
-                    one.Snapshot,
-                    await fleet.ReadCertificatesAsync(one.Cluster.Cluster, one.Snapshot, cancel),
-                    troubles.Of(one.Cluster.Cluster)
-                )
-            )
-        );
+        var observed = await Task.WhenAll(asked.Select(cluster => watch.LookAsync(cluster, cancel)));
+        var matches = observed.Where(entry => filters.Admit("states", ClusterDocument.State(entry.Cluster, entry.Snapshot).State));
+        var page = ListPage.Of(matches, entry => ListPage.ByTime(entry.Cluster.Created, entry.Cluster.Cluster), call, MaxListed);
+        var documents = await Task.WhenAll(page.Items.Select(entry => ShowAsync(entry.Cluster, entry.Snapshot, cancel)));
         return Members.Compact(new JsonObject { ["Clusters"] = Members.Array(documents), ["NextToken"] = page.NextToken });
+    }
+
+    private async Task<JsonObject> ShowAsync(ClusterEntry cluster, ClusterSnapshot snapshot, CancellationToken cancel)
+    {
+        var certificates = await fleet.ReadCertificatesAsync(cluster.Cluster, snapshot, cancel);
+        return ClusterDocument.Write(cluster, snapshot, certificates, troubles.Of(cluster.Cluster));
     }
 }

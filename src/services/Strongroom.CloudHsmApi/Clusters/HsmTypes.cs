@@ -10,13 +10,5 @@ internal static class HsmTypes
     public const string Newest = "hsm2m.medium";
 
     /// <summary>Returns the type, or throws if it is not supported.</summary>
-    public static string Check(string type)
-    {
-        if (type is Oldest or Newest)
-        {
-            return type;
-        }
-
-        throw Refusal.Invalid("Provided HsmType is not supported.");
-    }
+    public static string Check(string type) => type is Oldest or Newest ? type : throw Refusal.Invalid("Provided HsmType is not supported.");
 }

@@ -7,15 +7,13 @@ namespace Strongroom.CloudHsmApi.Hsms;
 internal sealed record ClusterSnapshot(HsmSnapshot[] Hsms)
 {
     /// <summary>How far the cluster's setup has come, according to its HSMs.</summary>
-    public ClusterStage Stage =>
-        Hsms.Select(hsm =>
-                hsm.State switch
-                {
-                    HsmState.Active => ClusterStage.Active,
-                    HsmState.Initialized => ClusterStage.Initialized,
-                    _ => ClusterStage.New,
-                }
-            )
-            .DefaultIfEmpty()
-            .Max();
+    public ClusterStage Stage => Hsms.Select(StageOf).DefaultIfEmpty().Max();
+
+    private static ClusterStage StageOf(HsmSnapshot hsm) =>
+        hsm.State switch
+        {
+            HsmState.Active => ClusterStage.Active,
+            HsmState.Initialized => ClusterStage.Initialized,
+            _ => ClusterStage.New,
+        };
 }

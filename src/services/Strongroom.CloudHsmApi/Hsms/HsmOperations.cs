@@ -25,16 +25,16 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             throw Refusal.Invalid($"{address} is not an IP address.");
         }
 
-        Judge(records.Current, cluster);
-        await AskAsync(() => fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel));
+        RequireRoomForHsm(records.Current, cluster);
+        await RunCheckAsync(() => fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel));
         var task = new HsmTask(HsmId.New().Value, zone!, IsDeletion: false, time.GetUtcNow()) { Address = address };
         var changed = records.Change(record =>
         {
             var current = ClusterOperations.NotDeleting(record.OwnCluster(call, id));
-            Judge(record, current);
+            RequireRoomForHsm(record, current);
             return record.With(current with { Tasks = [.. current.Tasks, task] });
         });
-        Begin(id);
+        BeginWork(id);
         return new JsonObject { ["Hsm"] = ClusterDocument.WriteHsm(changed.Find(id)!, task, null) };
     }
 
@@ -45,7 +45,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var hsm = Find(call.Input, cluster, snapshot);
         while (!await TryDeleteAsync(call, id, hsm, snapshot, cancel)) { }
 
-        Begin(id);
+        BeginWork(id);
         return new JsonObject { ["HsmId"] = hsm.Hsm };
     }
 
@@ -57,10 +57,10 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var isLast = IsLast(cluster);
         if (cluster.Stage != ClusterStage.New && snapshot.Hsms.Any(known => known.Hsm == hsm.Hsm))
         {
-            await AskAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel));
+            await RunCheckAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel));
         }
 
-        if (isLast && !cluster.Tasks.Any(task => task.Hsm == hsm.Hsm && task.IsDeletion))
+        if (isLast && !IsBeingDeleted(cluster, hsm.Hsm))
         {
             records.PermitDeletion(id, $"{id}: delete its last HSM. Its backups can then be deleted without approvals");
         }
@@ -72,52 +72,47 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             wasChecked = IsLast(current) == isLast;
 
             // An HSM that is still being created is deleted instead. If the HSM is already being deleted, nothing changes.
-            return !wasChecked || current.Tasks.Any(task => task.Hsm == hsm.Hsm && task.IsDeletion)
-                ? record
-                : record.With(
-                    current with
-                    {
-                        Tasks =
-                        [
-                            .. current
-                                .Tasks.Where(task => task.Hsm != hsm.Hsm)
-                                .Select(task => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) }),
-                            new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, time.GetUtcNow())
-                            {
-                                IsLast = isLast,
-                                IsUnfinished = current.Tasks.Any(task => task.Hsm == hsm.Hsm),
-                            },
-                        ],
-                    }
-                );
+            if (!wasChecked || IsBeingDeleted(current, hsm.Hsm))
+            {
+                return record;
+            }
+
+            var otherTasks = current.Tasks.Where(task => task.Hsm != hsm.Hsm).Select(task => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) });
+            var deletion = new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, time.GetUtcNow())
+            {
+                IsLast = isLast,
+                IsUnfinished = current.Tasks.Any(task => task.Hsm == hsm.Hsm),
+            };
+            return record.With(current with { Tasks = [.. otherTasks, deletion] });
         });
         return wasChecked;
 
         // HSMs that are being deleted don't count.
-        bool IsLast(ClusterEntry entry) =>
-            snapshot.Hsms.All(known => known.Hsm == hsm.Hsm || entry.Tasks.Any(task => task.IsDeletion && task.Hsm == known.Hsm));
+        bool IsLast(ClusterEntry entry) => snapshot.Hsms.All(other => other.Hsm == hsm.Hsm || IsBeingDeleted(entry, other.Hsm));
     }
 
-    private void Begin(string cluster)
+    private static bool IsBeingDeleted(ClusterEntry cluster, string hsm) => cluster.Tasks.Any(task => task.IsDeletion && task.Hsm == hsm);
+
+    private void BeginWork(string cluster)
     {
         troubles.Forget(cluster);
         work.Wake();
     }
 
-    private void Judge(ApiRecord record, ClusterEntry cluster)
+    private void RequireRoomForHsm(ApiRecord record, ClusterEntry cluster)
     {
-        var hsms = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm).Union(cluster.Tasks.Select(task => task.Hsm)).Count();
-        if (hsms >= ClusterLimits.MaxHsms)
+        var count = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm).Union(cluster.Tasks.Select(task => task.Hsm)).Count();
+        if (count >= ClusterLimits.MaxHsms)
         {
             throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {ClusterLimits.MaxHsms} HSMs.");
         }
 
-        if (hsms > 0 && cluster.Stage == ClusterStage.New)
+        if (count > 0 && cluster.Stage == ClusterStage.New)
         {
             throw Refusal.Invalid($"Cluster {cluster.Cluster} has an HSM and is in state UNINITIALIZED. Initialize it before you add another HSM.");
         }
 
-        if (hsms == 0 && cluster.Stage == ClusterStage.Active && record.BackupToRestore(cluster) is null)
+        if (count == 0 && cluster.Stage == ClusterStage.Active && record.BackupToRestore(cluster) is null)
         {
             throw Refusal.Invalid($"Cluster {cluster.Cluster} has no HSM, and no backup from which its users and keys could be restored.");
         }
@@ -128,18 +123,15 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var id = input.OptionalText("HsmId");
         var eni = input.OptionalText("EniId");
         var ip = input.OptionalText("EniIp");
-        if ((id ?? eni ?? ip) is not { } named)
-        {
-            throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");
-        }
-
+        var named = id ?? eni ?? ip ?? throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");
+        var ofTasks = cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", null, ""));
         return snapshot
-            .Hsms.Concat(cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", null, "")))
+            .Hsms.Concat(ofTasks)
             .FirstOrDefault(hsm => (id is null || hsm.Hsm == id) && (eni is null || hsm.EniId == eni) && (ip is null || hsm.Address == ip))
             ?? throw Refusal.NotFound("HSM", named);
     }
 
-    private static async Task AskAsync(Func<Task> check)
+    private static async Task RunCheckAsync(Func<Task> check)
     {
         try
         {

@@ -3,7 +3,6 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmApi.Hsms;
 
 /// <summary>The state of an HSM at one moment.</summary>
-/// <param name="Hsm">The HSM's id.</param>
 /// <param name="Zone">The zone as HSMs name it, for example a for eu-west-1a.</param>
 /// <param name="State">The state that it reports; null if it does not answer.</param>
 /// <param name="Cause">Why it does not serve; empty if it does.</param>

@@ -42,19 +42,18 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public DeploymentRecord Read() => DeploymentFile.Read(layout);
 
     public async Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel) =>
-        new([.. await Task.WhenAll(Hsms(cluster).Select(hsm => DescribeAsync(hsm, cancel))), .. await _remote.DescribeAsync(cluster, cancel)]);
+        new([.. await Task.WhenAll(LocalHsmsOf(cluster).Select(hsm => DescribeAsync(hsm, cancel))), .. await _remote.DescribeAsync(cluster, cancel)]);
 
     public async Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel)
     {
-        if (
-            snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsForeign && hsm.State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active) is { } telling
-        )
+        var source = snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsForeign && hsm.State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active);
+        if (source is not null)
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(AnswerWithin);
             try
             {
-                await using var control = Control(telling.Hsm);
+                await using var control = Control(source.Hsm);
                 return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token);
             }
             catch (Exception busy)
@@ -66,18 +65,18 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel)
     {
-        var hsms = Hsms(cluster.Cluster);
+        var hsms = LocalHsmsOf(cluster.Cluster);
         if (hsms.FirstOrDefault(hsm => hsm.RootOfTrust != RootsOfTrust.InFile && !RootsOfTrust.IsExternal(hsm.RootOfTrust)) is { } other)
         {
             throw new RefusalException(
-                $"{other.Hsm} has the root of trust {other.RootOfTrust}, whose secrets the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm add."
+                $"{other.Hsm} has the root of trust {other.RootOfTrust}, whose secrets the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm create."
             );
         }
 
         if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } pooled)
         {
             throw new RefusalException(
-                $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom host enroll there."
+                $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom hsm host enroll there."
             );
         }
 
@@ -103,23 +102,23 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         if (address is not null)
         {
-            HsmAddress.Check(address, Read().Hsms.Select(known => known.Address).ToHashSet());
+            HsmAddress.Check(address, Read().Hsms.Select(hsm => hsm.Address).ToHashSet());
         }
 
         if (hsms.Length > 0)
         {
-            await RequireAutoJoinAsync(cluster, "strongroom hsm add --as admin", cancel);
+            await RequireAutoJoinAsync(cluster, "strongroom hsm create --as admin", cancel);
         }
     }
 
     public Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel)
     {
-        if (IsInEtcd(cluster) && Hsms(cluster.Cluster).All(known => known.Hsm != hsm) && _pool.HostOf(hsm) is null)
+        if (IsInEtcd(cluster) && LocalHsmsOf(cluster.Cluster).All(other => other.Hsm != hsm) && _pool.HostOf(hsm) is null)
         {
-            throw new RefusalException($"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm remove --hsm {hsm}.");
+            throw new RefusalException($"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm delete {hsm}.");
         }
 
-        if (IsInEtcd(cluster) && Hsms(cluster.Cluster) is [var only] && only.Hsm == hsm)
+        if (IsInEtcd(cluster) && LocalHsmsOf(cluster.Cluster) is [var only] && only.Hsm == hsm)
         {
             // Removing the last HSM on this machine would delete the cluster, but HSMs on other machines use it.
             throw new RefusalException(
@@ -138,7 +137,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             );
         }
 
-        return isLast ? Task.CompletedTask : RequireAutoJoinAsync(cluster, "strongroom hsm remove", cancel);
+        return isLast ? Task.CompletedTask : RequireAutoJoinAsync(cluster, "strongroom hsm delete", cancel);
     }
 
     public async Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
@@ -147,13 +146,8 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
         await RemoveUnderLockAsync(cluster, wanted.Hsm, cancel);
-        var setup = new ClusterSetup(
-            layout,
-            new UnclaimedCluster(cluster.DeployedIn(layout), Prepare(cluster, wanted)),
-            _provisioner,
-            ProgressReport.Ignored,
-            time
-        );
+        var unclaimed = new UnclaimedCluster(cluster.DeployedIn(layout), Prepare(cluster, wanted));
+        var setup = new ClusterSetup(layout, unclaimed, _provisioner, ProgressReport.Ignored, time);
         await setup.RunAsync(cancel);
         await using var control = Control(wanted.Hsm);
         await control.LetHsmsJoinAsync(cancel);
@@ -163,7 +157,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        if (Hsms(cluster.Cluster) is not [var hsm] || await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
+        if (LocalHsmsOf(cluster.Cluster) is not [var hsm] || await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
             await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
         }
@@ -176,18 +170,12 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
         if (IsInEtcd(cluster) && _pool.Choose(wanted.Hsm, cluster.Cluster, wanted.Zone) is { } host)
         {
-            await _pool.JoinAsync(
-                host,
-                cluster.DeployedIn(layout),
-                wanted.Hsm,
-                new ClusterStore(layout, cluster.DeployedIn(layout)).EtcdMembers,
-                Ceremony(Hsms(cluster.Cluster)),
-                cancel
-            );
+            var members = new ClusterStore(layout, cluster.DeployedIn(layout)).EtcdMembers;
+            await _pool.JoinAsync(host, cluster.DeployedIn(layout), wanted.Hsm, members, Ceremony(LocalHsmsOf(cluster.Cluster)), cancel);
             return;
         }
 
-        var hsm = Hsms(cluster.Cluster).FirstOrDefault(known => known.Hsm == wanted.Hsm) ?? await CreateAsync(cluster, wanted, cancel);
+        var hsm = LocalHsmsOf(cluster.Cluster).FirstOrDefault(other => other.Hsm == wanted.Hsm) ?? await CreateAsync(cluster, wanted, cancel);
         if (await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
             await _provisioner.JoinAsync(cluster.DeployedIn(layout), hsm, Ceremony([hsm]), default, [], cancel);
@@ -207,7 +195,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public async Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel)
     {
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        if (cluster.Stage != ClusterStage.New && Hsms(cluster.Cluster) is [var last] && last.Hsm == hsm)
+        if (cluster.Stage != ClusterStage.New && LocalHsmsOf(cluster.Cluster) is [var last] && last.Hsm == hsm)
         {
             // Since this deletion was requested, another HSM may have been removed, or a KMS may have been set up in this cluster.
             await CheckRemovalAsync(cluster, hsm, isLast: true, cancel);
@@ -227,7 +215,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        if (Hsms(cluster.Cluster) is [var hsm, ..])
+        if (LocalHsmsOf(cluster.Cluster) is [var hsm, ..])
         {
             throw new RefusalException(
                 $"{cluster.Cluster} was not deleted, because it got the HSM {hsm.Hsm} after its deletion was requested.",
@@ -247,9 +235,9 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             return;
         }
 
-        var hsms = Hsms(cluster.Cluster);
-        var leaving = hsms.FirstOrDefault(known => known.Hsm == hsm);
-        if (hsms.All(known => known.Hsm == hsm))
+        var hsms = LocalHsmsOf(cluster.Cluster);
+        var leaving = hsms.FirstOrDefault(other => other.Hsm == hsm);
+        if (hsms.All(other => other.Hsm == hsm))
         {
             await EraseAsync(hsm, cancel);
             await _membership.ForgetAsync(cluster.DeployedIn(layout), hsm, cancel);
@@ -267,7 +255,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     private bool IsInEtcd(ClusterEntry cluster) => new ClusterStore(layout, cluster.DeployedIn(layout)).IsEtcd;
 
-    private HsmRecord[] Hsms(string cluster) => [.. Read().Hsms.Where(hsm => hsm.Cluster == cluster)];
+    private HsmRecord[] LocalHsmsOf(string cluster) => [.. Read().Hsms.Where(hsm => hsm.Cluster == cluster)];
 
     private string Ceremony(HsmRecord[] hsms) => hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null) ?? layout.Ceremony;
 
@@ -334,12 +322,8 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var loading = new BackupLoading(layout, cluster.DeployedIn(layout), new UnattendedHsmCommands());
         try
         {
-            await loading.RunAsync(
-                layout.Hsm(hsm.Id),
-                file,
-                RestoreOptions.ForTrial(usesExternalKey ? null : new RootKeyCopies(layout).FileOf(backup.Hsm)),
-                cancel
-            );
+            var options = RestoreOptions.ForTrial(usesExternalKey ? null : new RootKeyCopies(layout).FileOf(backup.Hsm));
+            await loading.RunAsync(layout.Hsm(hsm.Id), file, options, cancel);
             return hsm;
         }
         catch (RefusalException refused) when (usesExternalKey)
@@ -353,7 +337,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     // Returns the HSM whose external key and recovery shares a new HSM gets. A cluster's first HSM gets those of another cluster.
     private HsmRecord? FindWithExternalKey(ClusterEntry cluster) =>
-        (Hsms(cluster.Cluster) is [_, ..] own ? own : Read().Hsms)
+        (LocalHsmsOf(cluster.Cluster) is [_, ..] ofCluster ? ofCluster : Read().Hsms)
             .Where(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust))
             .MinBy(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)));
 
@@ -382,7 +366,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         var address = wanted.Address is null ? null : IPAddress.Parse(wanted.Address);
         var model = FindWithExternalKey(cluster);
-        return new NewHsm(model?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address)
+        return new NewHsm(model?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(LocalHsmsOf(cluster.Cluster)), address)
         {
             Id = id,
             Like = model is null ? null : layout.Hsm(model.Id),

@@ -16,19 +16,17 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
 
     public async Task<HsmSnapshot[]> DescribeAsync(string cluster, CancellationToken cancel)
     {
-        var made = _pool.Read().Hsms.Where(hsm => hsm.Cluster == cluster).ToArray();
-        if (
-            DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == cluster) is not { } deployed
-            || !new ClusterStore(layout, deployed).IsEtcd
-        )
+        var pooled = _pool.Read().Hsms.Where(hsm => hsm.Cluster == cluster).ToArray();
+        var deployed = DeploymentFile.Read(layout).Clusters.FirstOrDefault(other => other.Cluster == cluster);
+        if (deployed is null || !new ClusterStore(layout, deployed).IsEtcd)
         {
             return [];
         }
 
-        HsmDescription[] there = [];
+        HsmDescription[] members = [];
         try
         {
-            there = (await _clusters.DescribeAsync(deployed, cancel)).Hsms;
+            members = (await _clusters.DescribeAsync(deployed, cancel)).Hsms;
         }
         catch (Exception silent) when (silent is RefusalException or HsmUnreachableException)
         {
@@ -36,37 +34,14 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
         }
 
         var local = _clusters.Hsms(deployed).Select(hsm => hsm.Hsm).ToHashSet();
-        if (there.All(member => local.Contains(member.Hsm)))
+        if (members.All(member => local.Contains(member.Hsm)))
         {
             // The HSMs of this machine may be sealed or stopped. Their files list the others.
-            there = await _clusters.DescribeElsewhereAsync(deployed, cancel);
+            members = await _clusters.DescribeElsewhereAsync(deployed, cancel);
         }
 
-        return
-        [
-            .. from hsm in made
-            let host = _pool.HostOf(hsm.Hsm)
-            let member = Array.Find(there, member => member.Hsm == hsm.Hsm)
-            select new HsmSnapshot(
-                hsm.Hsm,
-                host.Zone,
-                member?.Address ?? host.Address,
-                member is { State: CloudHsmState.Active } ? HsmState.Active : null,
-                member?.Cause ?? "The cluster does not know it yet."
-            ),
-            .. there
-                .Where(member => !local.Contains(member.Hsm) && made.All(hsm => hsm.Hsm != member.Hsm))
-                .Select(member => new HsmSnapshot(
-                    member.Hsm,
-                    member.Zone,
-                    member.Address,
-                    member.State == CloudHsmState.Active ? HsmState.Active : null,
-                    member.Cause
-                )
-                {
-                    IsForeign = true,
-                }),
-        ];
+        var foreign = members.Where(member => !local.Contains(member.Hsm) && pooled.All(hsm => hsm.Hsm != member.Hsm));
+        return [.. pooled.Select(hsm => DescribePooled(hsm.Hsm, members)).OfType<HsmSnapshot>(), .. foreign.Select(DescribeForeign)];
     }
 
     public async Task RemoveAsync(PoolHost host, DeployedCluster cluster, string hsm, CancellationToken cancel)
@@ -78,5 +53,23 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
         }
 
         await _pool.DeleteAsync(host, cluster.Cluster, hsm, cancel);
+    }
+
+    private static HsmState? StateOf(HsmDescription? member) => member?.State == CloudHsmState.Active ? HsmState.Active : null;
+
+    private static HsmSnapshot DescribeForeign(HsmDescription member) =>
+        new(member.Hsm, member.Zone, member.Address, StateOf(member), member.Cause) { IsForeign = true };
+
+    // Returns null if the HSM was deleted in the meantime.
+    private HsmSnapshot? DescribePooled(string hsm, HsmDescription[] members)
+    {
+        if (_pool.HostOf(hsm) is not { } host)
+        {
+            return null;
+        }
+
+        var member = Array.Find(members, other => other.Hsm == hsm);
+        var cause = member?.Cause ?? "The cluster does not know it yet.";
+        return new(hsm, host.Zone, member?.Address ?? host.Address, StateOf(member), cause);
     }
 }

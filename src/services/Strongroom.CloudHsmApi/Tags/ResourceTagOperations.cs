@@ -22,9 +22,8 @@ internal sealed class ResourceTagOperations(ApiFile records)
         var id = call.Input.Text("ResourceId");
         var tags = IsBackup(id) ? records.Current.OwnBackup(call, id).Tags : records.Current.OwnCluster(call, id).Tags;
         var page = ListPage.Of(tags.Index(), item => $"{item.Index:D3}", call, MaxListed);
-        return Task.FromResult(
-            Members.Compact(new JsonObject { ["TagList"] = TagList.Write(page.Items.Select(item => item.Item)), ["NextToken"] = page.NextToken })
-        );
+        var list = TagList.Write(page.Items.Select(item => item.Item));
+        return Task.FromResult(Members.Compact(new JsonObject { ["TagList"] = list, ["NextToken"] = page.NextToken }));
     }
 
     private Task<JsonObject> ChangeAsync(AwsCall call, Func<ResourceTag[], ResourceTag[]> change)

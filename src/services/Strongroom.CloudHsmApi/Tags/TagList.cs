@@ -5,11 +5,10 @@ internal static class TagList
 {
     private const int MaxTags = 50;
 
-    /// <summary>Reads the tags of a request.</summary>
     /// <exception cref="AwsException">The tags break a rule.</exception>
-    public static ResourceTag[] Read(JsonObject input, string name = "TagList")
+    public static ResourceTag[] Read(JsonObject input)
     {
-        ResourceTag[] tags = [.. (input[name]?.AsArray() ?? []).Select(tag => new ResourceTag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
+        ResourceTag[] tags = [.. (input["TagList"]?.AsArray() ?? []).Select(tag => new ResourceTag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
         if (tags.Length > MaxTags)
         {
             throw Refusal.Tag($"A resource has at most {MaxTags} tags.");
@@ -33,12 +32,7 @@ internal static class TagList
     public static ResourceTag[] Merge(ResourceTag[] old, ResourceTag[] added)
     {
         ResourceTag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
-        if (merged.Length > MaxTags)
-        {
-            throw Refusal.Limit($"A resource has at most {MaxTags} tags.");
-        }
-
-        return merged;
+        return merged.Length <= MaxTags ? merged : throw Refusal.Limit($"A resource has at most {MaxTags} tags.");
     }
 
     public static JsonArray Write(IEnumerable<ResourceTag> tags) =>

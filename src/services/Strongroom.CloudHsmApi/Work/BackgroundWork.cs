@@ -19,14 +19,13 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     /// <summary>A step. The subject is the id of the cluster or backup that the step concerns, or a region.</summary>
     public readonly record struct Step(string Subject, Func<CancellationToken, Task> RunAsync);
 
-    /// <summary>Wakes the background work, because there may be something to do.</summary>
     public void Wake() => _wake.Release();
 
     /// <summary>Works until it is stopped. The next process repeats steps that are interrupted.</summary>
     /// <param name="due">Returns all steps that are due now.</param>
     public async Task RunAsync(Func<IEnumerable<Step>> due, CancellationToken stop)
     {
-        await Background.RepeatOrWakeAsync(Interval, time, _wake, () => Begin(due, stop), stop);
+        await Background.RepeatOrWakeAsync(Interval, time, _wake, () => BeginDueSteps(due, stop), stop);
 
         await Task.WhenAll(_running.Values);
     }
@@ -34,7 +33,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     /// <summary>Works until no step is due any more.</summary>
     public async Task SettleAsync(Func<IEnumerable<Step>> due, CancellationToken stop)
     {
-        while (Begin(due, stop))
+        while (BeginDueSteps(due, stop))
         {
             await Task.WhenAll(_running.Values);
         }
@@ -43,7 +42,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     public void Dispose() => _wake.Dispose();
 
     // Returns whether a step was started or is still running.
-    private bool Begin(Func<IEnumerable<Step>> due, CancellationToken stop)
+    private bool BeginDueSteps(Func<IEnumerable<Step>> due, CancellationToken stop)
     {
         var hasBegun = false;
         try
@@ -53,16 +52,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
                 var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 _running[step.Subject] = done.Task;
                 hasBegun = true;
-                _ = Task.Run(
-                    async () =>
-                    {
-                        await DoAsync(step, stop);
-                        _running.TryRemove(step.Subject, out _);
-                        Wake();
-                        done.SetResult();
-                    },
-                    CancellationToken.None
-                );
+                _ = Task.Run(() => RunStepAsync(step, done, stop), CancellationToken.None);
             }
         }
         catch (Exception error)
@@ -73,7 +63,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
         return hasBegun || !_running.IsEmpty;
     }
 
-    private async Task DoAsync(Step step, CancellationToken stop)
+    private async Task RunStepAsync(Step step, TaskCompletionSource done, CancellationToken stop)
     {
         try
         {
@@ -88,5 +78,9 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
             log.StepFailed(step.Subject, cause);
             troubles.Add(step.Subject, cause);
         }
+
+        _running.TryRemove(step.Subject, out _);
+        Wake();
+        done.SetResult();
     }
 }

@@ -7,25 +7,23 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmApi.Work;
 
 /// <summary>Creates and deletes HSMs, and deletes clusters, as the API's record requires.</summary>
-/// <param name="watch">Follows the state of the clusters.</param>
 /// <param name="dead">Replaces HSMs that no longer start; null if people do that.</param>
-/// <param name="log">Receives what is done.</param>
 internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackupSteps backups, DeadHsms? dead, ILogger log)
 {
     /// <summary>The next step of a cluster; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
         cluster switch
         {
-            { Deleted: { } at } => IsHistory(cluster, at) ? _ => ForgetAsync(cluster) : null,
+            { Deleted: { } at } => CanForget(cluster, at) ? _ => ForgetAsync(cluster) : null,
             { IsDeleting: true } => cancel => DeleteAsync(cluster, cancel),
-            { Tasks: [var task, ..] } => cancel => DoAsync(cluster, task, cancel),
+            { Tasks: [var task, ..] } => cancel => RunTaskAsync(cluster, task, cancel),
             { IsDeployed: true, Stage: not ClusterStage.Active } when watch.IsDue(cluster) => cancel => watch.LookAsync(cluster, cancel),
             _ when backups.IsDue(cluster) => cancel => backups.MakeAsync(cluster, cancel),
             _ => backups.NextExtra(cluster) ?? dead?.Next(cluster),
         };
 
     // The retention policy of a deleted cluster still applies to its backups, so the cluster stays in the record as long as it has backups.
-    private bool IsHistory(ClusterEntry cluster, DateTimeOffset deleted) =>
+    private bool CanForget(ClusterEntry cluster, DateTimeOffset deleted) =>
         backups.Now - deleted >= ClusterEntry.ListedAfterDeletion && records.Current.Backups.All(backup => backup.Content != cluster.Cluster);
 
     private Task ForgetAsync(ClusterEntry cluster)
@@ -34,7 +32,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         return Task.CompletedTask;
     }
 
-    private async Task DoAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
+    private async Task RunTaskAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
     {
         try
         {
@@ -89,29 +87,20 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         }
 
         log.HsmMade(task.Hsm, cluster.Cluster);
-        Change(cluster, entry => Without(task, entry) with { IsDeployed = true, ActivationCode = code });
+        Change(cluster, entry => WithoutTask(task, entry) with { IsDeployed = true, ActivationCode = code });
     }
 
     private async Task RemoveAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
     {
         var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
         var leaving = snapshot.Hsms.FirstOrDefault(hsm => hsm.Hsm == task.Hsm);
-        if (
-            leaving is not null
-            && cluster.Stage == ClusterStage.Active
-            && !records.Current.Backups.Any(backup => backup.Backup == task.Backup && backup.State == BackupState.Ready)
-            && !HasNothingToKeep(leaving, task)
-        )
+        if (leaving is not null && cluster.Stage == ClusterStage.Active && !HasReadyBackup(task) && !HasNothingToKeep(leaving, task))
         {
             // This backup is enough for all deletions that were requested before it was started.
-            var made = await backups.MakeAsync(cluster, cancel);
-            Change(cluster, entry =>
-                entry with
-                {
-                    Tasks = [.. entry.Tasks.Select(one => one.IsDeletion && cluster.Tasks.Contains(one) ? one with { Backup = made } : one)],
-                }
-            );
-            task = task with { Backup = made };
+            var backupId = await backups.MakeAsync(cluster, cancel);
+            HsmTask WithBackup(HsmTask other) => other.IsDeletion && cluster.Tasks.Contains(other) ? other with { Backup = backupId } : other;
+            Change(cluster, entry => entry with { Tasks = [.. entry.Tasks.Select(WithBackup)] });
+            task = task with { Backup = backupId };
         }
 
         var isLast = snapshot.Hsms.All(hsm => hsm.Hsm == task.Hsm);
@@ -122,30 +111,32 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         catch (RefusalException refusal) when (refusal.Problem == Problem.LastHsm)
         {
             // Cancel the deletion. If it were done later, when the cluster has another HSM, nobody would expect it any more.
-            Change(cluster, entry => Without(task, entry));
+            Change(cluster, entry => WithoutTask(task, entry));
             throw;
         }
 
         log.HsmDeleted(task.Hsm, cluster.Cluster);
         Change(cluster, entry =>
             isLast
-                ? Without(task, entry) with
+                ? WithoutTask(task, entry) with
                 {
                     IsDeployed = false,
                     ActivationCode = null,
                     HasQuorum = false,
                     Stage = entry.Stage == ClusterStage.Active ? ClusterStage.Active : ClusterStage.New,
                 }
-                : Without(task, entry)
+                : WithoutTask(task, entry)
         );
     }
+
+    private bool HasReadyBackup(HsmTask task) => records.Current.Backups.Any(backup => backup.Backup == task.Backup && backup.State == BackupState.Ready);
 
     // A blank HSM never had the cluster's keys. An unaccepted HSM has only what its backup contains. An HSM whose creation failed was never used.
     private static bool HasNothingToKeep(HsmSnapshot hsm, HsmTask task) =>
         hsm.State is HsmState.Blank or HsmState.Unaccepted || (task.IsUnfinished && hsm.State is null or HsmState.Failed);
 
     // An HSM that was deleted while it was being created has a new task now. That task must stay.
-    private static ClusterEntry Without(HsmTask done, ClusterEntry cluster) => cluster with { Tasks = [.. cluster.Tasks.Where(task => task != done)] };
+    private static ClusterEntry WithoutTask(HsmTask done, ClusterEntry cluster) => cluster with { Tasks = [.. cluster.Tasks.Where(task => task != done)] };
 
     private void Change(ClusterEntry cluster, Func<ClusterEntry, ClusterEntry> change) =>
         records.Change(record => record.Find(cluster.Cluster) is { } entry ? record.With(change(entry)) : record);

@@ -48,18 +48,17 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
             return;
         }
 
-        var now = time.GetUtcNow();
+        var task = new HsmTask(HsmId.New().Value, dead.Zone, IsDeletion: false, time.GetUtcNow());
         records.Change(record =>
-            record.Find(cluster.Cluster) is { IsDeleting: false, Tasks: [] } entry
-                ? record.With(
-                    entry with
-                    {
-                        Tasks = [new HsmTask(HsmId.New().Value, dead.Zone, IsDeletion: false, now)],
-                        Replaced = [.. entry.Replaced.Where(old => snapshot.Hsms.Any(hsm => hsm.Hsm == old)), dead.Hsm],
-                    }
-                )
-                : record
-        );
+        {
+            if (record.Find(cluster.Cluster) is not { IsDeleting: false, Tasks: [] } entry)
+            {
+                return record;
+            }
+
+            var stillListed = entry.Replaced.Where(old => snapshot.Hsms.Any(hsm => hsm.Hsm == old));
+            return record.With(entry with { Tasks = [task], Replaced = [.. stillListed, dead.Hsm] });
+        });
         log.HsmReplaced(dead.Hsm, cluster.Cluster, dead.Cause);
         _dead.TryRemove(dead.Hsm, out _);
     }

@@ -19,7 +19,8 @@ internal static class AesCipher
 
         var mode = parameters.Require(BlockCipherMode, null).Choice<BlockMode>();
         var padding = parameters.Choice<Padding>(PaddingMethod) ?? Padding.None;
-        if (padding != Padding.None && (padding, mode) is not (Padding.Pkcs5, BlockMode.Cbc or BlockMode.Ecb))
+        var takesPadding = padding == Padding.Pkcs5 && mode is BlockMode.Cbc or BlockMode.Ecb;
+        if (padding != Padding.None && !takesPadding)
         {
             throw Refusals.Invalid($"The mode {mode} does not take the padding {padding}.");
         }
@@ -32,13 +33,17 @@ internal static class AesCipher
             _ => CipherAlgorithm.AesGcm,
         };
         var iv = ReadIv(payload, parameters, algorithm, encrypts);
-        var generated = payload.All(IvCounterNonce) is [] && !iv.IsEmpty ? Ttlv.Of(IvCounterNonce, iv) : null;
+        var generatedIv = payload.All(IvCounterNonce) is [] && !iv.IsEmpty ? Ttlv.Of(IvCounterNonce, iv) : null;
         if (mode != BlockMode.Gcm)
         {
             payload.Only(UniqueIdentifier, CryptographicParameters, Data, IvCounterNonce, InitIndicator, FinalIndicator);
-            return parameters.Count(TagLength) > 0
-                ? throw Refusals.Invalid("Only GCM has a TagLength.")
-                : CipherInParts.Begin(request, parameters, new CipherStream(algorithm, encrypts, key, iv.Span, padding == Padding.Pkcs5), 0, generated);
+            if (parameters.Count(TagLength) > 0)
+            {
+                throw Refusals.Invalid("Only GCM has a TagLength.");
+            }
+
+            var cipher = new CipherStream(algorithm, encrypts, key, iv.Span, padding == Padding.Pkcs5);
+            return CipherInParts.Begin(request, parameters, cipher, 0, generatedIv);
         }
 
         var associated = payload.Find(AuthenticatedEncryptionAdditionalData, ItemType.ByteString)?.Bytes ?? default;
@@ -52,7 +57,7 @@ internal static class AesCipher
 
         if (encrypts)
         {
-            return CipherInParts.Begin(request, parameters, new AeadSealStream(key, iv.Span, associated.Span), tagSize, generated);
+            return CipherInParts.Begin(request, parameters, new AeadSealStream(key, iv.Span, associated.Span), tagSize, generatedIv);
         }
 
         if (payload.Flag(InitIndicator) && !payload.Flag(FinalIndicator))
@@ -60,41 +65,43 @@ internal static class AesCipher
             throw Refusals.Of(Reason.FeatureNotSupported, "GCM does not decrypt in parts, because these would not be authenticated.");
         }
 
-        byte[] whole = [.. payload.Require(Data, ItemType.ByteString).Bytes.Span, .. tag.GetValueOrDefault().Span];
-        if (whole.Length < tagSize || (tag?.Length ?? tagSize) != tagSize)
+        byte[] withTag = [.. payload.Require(Data, ItemType.ByteString).Bytes.Span, .. tag.GetValueOrDefault().Span];
+        var hasWrongTagSize = tag is { } given && given.Length != tagSize;
+        if (withTag.Length < tagSize || hasWrongTagSize)
         {
             throw KmipCipher.Failure;
         }
 
-        var output = request.Batch.NewSecret(whole.Length - tagSize);
-        return Aead.TryOpen(key, iv.Span, associated.Span, whole, output) ? [Ttlv.Of(Data, output)] : throw KmipCipher.Failure;
+        var output = request.Batch.NewSecret(withTag.Length - tagSize);
+        return Aead.TryOpen(key, iv.Span, associated.Span, withTag, output) ? [Ttlv.Of(Data, output)] : throw KmipCipher.Failure;
     }
 
     // EDB's client expects a generated IV without asking for one.
     private static ReadOnlyMemory<byte> ReadIv(Ttlv payload, Ttlv parameters, CipherAlgorithm algorithm, bool encrypts)
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;
-        var random = parameters.Find(RandomIv, ItemType.Boolean)?.Number;
+        var randomIv = parameters.Find(RandomIv, ItemType.Boolean)?.Number; // 1 is true. Null: not given.
         var bits = parameters.Count(IvLength);
         var size = given?.Length ?? bits / 8 ?? algorithm.IvSize;
-        if (
-            (algorithm == CipherAlgorithm.AesGcm ? size < (given is null ? Aead.NonceSize : 1) || size > Aead.MaxNonceSize : size != algorithm.IvSize)
-            || (bits is not null && bits != size * 8 && bits != size)
-        ) // some clients give the length in bytes
+        var minGcmSize = given is null ? Aead.NonceSize : 1;
+        var fitsMode = algorithm == CipherAlgorithm.AesGcm ? size >= minGcmSize && size <= Aead.MaxNonceSize : size == algorithm.IvSize;
+        var fitsIvLength = bits is null || bits == size * 8 || bits == size; // some clients give the length in bytes
+        if (!fitsMode || !fitsIvLength)
         {
             throw Refusals.Invalid($"An IV of {size} bytes does not fit the mode or IvLength.");
         }
 
-        if (given is not null && encrypts && random == 1)
+        if (given is not null && encrypts && randomIv == 1)
         {
             throw Refusals.Invalid("The request has an IV, but RandomIv asks the server for one.");
         }
 
-        return given
-            ?? (
-                size == 0 || (encrypts && random != 0)
-                    ? System.Security.Cryptography.RandomNumberGenerator.GetBytes(size)
-                    : throw Refusals.Of(Reason.InvalidMessage, "This mode needs IvCounterNonce.")
-            );
+        var mayGenerate = size == 0 || (encrypts && randomIv != 0);
+        if (given is null && !mayGenerate)
+        {
+            throw Refusals.Of(Reason.InvalidMessage, "This mode needs IvCounterNonce.");
+        }
+
+        return given ?? System.Security.Cryptography.RandomNumberGenerator.GetBytes(size);
     }
 }

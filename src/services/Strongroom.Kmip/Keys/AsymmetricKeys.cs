@@ -14,17 +14,13 @@ public static class AsymmetricKeys
         var domain = attributes[KmipTag.CryptographicDomainParameters];
         if (domain?.Choice<Curve>(KmipTag.RecommendedCurve) is { } curve)
         {
-            attributes.Fix(
-                Ttlv.Of(
-                    KmipTag.CryptographicLength,
-                    curve switch
-                    {
-                        Curve.P256 => 256,
-                        Curve.P384 => 384,
-                        _ => 521,
-                    }
-                )
-            );
+            var curveBits = curve switch
+            {
+                Curve.P256 => 256,
+                Curve.P384 => 384,
+                _ => 521,
+            };
+            attributes.Fix(Ttlv.Of(KmipTag.CryptographicLength, curveBits));
         }
 
         if (domain?.Count(KmipTag.Qlength) is { } length)

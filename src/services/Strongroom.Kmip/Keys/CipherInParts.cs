@@ -36,11 +36,12 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
     private Ttlv?[] Run(KmipRequest request, bool isLast, Ttlv? iv)
     {
         var isWhole = isLast && request.Payload.All(CorrelationValue) is [];
-        var data = ((isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString))?.Bytes ?? default).Span;
+        var field = isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString);
+        var data = (field?.Bytes ?? default).Span;
         var output = request.Batch.NewSecret(data.Length + RoomForEnd);
         var gcm = cipher as AeadSealStream;
         var block = cipher as CipherStream;
-        var end = 0;
+        var lastBlockLength = 0;
         gcm?.Update(data, output.AsSpan(0, data.Length));
         var length = block?.Update(data, output) ?? data.Length;
         if (!isLast)
@@ -49,9 +50,9 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         }
 
         gcm?.Finish(output.AsSpan(length, tagSize));
-        var isRight = block?.TryFinish(output.AsSpan(length), out end) ?? true;
+        var isValid = block?.TryFinish(output.AsSpan(length), out lastBlockLength) ?? true;
         request.Peer.EndCipher();
-        if (!isRight)
+        if (!isValid)
         {
             throw KmipCipher.Failure;
         }
@@ -62,6 +63,6 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         }
 
         // Before KMIP 1.4, the tag follows the ciphertext.
-        return [Ttlv.Of(Data, output.AsMemory(0, length + end + tagSize)), iv];
+        return [Ttlv.Of(Data, output.AsMemory(0, length + lastBlockLength + tagSize)), iv];
     }
 }

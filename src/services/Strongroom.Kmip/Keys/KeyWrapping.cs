@@ -53,7 +53,7 @@ public sealed class KeyWrapping
 
         var output = new byte[plain.Length + (4 * HalfBlock)];
         var length = BlockCipher.Encrypt(cipher, BytesOf(ofKey, key), default, padding: false, plain.Span, output);
-        return With(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.As(KeyWrappingData));
+        return WithKeyValue(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.As(KeyWrappingData));
     }
 
     public Ttlv Unwrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
@@ -63,21 +63,25 @@ public sealed class KeyWrapping
         var cipher = CipherOf(ofKey);
         var wrapped = (value.Find(KeyMaterial, null) ?? value).Expect(ItemType.ByteString).Bytes;
         var output = secrets.NewSecret(wrapped.Length + (2 * HalfBlock));
-        var plain =
-            HasWholeBlocks(wrapped, cipher == CipherAlgorithm.AesWrap ? 3 : 2)
-            && BlockCipher.TryDecrypt(cipher, BytesOf(ofKey, key), default, padding: false, wrapped.Span, output, out var length)
-                ? output.AsMemory(0, length)
-                : throw KmipCipher.Failure;
+        var minBlocks = cipher == CipherAlgorithm.AesWrap ? 3 : 2;
+        if (
+            !HasWholeBlocks(wrapped, minBlocks)
+            || !BlockCipher.TryDecrypt(cipher, BytesOf(ofKey, key), default, padding: false, wrapped.Span, output, out var length)
+        )
+        {
+            throw KmipCipher.Failure;
+        }
+
+        var plain = output.AsMemory(0, length);
+        var unwrapped = WithKeyValue(content, _isEncoded ? TtlvCodec.Read(plain) : Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, plain)), null);
 
         // The codec checks that the whole object stays within the limits with which it is read later.
-        return TtlvCodec.Read(
-            secrets.Own(TtlvCodec.WriteSecret(With(content, _isEncoded ? TtlvCodec.Read(plain) : Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, plain)), null)))
-        );
+        return TtlvCodec.Read(secrets.Own(TtlvCodec.WriteSecret(unwrapped)));
     }
 
-    private static bool HasWholeBlocks(ReadOnlyMemory<byte> bytes, int least) => bytes.Length >= least * HalfBlock && bytes.Length % HalfBlock == 0;
+    private static bool HasWholeBlocks(ReadOnlyMemory<byte> bytes, int minCount) => bytes.Length >= minCount * HalfBlock && bytes.Length % HalfBlock == 0;
 
-    private static Ttlv With(Ttlv content, Ttlv value, Ttlv? wrapping)
+    private static Ttlv WithKeyValue(Ttlv content, Ttlv value, Ttlv? wrapping)
     {
         var fields = content.Require(KeyBlock, null).Items.Where(field => field.Tag != KeyWrappingData).Select(field => field.Tag == KeyValue ? value : field);
         return Ttlv.Of(content.Tag, content.Items.Select(field => field.Tag == KeyBlock ? Ttlv.Of(KeyBlock, [.. fields, wrapping]) : field));
@@ -91,11 +95,10 @@ public sealed class KeyWrapping
             ? bytes.Span
             : throw Refusals.Of(Reason.FeatureNotSupported, "The wrapping key must be an AES key without Usage Limits.");
 
-    private CipherAlgorithm CipherOf(AttributeSet ofKey) =>
-        (_key.Find(CryptographicParameters, null) ?? ofKey.Require(CryptographicParameters))
-            .Only(AttributeRule.CipherFields)
-            .Require(BlockCipherMode, null)
-            .Choice<Mode>() == Mode.NistKeyWrap
-            ? CipherAlgorithm.AesWrap
-            : CipherAlgorithm.AesWrapPad;
+    private CipherAlgorithm CipherOf(AttributeSet ofKey)
+    {
+        var parameters = _key.Find(CryptographicParameters, null) ?? ofKey.Require(CryptographicParameters);
+        var mode = parameters.Only(AttributeRule.CipherFields).Require(BlockCipherMode, null).Choice<Mode>();
+        return mode == Mode.NistKeyWrap ? CipherAlgorithm.AesWrap : CipherAlgorithm.AesWrapPad;
+    }
 }

@@ -37,10 +37,8 @@ public static class KmipCipher
     /// <summary>Whether the object is an RSA key whose exponent is below 65537.</summary>
     public static bool HasSmallExponent(KmipRequest request, AttributeSet attributes, Ttlv content)
     {
-        using var key =
-            AsymmetricKeys.IsRsa(attributes) && attributes.Type is ObjectType.PublicKey or ObjectType.PrivateKey
-                ? Open(attributes, content, request.Batch)
-                : null;
+        var isRsaKey = AsymmetricKeys.IsRsa(attributes) && attributes.Type is ObjectType.PublicKey or ObjectType.PrivateKey;
+        using var key = isRsaKey ? Open(attributes, content, request.Batch) : null;
         using var exponent = key is { Curve: null, Raw: null } ? key.ReadNumber("e") : null;
         return exponent is not null && new System.Numerics.BigInteger(exponent.Span, isUnsigned: true) < 65537;
     }
@@ -62,15 +60,15 @@ public static class KmipCipher
         );
         var data = request.Payload.Only(UniqueIdentifier, CryptographicParameters, Data).Require(Data, ItemType.ByteString).Bytes.Span;
         using var key = Open(attributes, content, request.Batch);
-        var output = request.Batch.NewSecret(
-            key?.SignatureSize is >= 256 and <= 1024
-                ? key.SignatureSize
-                : throw Refusals.Of(Reason.CryptographicFailure, "RSA needs a key of 2048 to 8192 bits.")
-        );
+        if (key is not { SignatureSize: >= 256 and <= 1024 })
+        {
+            throw Refusals.Of(Reason.CryptographicFailure, "RSA needs a key of 2048 to 8192 bits.");
+        }
+
+        var output = request.Batch.NewSecret(key.SignatureSize);
         var length = output.Length;
-        return (request.Operation == Operation.Encrypt ? key.TryEncrypt(scheme, data, output) : key.TryDecrypt(scheme, data, output, out length))
-            ? output.AsMemory(0, length)
-            : throw Failure;
+        var isDone = request.Operation == Operation.Encrypt ? key.TryEncrypt(scheme, data, output) : key.TryDecrypt(scheme, data, output, out length);
+        return isDone ? output.AsMemory(0, length) : throw Failure;
     }
 
     private static EvpKey? Open(AttributeSet attributes, Ttlv content, KmipBatch secrets)

@@ -27,7 +27,7 @@ public static class ObjectContent
         {
             case ObjectType.Template:
                 new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read));
-                attributes.Include(given.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag == Name));
+                attributes.Include(given.Items.Select(KmipAttribute.Read).Where(entry => entry.Value.Tag == Name));
                 return given;
             case ObjectType.Certificate:
                 CertificateAttributes.Derive(attributes, given.Only(CertificateType, CertificateValue));
@@ -43,7 +43,7 @@ public static class ObjectContent
                 var block = ReadBlock(given, attributes).Items[0];
 
                 // The digest would let people guess a password without Get and without the KMS key.
-                attributes.Remove(one => one.Value.Tag == Digest && kind.Number == Password);
+                attributes.Remove(entry => entry.Value.Tag == Digest && kind.Number == Password);
                 return Ttlv.Of(given.Tag, kind, block);
             default:
                 return ReadBlock(given.Only(KeyBlock), attributes);
@@ -53,14 +53,8 @@ public static class ObjectContent
     /// <summary>Returns the content of a key, and adds its digest to the attributes.</summary>
     public static Ttlv OfKey(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes)
     {
-        attributes.Set(
-            Ttlv.Of(
-                Digest,
-                Ttlv.Of(HashingAlgorithm, Hashing.Sha256),
-                Ttlv.Of(DigestValue, System.Security.Cryptography.SHA256.HashData(material.Span)),
-                Ttlv.Of(KeyFormatType, format)
-            )
-        );
+        var hash = Ttlv.Of(DigestValue, System.Security.Cryptography.SHA256.HashData(material.Span));
+        attributes.Set(Ttlv.Of(Digest, Ttlv.Of(HashingAlgorithm, Hashing.Sha256), hash, Ttlv.Of(KeyFormatType, format)));
         return Ttlv.Of(TagOf(attributes.Type), Block(format, material, attributes));
     }
 
@@ -73,8 +67,9 @@ public static class ObjectContent
             throw Wrapped;
         }
 
+        var asksForStoredFormat = request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType, null).Number;
         if (
-            request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType, null).Number
+            asksForStoredFormat
             || request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted
             || (content.Tag, wanted) is (OpaqueObject, KeyFormat.Opaque) or (Certificate, KeyFormat.Raw or KeyFormat.X509)
         )
@@ -134,11 +129,12 @@ public static class ObjectContent
 
         // The length says nothing about opaque bytes: Rook stores 128 of them with the length 256.
         var (format, material) = MaterialOf(given);
-        if (
-            attributes.Type == ObjectType.SymmetricKey
-            && format != KeyFormat.Opaque
-            && (format != KeyFormat.Raw ? throw Unsupported(format) : SymmetricKeys.SizeOf(attributes) != material.Length)
-        )
+        if (attributes.Type == ObjectType.SymmetricKey && format is not (KeyFormat.Raw or KeyFormat.Opaque))
+        {
+            throw Unsupported(format);
+        }
+
+        if (attributes.Type == ObjectType.SymmetricKey && format == KeyFormat.Raw && SymmetricKeys.SizeOf(attributes) != material.Length)
         {
             throw Refusals.Invalid($"The key has {material.Length} bytes, which does not fit its Cryptographic Length.");
         }

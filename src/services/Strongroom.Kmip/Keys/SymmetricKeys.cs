@@ -4,20 +4,25 @@ namespace Strongroom.Kmip.Keys;
 public static class SymmetricKeys
 {
     /// <summary>Returns the number of random bytes for a new key.</summary>
-    public static int SizeOfNew(AttributeSet attributes) =>
-        attributes.Type != ObjectType.SymmetricKey
-            ? throw Refusals.Invalid($"This operation generates only a SymmetricKey, not a {attributes.Type}.")
-            : (attributes.Require(KmipTag.CryptographicAlgorithm).Choice<Algorithm>(), attributes.Require(KmipTag.CryptographicLength).Number) switch
-            {
+    public static int SizeOfNew(AttributeSet attributes)
+    {
+        if (attributes.Type != ObjectType.SymmetricKey)
+        {
+            throw Refusals.Invalid($"This operation generates only a SymmetricKey, not a {attributes.Type}.");
+        }
 
-                (Algorithm.Aes, 128 or 192 or 256)
-                or
-                (Algorithm.Des3, 168 or 192)
-                or
-                (Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305, 256)
-                or (>= Algorithm.HmacSha1 and <= Algorithm.HmacSha512, >= 128 and <= 1024) => SizeOf(attributes),
-                var (algorithm, bits) => throw Refusals.Invalid($"The server does not generate symmetric {algorithm} keys of {bits} bits."),
-            };
+        var algorithm = attributes.Require(KmipTag.CryptographicAlgorithm).Choice<Algorithm>();
+        var bits = attributes.Require(KmipTag.CryptographicLength).Number;
+        var isSupported = algorithm switch
+        {
+            Algorithm.Aes => bits is 128 or 192 or 256,
+            Algorithm.Des3 => bits is 168 or 192,
+            Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305 => bits is 256,
+            >= Algorithm.HmacSha1 and <= Algorithm.HmacSha512 => bits is >= 128 and <= 1024,
+            _ => false,
+        };
+        return isSupported ? SizeOf(attributes) : throw Refusals.Invalid($"The server does not generate symmetric {algorithm} keys of {bits} bits.");
+    }
 
     public static Ttlv ContentOf(ReadOnlySpan<byte> random, AttributeSet attributes, KmipBatch secrets)
     {

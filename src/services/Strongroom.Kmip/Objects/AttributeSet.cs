@@ -12,7 +12,7 @@ public sealed class AttributeSet
     public ObjectType Type => this[KmipTag.ObjectType]!.Choice<ObjectType>();
 
     /// <summary>The first value of a standard attribute.</summary>
-    public Ttlv? this[KmipTag tag] => _all.Find(one => one.Value.Tag == tag)?.Value;
+    public Ttlv? this[KmipTag tag] => _all.Find(attribute => attribute.Value.Tag == tag)?.Value;
 
     public static AttributeSet Read(byte[] stored)
     {
@@ -21,16 +21,16 @@ public sealed class AttributeSet
         return set;
     }
 
-    public byte[] Write() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(one => one.Store())));
+    public byte[] Write() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(attribute => attribute.Store())));
 
-    public IEnumerable<Ttlv> Values(KmipTag tag) => _all.Select(one => one.Value).Where(value => value.Tag == tag);
+    public IEnumerable<Ttlv> Values(KmipTag tag) => _all.Select(entry => entry.Value).Where(value => value.Tag == tag);
 
     public Ttlv Require(KmipTag tag) => this[tag] ?? throw Refusals.Of(Reason.MissingData, $"The attribute {AttributeRule.ByTag[tag].Name} is missing.");
 
     /// <summary>Adds a value with the next index. The indexes of other values never change.</summary>
     public KmipAttribute Add(KmipAttribute added)
     {
-        _all.Add(added with { Index = _all.FindLast(one => one.Name == added.Name)?.Index + 1 ?? 0 });
+        _all.Add(added with { Index = _all.FindLast(attribute => attribute.Name == added.Name)?.Index + 1 ?? 0 });
         return _all[^1];
     }
 
@@ -50,11 +50,11 @@ public sealed class AttributeSet
 
     public void LinkTo(LinkType type, string id) => Add(Ttlv.Of(KmipTag.Link, Ttlv.Of(KmipTag.LinkType, type), Ttlv.Of(KmipTag.LinkedObjectIdentifier, id)));
 
-    public void RemoveNames(string[] names) => Remove(one => one.Value.Tag == KmipTag.Name && names.Contains(one.Value.Require(KmipTag.NameValue, null).Text));
+    public void RemoveNames(string[] names) => Remove(old => old.Value.Tag == KmipTag.Name && names.Contains(old.Value.Require(KmipTag.NameValue, null).Text));
 
-    public void Remove(KmipTag tag) => Remove(one => one.Value.Tag == tag);
+    public void Remove(KmipTag tag) => Remove(attribute => attribute.Value.Tag == tag);
 
-    public void Remove(Predicate<KmipAttribute> which) => _all.RemoveAll(which);
+    public void Remove(Predicate<KmipAttribute> isRemoved) => _all.RemoveAll(isRemoved);
 
     internal KmipAttribute Replace(KmipAttribute old, Ttlv value) => _all[_all.IndexOf(old)] = old with { Value = value };
 }

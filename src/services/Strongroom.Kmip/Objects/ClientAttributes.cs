@@ -12,20 +12,21 @@ public static class ClientAttributes
     /// <summary>Adds attributes to a new object. A single value replaces one from an earlier call, such as that of a template.</summary>
     public static void Include(this AttributeSet set, IEnumerable<KmipAttribute> given)
     {
-        Dictionary<string, Ttlv> single = [];
-        foreach (var one in given)
+        Dictionary<string, Ttlv> singleValues = [];
+        foreach (var attribute in given)
         {
-            if (one.Rule is { IsMultiple: false } && !single.TryAdd(one.Name, one.Value) && !single[one.Name].IsSameAs(one.Value))
+            var isSingle = attribute.Rule is { IsMultiple: false };
+            if (isSingle && !singleValues.TryAdd(attribute.Name, attribute.Value) && !singleValues[attribute.Name].IsSameAs(attribute.Value))
             {
-                throw Refusals.Of(Reason.AttributeSingleValued, $"The attribute {one.Name} can have only one value.");
+                throw Refusals.Of(Reason.AttributeSingleValued, $"The attribute {attribute.Name} can have only one value.");
             }
 
-            set.Remove(old => old.Name == one.Name && (one.Rule is { IsMultiple: false } || old.Value.IsSameAs(one.Value)));
-            set.Add(one.Rule?.Settable == Settable.Never ? throw ReadOnly(one) : one);
+            set.Remove(old => old.Name == attribute.Name && (isSingle || old.Value.IsSameAs(attribute.Value)));
+            set.Add(attribute.Rule?.Settable == Settable.Never ? throw ReadOnly(attribute) : attribute);
             RequireCount(set);
         }
 
-        Check(set);
+        CheckSizeAndNames(set);
     }
 
     /// <summary>Runs Add, Modify, Set or Delete Attribute.</summary>
@@ -33,41 +34,30 @@ public static class ClientAttributes
     public static KmipAttribute Change(this AttributeSet set, KmipRequest request, DateTimeOffset now)
     {
         var payload = request.Payload;
-        var current = Inner(payload.Find(CurrentAttribute, ItemType.Structure));
-        _ =
+        var current = Unwrap(payload.Find(CurrentAttribute, ItemType.Structure));
+        KmipTag[] allowedFields =
             request.Version < 20
-                ? payload.Only(UniqueIdentifier, KmipTag.Attribute, AttributeName, AttributeIndex)
-                : payload.Only(UniqueIdentifier, CurrentAttribute, NewAttribute, AttributeReference);
+                ? [UniqueIdentifier, KmipTag.Attribute, AttributeName, AttributeIndex]
+                : [UniqueIdentifier, CurrentAttribute, NewAttribute, AttributeReference];
+        payload.Only(allowedFields);
         if (request.Operation == Operation.DeleteAttribute)
         {
-            var referenceTag = request.Version < 20 ? AttributeName : AttributeReference;
-            var reference = current is null ? payload.Require(referenceTag, null) : payload.Find(referenceTag, null);
-            var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
-            var gone = Find(set, name, request.Version < 20 ? payload.Count(AttributeIndex) ?? 0 : null, current);
-            set.Remove(gone.Contains);
-            if (gone is [])
-            {
-                throw NotFound(name);
-            }
-
-            if (gone[0].Rule is { Settable: not Settable.Always })
-            {
-                throw ReadOnly(gone[0]);
-            }
-
-            return gone[0];
+            return Delete(set, request, current);
         }
 
         var given =
-            request.Version < 20 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute, null)) : Inner(payload.Require(NewAttribute, ItemType.Structure))!;
+            request.Version < 20 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute, null)) : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
         var isAdded = request.Operation == Operation.AddAttribute;
-        var changed = Find(set, given.Name, isAdded || request.Version >= 20 ? null : given.Index, current) switch
+        if (!IsSettable(set, given, now))
         {
-            _ when !IsSettable(set, given, now) => throw (
-                given.Rule?.Settable == Settable.BeforeDate
-                    ? Refusals.Of(Reason.WrongKeyLifecycleState, $"The object's state no longer allows a change of {given.Name}.")
-                    : ReadOnly(given)
-            ),
+            throw given.Rule?.Settable == Settable.BeforeDate
+                ? Refusals.Of(Reason.WrongKeyLifecycleState, $"The object's state no longer allows a change of {given.Name}.")
+                : ReadOnly(given);
+        }
+
+        var usesIndex = !isAdded && request.Version < 20;
+        var changed = Find(set, given.Name, usesIndex ? given.Index : null, current) switch
+        {
             [_, ..] when isAdded && given.Rule is { IsMultiple: false } => throw Refusals.Of(
                 Reason.AttributeSingleValued,
                 $"The object already has the attribute {given.Name}."
@@ -79,18 +69,34 @@ public static class ClientAttributes
             _ => throw Refusals.Invalid($"The attribute {given.Name} has several values. Name the one to change in CurrentAttribute."),
         };
         RequireCount(set);
-        Check(set);
+        CheckSizeAndNames(set);
         return changed;
     }
 
-    private static KmipAttribute[] Find(AttributeSet set, string name, int? index, KmipAttribute? current) =>
-        [
-            .. set.All.Where(one =>
-                one.Name == name && one.Index == (index ?? one.Index) && (current is null || (current.Name == name && current.Value.IsSameAs(one.Value)))
-            ),
-        ];
+    private static KmipAttribute Delete(AttributeSet set, KmipRequest request, KmipAttribute? current)
+    {
+        var payload = request.Payload;
+        var referenceTag = request.Version < 20 ? AttributeName : AttributeReference;
+        var reference = current is null ? payload.Require(referenceTag, null) : payload.Find(referenceTag, null);
+        var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
+        var deleted = Find(set, name, request.Version < 20 ? payload.Count(AttributeIndex) ?? 0 : null, current);
+        set.Remove(deleted.Contains);
+        if (deleted is [])
+        {
+            throw NotFound(name);
+        }
 
-    private static KmipAttribute? Inner(Ttlv? wrapper) =>
+        return deleted[0].Rule is null or { Settable: Settable.Always } ? deleted[0] : throw ReadOnly(deleted[0]);
+    }
+
+    // A null index or current value matches every value of the attribute.
+    private static KmipAttribute[] Find(AttributeSet set, string name, int? index, KmipAttribute? current)
+    {
+        var named = set.All.Where(old => old.Name == name && (index is null || old.Index == index));
+        return [.. named.Where(old => current is null || (current.Name == name && current.Value.IsSameAs(old.Value)))];
+    }
+
+    private static KmipAttribute? Unwrap(Ttlv? wrapper) =>
         wrapper switch
         {
             null => null,
@@ -109,7 +115,7 @@ public static class ClientAttributes
         };
 
     // The other attributes are few and small, and the server adds most of them.
-    private static bool IsOptional(KmipAttribute one) => one.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
+    private static bool IsOptional(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
 
     private static void RequireCount(AttributeSet set)
     {
@@ -119,9 +125,9 @@ public static class ClientAttributes
         }
     }
 
-    private static void Check(AttributeSet set)
+    private static void CheckSizeAndNames(AttributeSet set)
     {
-        if (set.All.Where(IsOptional).Sum(one => TtlvCodec.SizeOf(one.Store())) > MaxSize)
+        if (set.All.Where(IsOptional).Sum(attribute => TtlvCodec.SizeOf(attribute.Store())) > MaxSize)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"The attributes of an object can have at most {MaxSize} bytes.");
         }
@@ -133,8 +139,8 @@ public static class ClientAttributes
         }
     }
 
-    private static AwsException ReadOnly(KmipAttribute one) =>
-        Refusals.Of(Reason.AttributeReadOnly, $"A client can't make this change to the attribute {one.Name}.");
+    private static AwsException ReadOnly(KmipAttribute attribute) =>
+        Refusals.Of(Reason.AttributeReadOnly, $"A client can't make this change to the attribute {attribute.Name}.");
 
     private static AwsException NotFound(string name) => Refusals.Of(Reason.AttributeNotFound, $"The object has no such value of the attribute {name}.");
 }

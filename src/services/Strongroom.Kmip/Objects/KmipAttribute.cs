@@ -46,16 +46,15 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
 
     public Ttlv Write(int version)
     {
-        var value =
-            Rule is null || Value.Items is []
-                ? Value
-                : Ttlv.Of(
-                    Value.Tag,
-                    Value.Items.Where(field => Versions.Has(version, field.Tag) && (Value.Tag, field.Tag, version) != (Digest, KeyFormatType, 10))
-                );
-        return version >= 20 && Rule is not null
-            ? value
-            : Wrap(version < 20 ? [Ttlv.Of(AttributeName, Name)] : VendorAndName(), version < 20 ? Index : 0, value);
+        var omitsFormat = Value.Tag == Digest && version == 10;
+        var fields = Value.Items.Where(field => Versions.Has(version, field.Tag) && !(omitsFormat && field.Tag == KeyFormatType));
+        var value = Rule is null || Value.Items is [] ? Value : Ttlv.Of(Value.Tag, fields);
+        if (version < 20)
+        {
+            return Wrap([Ttlv.Of(AttributeName, Name)], Index, value);
+        }
+
+        return Rule is null ? Wrap(VendorAndName(), 0, value) : value;
     }
 
     public Ttlv WriteName(int version)
@@ -93,28 +92,29 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
         }
 
-        if (
-            name.Split('\n') is [OwnVendor, var standard]
-            && AttributeRule.ByName.TryGetValue(standard, out rule)
-            && rule.IsOfCertificate
-            && rule.Type == value.Type
-        )
+        var standard = name.Split('\n') is [OwnVendor, var ownName] ? ownName : "";
+        if (AttributeRule.ByName.TryGetValue(standard, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
         {
             return new(standard, value.As(rule.Tag), index);
         }
 
-        return name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n')
+        var isCustom = name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n');
+        return isCustom
             ? new(name, value, index)
             : throw Refusals.Invalid($"The attribute {name} is not supported. The names of custom attributes begin with x-.");
     }
 
-    private static string NameIn(Ttlv item) =>
-        (item.Find(VendorIdentification, null) is { } vendor ? NamePart(vendor) : null) switch
+    private static string NameIn(Ttlv item)
+    {
+        var vendor = item.Find(VendorIdentification, null) is { } field ? NamePart(field) : null;
+        var name = NamePart(item.Require(AttributeName, null));
+        return vendor switch
         {
-            null => "",
-            "x" => "x-",
-            var other => other + '\n',
-        } + NamePart(item.Require(AttributeName, null));
+            null => name,
+            "x" => $"x-{name}",
+            _ => $"{vendor}\n{name}",
+        };
+    }
 
     private static string NamePart(Ttlv item) =>
         item.Expect(ItemType.TextString).Text is { Length: <= MaxNameLength } text && !text.Contains('\n')

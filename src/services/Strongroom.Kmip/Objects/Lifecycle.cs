@@ -21,12 +21,10 @@ public static class Lifecycle
     public static void Begin(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
     {
         // The digest has the format, so it is not stored twice.
-        if (
-            set[KeyFormatType] is { } wanted
-            && set[Digest]?.Find(KeyFormatType, null) is { } format
-            && wanted.Number != format.Number
-            && (wanted.Number, format.Number) != ((int)KeyFormat.TransparentSymmetricKey, (int)KeyFormat.Raw)
-        )
+        var wanted = set[KeyFormatType]?.Number;
+        var stored = wanted is null ? null : set[Digest]?.Find(KeyFormatType, null)?.Number;
+        var isTransparentAsRaw = wanted == (int)KeyFormat.TransparentSymmetricKey && stored == (int)KeyFormat.Raw;
+        if (stored is not null && wanted != stored && !isTransparentAsRaw)
         {
             throw Refusals.Of(Reason.KeyFormatTypeNotSupported, "The object is stored in another format. Ask for this format in Get.");
         }
@@ -50,7 +48,7 @@ public static class Lifecycle
     /// <summary>Gives an imported object the state and history that it had on its former server.</summary>
     public static void Continue(this AttributeSet set, IEnumerable<KmipAttribute> given)
     {
-        foreach (var value in given.Select(one => one.Value))
+        foreach (var value in given.Select(attribute => attribute.Value))
         {
             switch (value.Tag)
             {
@@ -116,7 +114,7 @@ public static class Lifecycle
     {
         if (set.StateAt(now) != ObjectState.Active)
         {
-            set.Remove(one => one.Value.Tag is DeactivationDate or RevocationReason);
+            set.Remove(attribute => attribute.Value.Tag is DeactivationDate or RevocationReason);
             set.Set(Ttlv.Of(State, ObjectState.Active));
             set.Set(set.HasCome(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now));
         }
@@ -127,18 +125,17 @@ public static class Lifecycle
     public static AttributeSet Inherit(this AttributeSet old, long? offset, DateTimeOffset now)
     {
         var set = AttributeSet.Read(old.Write());
-        set.Remove(one =>
-            one.Rule?.Settable == Settable.Never || one.Value.Tag is Link or Fresh || (one.Value.Tag == DeactivationDate && old[RevocationReason] is not null)
-        );
-        if (now.ToUnixTimeSeconds() + offset is { } active)
+        var isRevoked = old[RevocationReason] is not null;
+        set.Remove(attribute => attribute.IsOfServer || attribute.Value.Tag is Link or Fresh || (attribute.Value.Tag == DeactivationDate && isRevoked));
+        if (now.ToUnixTimeSeconds() + offset is { } activation)
         {
-            var shift = unchecked(active - (old[ActivationDate]?.Number ?? active));
-            foreach (var date in set.All.Where(one => one.Rule?.Settable == Settable.BeforeDate).ToArray())
+            var shift = unchecked(activation - (old[ActivationDate]?.Number ?? activation));
+            foreach (var date in set.All.Where(attribute => attribute.Rule?.Settable == Settable.BeforeDate).ToArray())
             {
                 set.Set(Ttlv.Of(date.Value.Tag, ItemType.DateTime, unchecked(date.Value.Number + shift)));
             }
 
-            set.Set(Ttlv.Of(ActivationDate, ItemType.DateTime, active));
+            set.Set(Ttlv.Of(ActivationDate, ItemType.DateTime, activation));
         }
 
         return set;

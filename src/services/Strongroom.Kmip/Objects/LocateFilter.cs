@@ -22,10 +22,11 @@ public sealed class LocateFilter
             .. request.Find(Attributes, ItemType.Structure)?.Items ?? [],
             .. request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : new[] { Ttlv.Of(Fresh, true) },
         ];
-        _wanted = conditions.Select(KmipAttribute.Read).ToLookup(one => one.Name, one => one.Value);
+        _wanted = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
         var mask = request.Count(StorageStatusMask) ?? 0;
         _storage = mask > 0 ? mask : Online;
-        if (conditions.Length > MaxConditions || _storage >= 2 * Destroyed || _wanted.Contains("Usage Limits"))
+        var hasUnknownStorage = _storage >= 2 * Destroyed;
+        if (conditions.Length > MaxConditions || hasUnknownStorage || _wanted.Contains("Usage Limits"))
         {
             throw Refusals.Of(
                 Reason.FeatureNotSupported,
@@ -48,23 +49,10 @@ public sealed class LocateFilter
     public string? Id { get; }
 
     /// <summary>Texts that every match has, for the index.</summary>
-    public IEnumerable<string> Texts => _wanted.SelectMany(same => same).SelectMany(TextsIn);
+    public IEnumerable<string> Texts => _wanted.SelectMany(values => values).SelectMany(TextsIn);
 
     /// <summary>The conditions, for the log. It gets only the values that identify an object, because clients can put secrets into others.</summary>
-    public string Summary =>
-        Refusals.Shorten(
-            string.Join(
-                ", ",
-                _wanted.Select(same =>
-                    same.Key switch
-                    {
-                        "Name" => $"Name={Name}",
-                        "Unique Identifier" or "Object Group" => $"{same.Key}={same.First().Text}",
-                        var other => other,
-                    }
-                )
-            )
-        );
+    public string Summary => Refusals.Shorten(string.Join(", ", _wanted.Select(Describe)));
 
     /// <summary>Returns the texts in attributes, except for names and identifiers, which have their own indexes.</summary>
     public static IEnumerable<string> TextsIn(Ttlv item)
@@ -80,15 +68,29 @@ public sealed class LocateFilter
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
         (_storage & (isDestroyed ? Destroyed : Online)) != 0 && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
 
-    private bool HasWanted(ShownAttributes shown) => _wanted.All(same => Matches([.. shown.Named(same.Key).Select(one => one.Value)], [.. same]));
+    private string Describe(IGrouping<string, Ttlv> condition) =>
+        condition.Key switch
+        {
+            "Name" => $"Name={Name}",
+            "Unique Identifier" or "Object Group" => $"{condition.Key}={condition.First().Text}",
+            _ => condition.Key,
+        };
 
-    // Two dates are a range.
-    private static bool Matches(Ttlv[] values, Ttlv[] wanted) =>
-        wanted is [{ Type: ItemType.DateTime } one, { Type: ItemType.DateTime } other]
-            ? Array.Exists(values, value =>
-                value.Type == ItemType.DateTime && value.Number >= Math.Min(one.Number, other.Number) && value.Number <= Math.Max(one.Number, other.Number)
-            )
-            : Array.TrueForAll(wanted, each =>
-                Array.Exists(values, value => each.Tag == CryptographicUsageMask ? (each.Number & ~value.Number) == 0 : value.Includes(each))
-            );
+    private bool HasWanted(ShownAttributes shown) =>
+        _wanted.All(condition => Matches([.. shown.Named(condition.Key).Select(entry => entry.Value)], [.. condition]));
+
+    private static bool Matches(Ttlv[] values, Ttlv[] wanted)
+    {
+        // Two dates are a range.
+        if (wanted is [{ Type: ItemType.DateTime } first, { Type: ItemType.DateTime } second])
+        {
+            var since = Math.Min(first.Number, second.Number);
+            var until = Math.Max(first.Number, second.Number);
+            return Array.Exists(values, value => value.Type == ItemType.DateTime && value.Number >= since && value.Number <= until);
+        }
+
+        return Array.TrueForAll(wanted, condition => Array.Exists(values, value => Meets(value, condition)));
+    }
+
+    private static bool Meets(Ttlv value, Ttlv wanted) => wanted.Tag == CryptographicUsageMask ? (wanted.Number & ~value.Number) == 0 : value.Includes(wanted);
 }

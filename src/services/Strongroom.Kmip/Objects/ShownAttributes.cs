@@ -6,12 +6,12 @@ namespace Strongroom.Kmip.Objects;
 public sealed class ShownAttributes
 {
     private readonly AttributeSet _set;
-    private readonly bool _hasNewerOnes;
+    private readonly bool _usesNewerAttributes;
 
     public ShownAttributes(byte[] stored, DateTimeOffset now)
     {
         _set = AttributeSet.Read(stored);
-        _hasNewerOnes = _set.All.Any(one => one.Rule?.Settable == Settable.Always && !one.IsIn(11));
+        _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.IsIn(11));
         _set.Set(Ttlv.Of(State, _set.StateAt(now)));
         _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));
         _set.SetDefault(Ttlv.Of(Sensitive, false));
@@ -24,39 +24,38 @@ public sealed class ShownAttributes
         }
     }
 
-    internal IEnumerable<KmipAttribute> Named(string name) => _set.All.Where(one => one.Name == name);
+    internal IEnumerable<KmipAttribute> Named(string name) => _set.All.Where(attribute => attribute.Name == name);
 
-    /// <summary>The operation Get Attributes.</summary>
     public IEnumerable<Ttlv> Get(Ttlv request, int version)
     {
         string[] names = [.. request.Items.Where(item => item.Tag != UniqueIdentifier).Select(KmipAttribute.ReadName).Distinct()];
-        var chosen = names is [] ? _set.All.Where(one => IsSentUnasked(one, version)).OrderBy(one => one.Rule?.Rank) : names.SelectMany(Named);
-        var written = chosen.Where(one => one.IsIn(version)).Select(one => one.Write(version));
+        var sentUnasked = _set.All.Where(attribute => IsSentUnasked(attribute, version));
+        var chosen = names is [] ? sentUnasked.OrderBy(attribute => attribute.Rule?.Rank) : names.SelectMany(Named);
+        var written = chosen.Where(attribute => attribute.IsIn(version)).Select(attribute => attribute.Write(version));
         return version < 20 ? written : [Ttlv.Of(Attributes, written)];
     }
 
-    /// <summary>The operation Get Attribute List.</summary>
     public IEnumerable<Ttlv> List(int version) =>
         _set
-            .All.Where(one => one.IsIn(version))
-            .DistinctBy(one => one.Name)
-            .OrderBy(one => one.Rule?.Rank)
-            .ThenBy(one => one.Name, StringComparer.Ordinal)
-            .Select(one => one.WriteName(version));
+            .All.Where(attribute => attribute.IsIn(version))
+            .DistinctBy(attribute => attribute.Name)
+            .OrderBy(attribute => attribute.Rule?.Rank)
+            .ThenBy(attribute => attribute.Name, StringComparer.Ordinal)
+            .Select(attribute => attribute.WriteName(version));
 
     // PyKMIP fails on these attributes, and on nearly all others that are newer than KMIP 1.1. So they are sent without being named only if a
     // client has used a newer attribute on this object. PyKMIP does not speak 2.1.
-    private bool IsSentUnasked(KmipAttribute one, int version) =>
-        one.Value.Tag switch
+    private bool IsSentUnasked(KmipAttribute attribute, int version) =>
+        attribute.Value.Tag switch
         {
-            _ when version >= 21 || (version == 20 && _hasNewerOnes) => true,
+            _ when version >= 21 || (version == 20 && _usesNewerAttributes) => true,
             CertificateLength => true,
             CertificateType => version < 20,
-            _ when one.IsOfCertificate => _hasNewerOnes,
-            Sensitive => one.Value.Number == 1,
-            Extractable => one.Value.Number == 0,
-            AlwaysSensitive or NeverExtractable => _hasNewerOnes && one.Value.Number == 1,
-            RevocationReason or OriginalCreationDate or RandomNumberGenerator => _hasNewerOnes,
+            _ when attribute.IsOfCertificate => _usesNewerAttributes,
+            Sensitive => attribute.Value.Number == 1,
+            Extractable => attribute.Value.Number == 0,
+            AlwaysSensitive or NeverExtractable => _usesNewerAttributes && attribute.Value.Number == 1,
+            RevocationReason or OriginalCreationDate or RandomNumberGenerator => _usesNewerAttributes,
             KeyFormatType or ProtectionStorageMask or ShortUniqueIdentifier => false,
             _ => true,
         };

@@ -27,7 +27,7 @@ public static class Usage
         {
             throw Refusals.Of(
                 set[Extractable]?.Number == 0 ? Reason.NotExtractable : Reason.Sensitive,
-                "The object is sensitive or not extractable. If that is a mistake, see: strongroom kmip restore --allow-get"
+                "The object is sensitive or not extractable. If that is a mistake, see: strongroom kmip object restore --allow-get"
             );
         }
     }
@@ -39,7 +39,7 @@ public static class Usage
     {
         var staysSensitive = set[AlwaysSensitive]?.Number == 1;
         var staysInside = set[NeverExtractable]?.Number == 1;
-        set.Remove(one => (one.Value.Tag == Sensitive && !staysSensitive) || (one.Value.Tag == Extractable && !staysInside));
+        set.Remove(attribute => (attribute.Value.Tag == Sensitive && !staysSensitive) || (attribute.Value.Tag == Extractable && !staysInside));
     }
 
     /// <summary>Only an active key protects new data. A revoked key still decrypts.</summary>
@@ -52,13 +52,13 @@ public static class Usage
 
         var protects = (mask & Protecting) != 0;
         set.RequireState(now, "be used for this", protects ? [ObjectState.Active] : [ObjectState.Active, ObjectState.Deactivated, ObjectState.Compromised]);
-        if ((protects && set.HasCome(ProtectStopDate, now)) || ((mask & ~Protecting) != 0 && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds()))
+        var isTooEarly = (mask & ~Protecting) != 0 && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds();
+        if (isTooEarly || (protects && set.HasCome(ProtectStopDate, now)))
         {
             throw Refusals.Of(Reason.WrongKeyLifecycleState, "The object's Protect Stop Date has passed, or its Process Start Date has not come.");
         }
     }
 
-    /// <summary>The operation Check.</summary>
     public static void Check(this AttributeSet set, Ttlv request, DateTimeOffset now)
     {
         if (request.Find(CryptographicUsageMask, ItemType.Integer) is { Number: not 0 } mask)
@@ -79,10 +79,16 @@ public static class Usage
     public static void Consume(this AttributeSet set, Ttlv request)
     {
         var limits = set[UsageLimits]!;
-        var objects = request.All(CorrelationValue) is [] ? 1 : 0;
-        var used = limits.Choice<Unit>(UsageLimitsUnit) == Unit.Byte ? request.Find(Data, ItemType.ByteString)?.Bytes.Length ?? 0 : objects;
+        var usedObjects = request.All(CorrelationValue) is [] ? 1 : 0;
+        var countsBytes = limits.Choice<Unit>(UsageLimitsUnit) == Unit.Byte;
+        var used = countsBytes ? request.Find(Data, ItemType.ByteString)?.Bytes.Length ?? 0 : usedObjects;
         var left = limits.Require(UsageLimitsCount, null).Number;
-        SetCount(set, limits, left >= used ? left - used : throw Refusals.Of(Reason.PermissionDenied, "The request exceeds the object's Usage Limits."));
+        if (left < used)
+        {
+            throw Refusals.Of(Reason.PermissionDenied, "The request exceeds the object's Usage Limits.");
+        }
+
+        SetCount(set, limits, left - used);
     }
 
     // Section 3.21: the server sets the count of a new object, whatever the client has sent.
@@ -94,13 +100,10 @@ public static class Usage
         }
     }
 
-    private static void SetCount(AttributeSet set, Ttlv limits, long count) =>
-        set.Set(
-            Ttlv.Of(
-                UsageLimits,
-                limits.Require(UsageLimitsTotal, null),
-                Ttlv.Of(UsageLimitsCount, ItemType.LongInteger, count),
-                Ttlv.Of(UsageLimitsUnit, limits.Require(UsageLimitsUnit, null).Choice<Unit>())
-            )
-        );
+    private static void SetCount(AttributeSet set, Ttlv limits, long count)
+    {
+        var total = limits.Require(UsageLimitsTotal, null);
+        var unit = Ttlv.Of(UsageLimitsUnit, limits.Require(UsageLimitsUnit, null).Choice<Unit>());
+        set.Set(Ttlv.Of(UsageLimits, total, Ttlv.Of(UsageLimitsCount, ItemType.LongInteger, count), unit));
+    }
 }

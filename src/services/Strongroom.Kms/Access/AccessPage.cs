@@ -13,11 +13,11 @@ internal sealed record AccessPage((Caller Caller, bool IsAnySession)[] Callers, 
     public static AccessPage Of(AwsCall call, KeyPermissions permissions, (Caller Caller, bool IsAnySession)[] callers, KeyPermission[] ofClients)
     {
         var text = call.Input.OptionalText("Text") ?? "";
-        var clients = ofClients.ToLookup(one => one.Principal);
+        var clients = ofClients.ToLookup(permission => permission.Principal);
         var matches = callers
-            .GroupBy(one => Partitions.Shown(one.Caller.PrincipalArn, call.Region))
+            .GroupBy(entry => Partitions.Shown(entry.Caller.PrincipalArn, call.Region))
             .Where(principal => principal.Key.Split(':', 6)[^1].Contains(text, StringComparison.OrdinalIgnoreCase))
-            .Where(principal => clients.Contains(principal.Key) || principal.Any(one => permissions.HasAny(one.Caller, one.IsAnySession)))
+            .Where(principal => clients.Contains(principal.Key) || principal.Any(entry => permissions.HasAny(entry.Caller, entry.IsAnySession)))
             .OrderBy(principal => principal.Key, StringComparer.Ordinal)
             .ToArray();
         var page = matches.Skip(call.Input.Number("Offset") ?? 0).Take(call.Input.Number("Limit")!.Value).ToArray();

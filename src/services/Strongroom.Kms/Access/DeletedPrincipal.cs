@@ -10,7 +10,7 @@ internal sealed record DeletedPrincipal(string Written, string Id)
     public static IEnumerable<DeletedPrincipal> AllIn(AwsCall call, KeyRecord key) =>
         call
             .Rights.FindDeleted(ResourcePolicy.Parse(key.Policy, ResourcePolicy.MaxKeyPolicyLength), key.PrincipalIds)
-            .Select(one => new DeletedPrincipal(one.Written, one.Id));
+            .Select(deleted => new DeletedPrincipal(deleted.Written, deleted.Id));
 
     public JsonObject Show(string region) => Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = Written == Id ? null : Partitions.Shown(Written, region) });
 }

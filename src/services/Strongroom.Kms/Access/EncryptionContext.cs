@@ -24,7 +24,6 @@ internal sealed class EncryptionContext
 
     public byte[] Canonical { get; }
 
-    /// <summary>Reads the encryption context from a member of a request.</summary>
     /// <exception cref="AwsException">The context is too long.</exception>
     public static EncryptionContext Read(JsonObject input, string member = "EncryptionContext")
     {

@@ -8,32 +8,33 @@ namespace Strongroom.Kms.Access;
 internal sealed class GrantSummary
 {
     private const int MaxNamed = 5;
-    private static readonly Dictionary<string, string> Unmet = new() { [""] = "" };
+    private static readonly Dictionary<string, string> NeverMet = new() { [""] = "" };
 
     // A key's grants are immutable, so their summary is valid for as long as they exist.
-    private static readonly ConditionalWeakTable<KeyGrants, GrantSummary> Known = [];
+    private static readonly ConditionalWeakTable<KeyGrants, GrantSummary> Summaries = [];
 
     private readonly Dictionary<string, (string Words, string Hash)> _constraints = [];
 
     private GrantSummary(KeyGrants grants)
     {
         var groups = from grant in grants.ById.Values from operation in grant.Operations group grant by (grant.Grantee, grant.GranteeId, Operation: operation);
-        foreach (var (index, same) in groups.Index())
+        foreach (var (index, sameUse) in groups.Index())
         {
-            string?[] all = [.. same.Select(Describe).Distinct().Order(StringComparer.Ordinal)];
-            var one = same.First() with
+            string?[] constraints = [.. sameUse.Select(Describe).Distinct().Order(StringComparer.Ordinal)];
+            var isConstrained = constraints[0] is not null; // Null is sorted first.
+            var summary = sameUse.First() with
             {
                 Id = $"{index}",
-                Operations = [same.Key.Operation],
+                Operations = [sameUse.Key.Operation],
                 ContextSubset = null,
-                ContextEquals = all[0] is null ? null : Unmet,
+                ContextEquals = isConstrained ? NeverMet : null,
             };
-            Grants = Grants.With(one);
-            if (all[0] is not null)
+            Grants = Grants.With(summary);
+            if (isConstrained)
             {
-                var more = all.Length > MaxNamed ? $" or meets one of {all.Length - MaxNamed} more grants" : "";
-                var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', all))));
-                _constraints[one.Id] = ($"if the encryption context {string.Join(" or ", all.Take(MaxNamed))}{more}", hash);
+                var more = constraints.Length > MaxNamed ? $" or meets one of {constraints.Length - MaxNamed} more grants" : "";
+                var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', constraints))));
+                _constraints[summary.Id] = ($"if the encryption context {string.Join(" or ", constraints.Take(MaxNamed))}{more}", hash);
             }
         }
     }
@@ -41,7 +42,7 @@ internal sealed class GrantSummary
     /// <summary>A constraint of these grants is met by no encryption context.</summary>
     public KeyGrants Grants { get; } = KeyGrants.None;
 
-    public static GrantSummary Of(KeyGrants grants) => Known.GetValue(grants, static all => new(all));
+    public static GrantSummary Of(KeyGrants grants) => Summaries.GetValue(grants, static all => new(all));
 
     /// <summary>Returns the real constraints of one of <see cref="Grants"/> in words, and a hash of all of them. Both are empty if it has none.</summary>
     public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));

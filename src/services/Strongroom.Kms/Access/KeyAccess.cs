@@ -30,7 +30,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public KnownKey Require(AwsCall call, string operation, string name, EncryptionContext? context = null, string? ciphertextKey = null)
     {
         var rule = OperationRule.Of(operation);
-        var (key, alias) = Named(call, rule, name);
+        var (key, alias) = Resolve(call, rule, name);
         Authorise(call, operation, key, context, alias);
 
         // Operations that do not use the key itself work even while its key store is not connected.
@@ -52,13 +52,13 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// Returns the key of the caller's account that the request's member KeyId names, for operations on which the key's policy has no influence.
     /// </summary>
     /// <exception cref="AwsException">The key does not exist.</exception>
-    public KnownKey RequireWithoutPolicy(AwsCall call) => Named(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
+    public KnownKey RequireWithoutPolicy(AwsCall call) => Resolve(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
 
     /// <summary>Returns the key whose access a caller asks for. That shows what the key's policy and the account's IAM policies say.</summary>
     public KnownKey RequireForReport(AwsCall call)
     {
         call.Rights.ForOtherResource().Require(KeyAccessReport.Permission, "*");
-        var key = Named(call, OperationRule.Of("GetKeyPolicy") with { TakesAlias = true }, call.Input.Text("KeyId")).Key;
+        var key = Resolve(call, OperationRule.Of("GetKeyPolicy") with { TakesAlias = true }, call.Input.Text("KeyId")).Key;
         Authorise(call, "GetKeyPolicy", key, null);
         return key;
     }
@@ -66,12 +66,12 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns a key of a KMIP scope. A client works like a grant without constraints, so policies must allow kms:CreateGrant.</summary>
     public KnownKey RequireKmipGrant(AwsCall call, string name)
     {
-        var (key, alias) = Named(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, name);
+        var (key, alias) = Resolve(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, name);
         call.IsAbout(key.Arn);
         SetConditions(call, "CreateGrant", key.Record, null, alias);
         call.Rights.Context["kms:GrantOperations"] = ["Decrypt", "GenerateDataKey", "GenerateDataKeyPair"];
-        var (own, byKey) = Decide(call, "kms:CreateGrant", key);
-        if (own == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, own, byKey))
+        var (byCaller, byKey) = Decide(call, "kms:CreateGrant", key);
+        if (byCaller == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, byCaller, byKey))
         {
             throw call.Rights.Denied("kms:CreateGrant", key.Arn, "which encrypts the objects of the KMIP scope");
         }
@@ -113,7 +113,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         }
 
         var action = OperationRule.Of(call.Operation).Action;
-        if (Decide(call, action, key) is { Own: Decision.Denied } or { ByKey.IsDenied: true })
+        var (byCaller, byKey) = Decide(call, action, key);
+        if (byCaller == Decision.Denied || byKey.IsDenied)
         {
             throw call.Rights.Denied(action, key.Arn, "with an explicit deny");
         }
@@ -134,7 +135,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     {
         call.IsAbout(key.Arn);
         GrantTokens.Check(call);
-        if (Refuse(call, operation, key, context, alias) is { } reason)
+        if (RefusalOf(call, operation, key, context, alias) is { } reason)
         {
             throw call.Rights.Denied(OperationRule.Of(operation).Action, key.Arn, reason);
         }
@@ -143,13 +144,16 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     }
 
     /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
-    public bool Allows(AwsCall call, string operation, KnownKey key) =>
-        (
-            call.Rights.NeedsValues || key.Policy.NeedsValues
-                ? Refuse(call, operation, key, null, null)
-                : Combine(call, operation, key, null, Decide(call, OperationRule.Of(operation).Action, key))
-        )
-            is null;
+    public bool Allows(AwsCall call, string operation, KnownKey key)
+    {
+        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        {
+            return RefusalOf(call, operation, key, null, null) is null;
+        }
+
+        var decisions = Decide(call, OperationRule.Of(operation).Action, key);
+        return FindRefusal(call, operation, key, null, decisions) is null;
+    }
 
     /// <summary>Whether a list of a principal's keys may show this key to the caller.</summary>
     public bool AllowsReport(AwsCall call, KnownKey key) => Allows(call, "GetKeyPolicy", key) && Allows(call, "ListGrants", key);
@@ -180,7 +184,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             // An empty encryption context meets no constraint of a grant. Without a context, constraints have no effect.
             var assumed = context ?? (outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null);
             var decisions = (call.Rights.Forecast(request, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
-            return Combine(call, operation, key, assumed, decisions, grants);
+            return FindRefusal(call, operation, key, assumed, decisions, grants);
         };
     }
 
@@ -192,20 +196,20 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     {
         var key = view.Key;
         var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
-        var any = PolicyRequest.WithoutValues("", key.Arn);
+        var anyAction = PolicyRequest.WithoutValues("", key.Arn);
         if (call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
             SetConditions(call, "DescribeKey", key.Record, null, null, view.Aliases);
-            any = new PolicyRequest("", key.Arn, call.Rights.Context);
-            _ = any.Context; // The copies below then share the normalised values.
+            anyAction = new PolicyRequest("", key.Arn, call.Rights.Context);
+            _ = anyAction.Context; // The copies below then share the normalised values.
         }
 
         var decideOwn = call.Rights.PrepareForecasts(outlook);
         var policy = key.Policy.For(outlook);
         return Array.FindAll(rules, rule =>
         {
-            var request = any with { Action = rule.Action };
-            return Combine(call, rule.Operation, key, null, (decideOwn(request), policy.Decide(call.Caller, request)), view.Grants) is null;
+            var request = anyAction with { Action = rule.Action };
+            return FindRefusal(call, rule.Operation, key, null, (decideOwn(request), policy.Decide(call.Caller, request)), view.Grants) is null;
         });
     }
 
@@ -218,15 +222,15 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return view =>
         {
             SetConditions(call, "DescribeKey", view.Key.Record, null, null, view.Aliases);
-            var any = new PolicyRequest("", view.Key.Arn, call.Rights.Context);
-            if (!view.Grants.ById.IsEmpty || decideOwn(any) == Decision.Allowed)
+            var anyAction = new PolicyRequest("", view.Key.Arn, call.Rights.Context);
+            if (!view.Grants.ById.IsEmpty || decideOwn(anyAction) == Decision.Allowed)
             {
                 return true;
             }
 
             var policy = view.Key.Policy.For(outlook);
             return Array.Exists(OperationRule.For(view.Key.Record), rule =>
-                rule.Usage is not null && IsAllowed(call, view.Key, Decision.NotAllowed, policy.Decide(call.Caller, any with { Action = rule.Action }))
+                rule.Usage is not null && IsAllowed(call, view.Key, Decision.NotAllowed, policy.Decide(call.Caller, anyAction with { Action = rule.Action }))
             );
         };
     }
@@ -242,20 +246,18 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         var outlook = new Outlook(KeyPermissions.Facts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
         SetConditions(call, operation, view.Key.Record, context, null, view.Aliases);
         var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
-        return
-            call.Rights.Forecast(request.Action, request.Resource, outlook) == Decision.Denied
-            || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied
-            ? null
-            :
-            [
-                .. call
-                    .Rights.DescribeOpen(outlook, request)
-                    .Concat(view.Key.Policy.DescribeOpen(call.Caller, outlook, request))
-                    .Where(KeyPermissions.IsDenial),
-            ];
+        var byCaller = call.Rights.Forecast(request.Action, request.Resource, outlook);
+        if (byCaller == Decision.Denied || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied)
+        {
+            return null;
+        }
+
+        var ofCaller = call.Rights.DescribeOpen(outlook, request);
+        var ofKey = view.Key.Policy.DescribeOpen(call.Caller, outlook, request);
+        return [.. ofCaller.Concat(ofKey).Where(KeyPermissions.IsDenial)];
     }
 
-    private string? Refuse(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
+    private string? RefusalOf(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
     {
         // Cryptographic operations ask only these two policies. Other operations can ask more, such as a key's new policy.
         var rule = OperationRule.Of(operation);
@@ -264,11 +266,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             SetConditions(call, operation, key.Record, context, alias);
         }
 
-        return Combine(call, operation, key, context, Decide(call, rule.Action, key));
+        return FindRefusal(call, operation, key, context, Decide(call, rule.Action, key));
     }
 
     // Returns the end of AWS's message, or null if the caller has permission.
-    private string? Combine(
+    private string? FindRefusal(
         AwsCall call,
         string operation,
         KnownKey key,
@@ -277,8 +279,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         KeyGrants? grants = null
     )
     {
-        var (own, byKey) = decisions;
-        if (own == Decision.Denied)
+        var (byCaller, byKey) = decisions;
+        if (byCaller == Decision.Denied)
         {
             return call.Rights.ExplainDenial(OperationRule.Of(operation).Action, key.Arn);
         }
@@ -288,7 +290,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             return "with an explicit deny in a resource-based policy";
         }
 
-        if (IsAllowed(call, key, own, byKey) || GrantRules.Allow(grants ?? state.GrantsOf(key.Record.Name), call, operation, context, own))
+        if (IsAllowed(call, key, byCaller, byKey) || GrantRules.Allow(grants ?? state.GrantsOf(key.Record.Name), call, operation, context, byCaller))
         {
             return null;
         }
@@ -301,22 +303,20 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Whether policies allow an operation without any grant. The values of the request's condition keys must already be set.</summary>
     public static bool IsAllowedWithoutGrant(AwsCall call, string operation, KnownKey key)
     {
-        var (own, byKey) = Decide(call, $"kms:{operation}", key);
-        return IsAllowed(call, key, own, byKey);
+        var (byCaller, byKey) = Decide(call, $"kms:{operation}", key);
+        return IsAllowed(call, key, byCaller, byKey);
     }
 
     /// <summary>
     /// Returns what the caller's own policies and the key's policy say about an action, without any grant. The values of the request's
     /// condition keys must already be set.
     /// </summary>
-    public static (Decision Own, ResourceDecision ByKey) Decide(AwsCall call, string action, KnownKey key) =>
-        (
-            call.Rights.Decide(action, key.Arn),
-            key.Policy.Decide(
-                call.Caller,
-                key.Policy.NeedsValues ? new PolicyRequest(action, key.Arn, call.Rights.Context) : PolicyRequest.WithoutValues(action, key.Arn)
-            )
-        );
+    public static (Decision Own, ResourceDecision ByKey) Decide(AwsCall call, string action, KnownKey key)
+    {
+        var byCaller = call.Rights.Decide(action, key.Arn);
+        var request = key.Policy.NeedsValues ? new PolicyRequest(action, key.Arn, call.Rights.Context) : PolicyRequest.WithoutValues(action, key.Arn);
+        return (byCaller, key.Policy.Decide(call.Caller, request));
+    }
 
     private void SetConditions(AwsCall call, string operation, KeyRecord key, EncryptionContext? context, string? alias, ImmutableSortedSet<string>? all = null)
     {
@@ -329,22 +329,23 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             call.Rights.Context["kms:RequestAlias"] = [alias];
         }
 
-        if ((all ?? state.AliasesOf(key.Name)) is { Count: > 0 } aliases)
+        var aliases = all ?? state.AliasesOf(key.Name);
+        if (aliases.Count > 0)
         {
             call.Rights.Context["kms:ResourceAliases"] = [.. aliases];
         }
 
         if (operation is "DisableKey" or "ScheduleKeyDeletion")
         {
-            var unused = time.GetUtcNow() - (uses.Of(state, key.Name)?.Time ?? key.Created);
-            call.Rights.Context["kms:TrailingDaysWithoutKeyUsage"] = [Math.Max(0, unused.Days).ToString(CultureInfo.InvariantCulture)];
+            var timeUnused = time.GetUtcNow() - (uses.Of(state, key.Name)?.Time ?? key.Created);
+            call.Rights.Context["kms:TrailingDaysWithoutKeyUsage"] = [Math.Max(0, timeUnused.Days).ToString(CultureInfo.InvariantCulture)];
         }
     }
 
-    private static bool IsAllowed(AwsCall call, KnownKey key, Decision own, ResourceDecision byKey) =>
-        byKey.Allows(own, key.Record.Account == call.Caller.AccountId);
+    private static bool IsAllowed(AwsCall call, KnownKey key, Decision byCaller, ResourceDecision byKey) =>
+        byKey.Allows(byCaller, key.Record.Account == call.Caller.AccountId);
 
-    private (KnownKey Key, string? Alias) Named(AwsCall call, OperationRule rule, string name)
+    private (KnownKey Key, string? Alias) Resolve(AwsCall call, OperationRule rule, string name)
     {
         var reference = Parse(name, call, rule.TakesAlias);
         var key = Find(reference, call.Region);
@@ -357,16 +358,19 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             );
         }
 
-        return key is not null
-            ? (key, reference.Alias)
-            : throw KmsErrors.NotFound(
-                reference.Alias is null ? $"Key '{reference.Arn(call.Region)}' does not exist" : $"Alias {reference.Arn(call.Region)} is not found."
-            );
+        if (key is null)
+        {
+            var arn = reference.Arn(call.Region);
+            throw reference.Alias is null ? KmsErrors.NoKey(arn) : KmsErrors.NotFound($"Alias {arn} is not found.");
+        }
+
+        return (key, reference.Alias);
     }
 
     private KnownKey? Find(KmsKeyReference reference, string region)
     {
         var id = reference.Id ?? state.Alias(region, reference.Account, reference.Alias!)?.Key;
-        return id is not null && state.Key(new KeyName(region, id)) is { } key && key.Record.Account == reference.Account ? key : null;
+        var key = id is null ? null : state.Key(new KeyName(region, id));
+        return key?.Record.Account == reference.Account ? key : null;
     }
 }

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Policies;
+using Strongroom.Files;
 using Strongroom.Kms.Grants;
 
 namespace Strongroom.Kms.Access;
@@ -18,52 +19,42 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
-        var now = KeyView.Of(state, access.RequireForReport(call));
-        if (call.Input.ContainsKey("Limit") ? call.Input.ContainsKey("Change") : call.Input.ContainsKey("Offset") || call.Input.ContainsKey("Text"))
+        var current = KeyView.Of(state, access.RequireForReport(call));
+        var isPaged = call.Input.ContainsKey("Limit");
+        var needsPage = call.Input.ContainsKey("Offset") || call.Input.ContainsKey("Text");
+        if ((needsPage && !isPaged) || (isPaged && call.Input.ContainsKey("Change")))
         {
             throw KmsErrors.Invalid("Offset and Text need Limit. Limit can't be combined with Change.");
         }
 
-        string[] hidden =
-        [
-            .. access.Allows(call with { Rights = call.Rights.ForOtherResource() }, "ListGrants", now.Key) ? [] : (string[])["kms:ListGrants"],
-            .. call.Rights.ForOtherResource().Decide("kms:ListKmipClients", "*") == Decision.Allowed ? [] : (string[])["kms:ListKmipClients"],
-        ];
-        now = hidden.Contains("kms:ListGrants") ? now with { Grants = KeyGrants.None } : now;
-        var next = call.Input["Change"] is JsonObject change ? Apply(call, now, change) : now;
-        return await RunUnderLockAsync(() => Describe(call, now, next, hidden, cancel), cancel);
+        var seesGrants = access.Allows(call with { Rights = call.Rights.ForOtherResource() }, "ListGrants", current.Key);
+        var seesClients = call.Rights.ForOtherResource().Decide("kms:ListKmipClients", "*") == Decision.Allowed;
+        string[] lacking = seesGrants ? [] : ["kms:ListGrants"];
+        lacking = seesClients ? lacking : [.. lacking, "kms:ListKmipClients"];
+        current = seesGrants ? current : current with { Grants = KeyGrants.None };
+        var proposed = call.Input["Change"] is JsonObject change ? WithChange(call, current, change) : current;
+        return await RunUnderLockAsync(() => Describe(call, current, proposed, lacking, cancel), cancel);
     }
 
     public static async Task<T> RunUnderLockAsync<T>(Func<T> report, CancellationToken cancel)
     {
         await ReportLock.WaitAsync(cancel);
-        try
-        {
-            return await Task.Factory.StartNew(report, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        }
-        finally
-        {
-            ReportLock.Release();
-        }
+        using var releasedOnExit = new EnteredSemaphore(ReportLock);
+        return await Task.Factory.StartNew(report, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    private static KeyView Apply(AwsCall call, KeyView view, JsonObject change)
+    private static KeyView WithChange(AwsCall call, KeyView view, JsonObject change)
     {
         var key = view.Key.Record;
         if (change.OptionalText("Policy") is { } policy)
         {
-            key = KeyPolicies.Apply(
-                call with
-                {
-                    Input = new() { ["Policy"] = policy, ["BypassPolicyLockoutSafetyCheck"] = true },
-                },
-                key
-            );
+            var input = new JsonObject { ["Policy"] = policy, ["BypassPolicyLockoutSafetyCheck"] = true };
+            key = KeyPolicies.Apply(call with { Input = input }, key);
         }
 
         Tag[] added = [.. (change["Tags"] as JsonArray ?? []).OfType<JsonObject>().Select(tag => new Tag(tag.Text("TagKey"), tag.Text("TagValue")))];
-        var gone = change.Texts("TagKeys").Concat(added.Select(tag => tag.Key)).ToHashSet();
-        Tag[] tags = [.. key.Tags.Where(tag => !gone.Contains(tag.Key)), .. added];
+        var droppedKeys = change.Texts("TagKeys").Concat(added.Select(tag => tag.Key)).ToHashSet();
+        Tag[] tags = [.. key.Tags.Where(tag => !droppedKeys.Contains(tag.Key)), .. added];
 
         var aliases = view.Aliases.Remove(change.OptionalText("RemovedAlias") ?? "");
         var grants = view.Grants.Without(change.OptionalText("RevokedGrant") ?? "");
@@ -86,38 +77,40 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         };
     }
 
-    public static JsonArray Show(IEnumerable<KeyPermission> permissions) =>
-        Members.Array(
-            from one in permissions
-            group one.Operation by (one.Principal, one.Through, one.Conditions) into same
-            orderby same.Key.Principal, same.Key.Conditions
-            select Members.Compact(
-                new JsonObject
-                {
-                    ["Principal"] = same.Key.Principal,
-                    ["Through"] = same.Key.Through,
-                    ["Actions"] = Members.TextArray(same.Distinct().Order(StringComparer.Ordinal)),
-                    ["Conditions"] = same.Key.Conditions is "" ? null : Shorten(same.Key.Conditions),
-                }
-            )
-        );
+    public static JsonArray Show(IEnumerable<KeyPermission> permissions)
+    {
+        var rows =
+            from permission in permissions
+            group permission.Operation by (permission.Principal, permission.Through, permission.Conditions) into actions
+            orderby actions.Key.Principal, actions.Key.Conditions
+            select new JsonObject
+            {
+                ["Principal"] = actions.Key.Principal,
+                ["Through"] = actions.Key.Through,
+                ["Actions"] = Members.TextArray(actions.Distinct().Order(StringComparer.Ordinal)),
+                ["Conditions"] = actions.Key.Conditions is "" ? null : Shorten(actions.Key.Conditions),
+            };
+        return Members.Array(rows.Select(Members.Compact));
+    }
 
     private static string Shorten(string conditions) =>
         conditions.Length > MaxConditionsLength ? $"{conditions[..MaxConditionsLength]}… and more conditions" : conditions;
 
     // Returns what the first list permits and the second does not. A permission on another basis counts, unless the second list has it without a condition.
-    private static KeyPermission[] Beyond(KeyPermission[] first, KeyPermission[] second)
+    private static KeyPermission[] OnlyInFirst(KeyPermission[] first, KeyPermission[] second)
     {
-        var had = second.Select(one => (one.Principal, one.Operation, one.Basis)).ToHashSet();
-        return WithoutSessionsLikeRoles([
-            .. first.Where(one => !had.Contains((one.Principal, one.Operation, "")) && !had.Contains((one.Principal, one.Operation, one.Basis))),
-        ]);
+        var inSecond = second.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
+        return WithoutSessionsLikeRoles([.. first.Where(IsNew)]);
+
+        bool IsNew(KeyPermission permission) =>
+            !inSecond.Contains((permission.Principal, permission.Operation, ""))
+            && !inSecond.Contains((permission.Principal, permission.Operation, permission.Basis));
     }
 
     public static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
     {
-        var all = permissions.Select(one => (one.Principal, one.Operation, one.Basis)).ToHashSet();
-        return Array.FindAll(permissions, one => one.Role is null || !all.Contains((one.Role, one.Operation, one.Basis)));
+        var granted = permissions.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
+        return Array.FindAll(permissions, entry => entry.Role is null || !granted.Contains((entry.Role, entry.Operation, entry.Basis)));
     }
 
     // Ways to the key's use that the lists don't have.
@@ -128,7 +121,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             yield return "This is a multi-Region key. Each replica has its own policy and grants, and opens the same ciphertexts. Check the key in each of its regions.";
         }
 
-        if (Array.Exists(permissions, one => one.Role is not null || one.Principal.Contains(":role/", StringComparison.Ordinal)))
+        if (Array.Exists(permissions, entry => entry.Role is not null || entry.Principal.Contains(":role/", StringComparison.Ordinal)))
         {
             yield return "Each caller whom a listed role trusts can get its permissions, and can choose the name of the session. Check the role's trust policy.";
         }
@@ -136,47 +129,47 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
     private static IEnumerable<KeyPermission> FindExcepted(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
     {
-        var byPrincipal = permissions.ToLookup(one => one.Principal, one => one.Operation);
+        var operationsOf = permissions.ToLookup(entry => entry.Principal, entry => entry.Operation);
         return from session in sessions
             let name = Partitions.Shown(session.Arn, region)
-            from operation in byPrincipal[Partitions.Shown(session.RoleArn!, region)].Except(byPrincipal[name])
+            from operation in operationsOf[Partitions.Shown(session.RoleArn!, region)].Except(operationsOf[name])
             select new KeyPermission(name, Excepted, operation, "", "");
     }
 
-    private JsonObject Describe(AwsCall call, KeyView now, KeyView next, string[] hidden, CancellationToken cancel)
+    private JsonObject Describe(AwsCall call, KeyView current, KeyView next, string[] lacking, CancellationToken cancel)
     {
         var proposed = new KeyPermissions(call, access, next);
-        var present = ReferenceEquals(now, next) ? proposed : new(call, access, now);
-        var callers = call.Rights.CallersOf(now.Key.Record.Account, proposed.Named.Concat(present.Named)).ToArray();
+        var existing = ReferenceEquals(current, next) ? proposed : new(call, access, current);
+        var callers = call.Rights.CallersOf(current.Key.Record.Account, proposed.Named.Concat(existing.Named)).ToArray();
         var page = call.Input.ContainsKey("Limit") ? AccessPage.Of(call, proposed, callers, OfClients(proposed)) : null;
-        var sessions = (page?.Callers ?? callers).Where(one => one is { IsAnySession: false, Caller.RoleArn: not null }).Select(one => one.Caller);
-        var own = page is null ? OfOwnAccount(proposed) : [.. proposed.OfCallers(page.Callers, cancel), .. page.OfClients];
-        var others = proposed.OfOtherAccounts().ToArray();
+        var sessions = (page?.Callers ?? callers).Where(entry => entry is { IsAnySession: false, Caller.RoleArn: not null }).Select(entry => entry.Caller);
+        var ownAccount = page is null ? OfOwnAccount(proposed) : [.. proposed.OfCallers(page.Callers, cancel), .. page.OfClients];
+        var otherAccounts = proposed.OfOtherAccounts().ToArray();
         var report = new JsonObject
         {
-            ["KeyArn"] = now.Key.Arn,
-            ["KeyState"] = KeyStates.Of(now.Key.Record, state.IsAvailable(now.Key.Record)).ToString(),
-            ["Access"] = Show(WithoutSessionsLikeRoles(own).Concat(FindExcepted(own, sessions, call.Region))),
-            ["OtherAccounts"] = Show(others),
-            ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(one => one.Show(call.Region))),
+            ["KeyArn"] = current.Key.Arn,
+            ["KeyState"] = KeyStates.Of(current.Key.Record, state.IsAvailable(current.Key.Record)).ToString(),
+            ["Access"] = Show(WithoutSessionsLikeRoles(ownAccount).Concat(FindExcepted(ownAccount, sessions, call.Region))),
+            ["OtherAccounts"] = Show(otherAccounts),
+            ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(entry => entry.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,
-            ["Notes"] = Members.TextArray(NotesOn(now.Key.Record, own)),
-            ["MissingPermissions"] = Members.TextArray(hidden),
+            ["Notes"] = Members.TextArray(NotesOn(current.Key.Record, ownAccount)),
+            ["MissingPermissions"] = Members.TextArray(lacking),
         };
         if (page is not null)
         {
             report["Count"] = page.Count;
         }
 
-        if (present != proposed)
+        if (existing != proposed)
         {
-            KeyPermission[] before = [.. OfOwnAccount(present), .. present.OfOtherAccounts()];
-            KeyPermission[] after = [.. own, .. others];
-            report["Gains"] = Show(Beyond(after, before));
-            report["Losses"] = Show(Beyond(before, after));
+            KeyPermission[] before = [.. OfOwnAccount(existing), .. existing.OfOtherAccounts()];
+            KeyPermission[] after = [.. ownAccount, .. otherAccounts];
+            report["Gains"] = Show(OnlyInFirst(after, before));
+            report["Losses"] = Show(OnlyInFirst(before, after));
             RequestConditions.AddRequest(call, "PutKeyPolicy");
             report["LocksOut"] =
-                now.Key.Record.Policy != next.Key.Record.Policy
+                current.Key.Record.Policy != next.Key.Record.Policy
                 && !KeyPolicies.CanChange(call, next.Key.Record, ResourcePolicy.Parse(next.Key.Record.Policy, ResourcePolicy.MaxKeyPolicyLength));
         }
 
@@ -184,6 +177,6 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         KeyPermission[] OfOwnAccount(KeyPermissions permissions) => [.. permissions.OfCallers(callers, cancel), .. OfClients(permissions)];
 
-        KeyPermission[] OfClients(KeyPermissions permissions) => hidden.Contains("kms:ListKmipClients") ? [] : [.. permissions.OfKmipClients(state.Kmip)];
+        KeyPermission[] OfClients(KeyPermissions permissions) => lacking.Contains("kms:ListKmipClients") ? [] : [.. permissions.OfKmipClients(state.Kmip)];
     }
 }

@@ -35,18 +35,18 @@ internal sealed class KeyPermissions
 
     public List<KeyPermission> OfCallers(IEnumerable<(Caller Caller, bool IsAnySession)> callers, CancellationToken cancel)
     {
-        List<KeyPermission> found = [];
+        List<KeyPermission> permissions = [];
         foreach (var (caller, isAnySession) in callers)
         {
             cancel.ThrowIfCancellationRequested();
             var name = isAnySession ? caller.RoleArn! : caller.Arn;
             var role = isAnySession ? null : caller.RoleArn;
-            var known = isAnySession ? Facts : Facts | Known.Session;
-            found.AddRange(
+            var known = KnownOf(isAnySession);
+            permissions.AddRange(
                 from rule in _access.FindPossible(CallOf(caller), _rules, _view, known)
-                let own = Find(caller, rule, known)
-                where own is not null
-                select own with
+                let permission = Find(caller, rule, known)
+                where permission is not null
+                select permission with
                 {
                     Principal = Shown(name),
                     Role = role is null ? null : Shown(role),
@@ -54,13 +54,13 @@ internal sealed class KeyPermissions
             );
         }
 
-        return found;
+        return permissions;
     }
 
     /// <summary>Whether <see cref="OfCallers"/> would find a permission for this caller.</summary>
     public bool HasAny(Caller caller, bool isAnySession)
     {
-        var known = isAnySession ? Facts : Facts | Known.Session;
+        var known = KnownOf(isAnySession);
         return Array.Exists(_access.FindPossible(CallOf(caller), _rules, _view, known), rule =>
         {
             var call = CallOf(caller);
@@ -72,24 +72,24 @@ internal sealed class KeyPermissions
     /// <summary>Returns a caller's permissions for the cryptographic operations of the key.</summary>
     public IEnumerable<KeyPermission> OfUse(Caller caller, bool isAnySession)
     {
-        var known = isAnySession ? Facts : Facts | Known.Session;
+        var known = KnownOf(isAnySession);
         var possible = _access.FindPossible(CallOf(caller), Array.FindAll(_rules, rule => rule.Usage is not null), _view, known);
         return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
     }
 
     /// <summary>Whether a caller can change the key's policy, and so administers the key.</summary>
-    public bool Administers(Caller caller, bool isAnySession) =>
-        Find(caller, OperationRule.Of("PutKeyPolicy"), isAnySession ? Facts : Facts | Known.Session) is not null;
+    public bool Administers(Caller caller, bool isAnySession) => Find(caller, OperationRule.Of("PutKeyPolicy"), KnownOf(isAnySession)) is not null;
 
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
     public IEnumerable<KeyPermission> OfOtherAccounts()
     {
-        var deleted = DeletedPrincipal.AllIn(_asking, Key).Select(one => one.Written).ToHashSet();
+        var deleted = DeletedPrincipal.AllIn(_asking, Key).Select(entry => entry.Written).ToHashSet();
         var written = Written;
+        var actions = OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action);
         var byPolicy =
-            from one in written.FindOutsiders(Key.Account, OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action), _view.Key.Arn)
-            where !deleted.Contains(one.Principal)
-            select Permission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, one.Conditions, one.Denials);
+            from access in written.FindOutsiders(Key.Account, actions, _view.Key.Arn)
+            where !deleted.Contains(access.Principal)
+            select Permission(access.Principal, ByPolicies, access.Action.Split(':')[1], access.Conditions, access.Conditions, access.Denials);
         var byGrants =
             from grant in _view.Grants.ById.Values
             where
@@ -104,8 +104,14 @@ internal sealed class KeyPermissions
         KeyPermission Permission(string principal, string through, string operation, string words, string basis, string denials)
         {
             var facts = string.Join(", ", FactsFor(basis + denials));
-            var dead = string.Join(',', deleted.Where(name => denials.Contains(name, StringComparison.Ordinal)).Order(StringComparer.Ordinal));
-            return new(principal, through, operation, facts is "" ? words : $"{words} (the key has {facts})".TrimStart(), basis + denials + facts + dead);
+            var deniedDeleted = string.Join(',', deleted.Where(name => denials.Contains(name, StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+            return new(
+                principal,
+                through,
+                operation,
+                facts is "" ? words : $"{words} (the key has {facts})".TrimStart(),
+                basis + denials + facts + deniedDeleted
+            );
         }
     }
 
@@ -130,7 +136,7 @@ internal sealed class KeyPermissions
     public IEnumerable<KeyPermission> OfKmipClients(Kmip.KmipIndex kmip)
     {
         var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(_asking)).ToArray();
-        var scopes = clients is [] ? [] : kmip.Objects.Where(one => one.Key == Key.Id).Select(one => one.Scope).ToHashSet();
+        var scopes = clients is [] ? [] : kmip.Objects.Where(stored => stored.Key == Key.Id).Select(stored => stored.Scope).ToHashSet();
         return from client in clients
             from operation in OperationsOf(client)
             let call = CallOf(new(client.Account, client.UserArn, client.UserId))
@@ -153,30 +159,36 @@ internal sealed class KeyPermissions
 
     public static bool IsDenial(string words) => words.StartsWith("not ", StringComparison.Ordinal);
 
+    private static Known KnownOf(bool isAnySession) => isAnySession ? Facts : Facts | Known.Session;
+
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {
         // Each operation needs a call of its own, because it leaves values of condition keys there.
         var call = CallOf(caller);
         var names = NamesFor(call, rule);
-        var possible = names.Select(name => (Name: name ?? "its id", Found: Find(call, rule, name, known))).Where(one => one.Found is not null).ToArray();
-        if (possible is [] || LimitOf(call, rule, possible[0].Found!.Through) is not { } limit)
+        var allowed = names
+            .Select(name => (Name: name ?? "its id", Permission: FindForName(call, rule, name, known)))
+            .Where(way => way.Permission is not null)
+            .ToArray();
+        if (allowed is [] || LimitOf(call, rule, allowed[0].Permission!.Through) is not { } limit)
         {
             return null;
         }
 
-        var ways = possible.GroupBy(one => one.Found!.Conditions, one => one.Name).ToArray();
-        var words =
-            ways is [var all] && possible.Length == names.Length
-                ? [all.Key]
-                : ways.Select(way =>
-                    $"{(ways.Length == 1 ? "only " : "")}if the call names the key by {string.Join(" or ", way)}{(way.Key is "" ? "" : $", {way.Key}")}"
-                );
+        var namesByConditions = allowed.GroupBy(way => way.Permission!.Conditions, way => way.Name).ToArray();
+        var only = namesByConditions.Length == 1 ? "only " : "";
+        var isSameForAllNames = namesByConditions.Length == 1 && allowed.Length == names.Length;
+        var words = isSameForAllNames ? [namesByConditions[0].Key] : namesByConditions.Select(Describe);
         var conditions = string.Join("; ", words.Append(limit).Where(text => text.Length > 0));
-        var through = Array.Exists(possible, one => one.Found!.Through == ByPolicies) ? ByPolicies : ByGrant;
-        return new("", through, rule.Operation, conditions, conditions + string.Concat(possible.Select(one => one.Found!.Basis).Distinct()));
+        var through = Array.Exists(allowed, way => way.Permission!.Through == ByPolicies) ? ByPolicies : ByGrant;
+        var basis = conditions + string.Concat(allowed.Select(way => way.Permission!.Basis).Distinct());
+        return new("", through, rule.Operation, conditions, basis);
+
+        string Describe(IGrouping<string, string> way) =>
+            $"{only}if the call names the key by {string.Join(" or ", way)}{(way.Key is "" ? "" : $", {way.Key}")}";
     }
 
-    private KeyPermission? Find(AwsCall call, OperationRule rule, string? alias, Known known)
+    private KeyPermission? FindForName(AwsCall call, OperationRule rule, string? alias, Known known)
     {
         var best = new Outlook(known, rule.Action);
         var worst = new Outlook(known, rule.Action, IsWorst: true);
@@ -195,26 +207,29 @@ internal sealed class KeyPermissions
 
         // If something allows the call without a condition, only the denials matter.
         var needsCondition = !Allows(_view.Grants, worst with { IgnoresOpenDenials = true });
-        var grants = ((string[])[call.Caller.Arn, call.Caller.PrincipalArn, $"arn:aws:iam::{Key.Account}:root"])
+        string[] grantees = [call.Caller.Arn, call.Caller.PrincipalArn, $"arn:aws:iam::{Key.Account}:root"];
+        var constraints = grantees
             .SelectMany(_view.Grants.Of)
             .Where(grant => needsCondition && rule.Usage is not null && grant.Operations[0] == rule.Operation && GrantRules.IsFor(grant, call.Caller))
             .Select(_grants.ConstraintsOf)
             .Distinct()
             .ToArray();
-        var open = Array.ConvertAll(OpenConditions(call, best), source => Array.FindAll(source, words => needsCondition || IsDenial(words)));
+        var openConditions = Array.ConvertAll(OpenConditions(call, best), source => Array.FindAll(source, words => needsCondition || IsDenial(words)));
         var request = new PolicyRequest(rule.Action, _view.Key.Arn, call.Rights.Context);
+        Outlook[] outlooks = needsCondition ? [best, worst with { IgnoresOpenDenials = true }] : [];
         var decisions =
-            from outlook in needsCondition ? [best, worst with { IgnoresOpenDenials = true }] : Array.Empty<Outlook>()
+            from outlook in outlooks
             select $"{call.Rights.Forecast(request.Action, request.Resource, outlook)} {_view.Key.Policy.For(outlook).Decide(call.Caller, request)}";
-        var shown = open.SelectMany(source => source)
-            .Concat(grants.Select(grant => grant.Words))
+        var shown = openConditions
+            .SelectMany(source => source)
+            .Concat(constraints.Select(grant => grant.Words))
             .Where(words => words.Length > 0)
             .Distinct()
             .Order(StringComparer.Ordinal);
-        var basis = open.Select(source => string.Join(';', source)).Concat(grants.Select(grant => grant.Hash)).Concat(decisions);
+        var basis = openConditions.Select(source => string.Join(';', source)).Concat(constraints.Select(grant => grant.Hash)).Concat(decisions);
         return new("", through, rule.Operation, string.Join("; ", shown), string.Join('|', basis));
 
-        bool Allows(KeyGrants seen, Outlook outlook) => forecast(seen, outlook) is null;
+        bool Allows(KeyGrants assumedGrants, Outlook outlook) => forecast(assumedGrants, outlook) is null;
     }
 
     // Null stands for the key's id. A key's names differ only under conditions.

@@ -25,22 +25,25 @@ internal static class KeyPolicies
         }
 
         var ids = Bind(call, key, policy);
-        return call.Input.Flag("BypassPolicyLockoutSafetyCheck") || CanChange(call, key, policy)
-            ? key with
-            {
-                Policy = document,
-                PrincipalIds = ids,
-            }
-            : throw KmsErrors.Policy("The new key policy will not allow you to update the key policy in the future.");
+        if (!call.Input.Flag("BypassPolicyLockoutSafetyCheck") && !CanChange(call, key, policy))
+        {
+            throw KmsErrors.Policy("The new key policy will not allow you to update the key policy in the future.");
+        }
+
+        return key with
+        {
+            Policy = document,
+            PrincipalIds = ids,
+        };
     }
 
     /// <summary>Describes the first statements that can never apply. Policies that many keys have are named once.</summary>
     public static string[] FindIdleStatements(KmsState state) =>
-        [.. Describe(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
+        [.. DescribeFindings(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
 
     /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
     public static string[] FindOutdated(KmsState state) =>
-        Describe(state, key =>
+        DescribeFindings(state, key =>
             PrincipalBinding.FindUnbound(key.Policy, null).Select(name => $"{name} was stored without its unique id").Concat(key.Policy.FindOutdated("kms"))
         );
 
@@ -63,7 +66,7 @@ internal static class KeyPolicies
         where found is not null
         select $"the policy of {key.Arn}: {found}";
 
-    private static string[] Describe(KmsState state, Func<KnownKey, IEnumerable<string>> find) =>
+    private static string[] DescribeFindings(KmsState state, Func<KnownKey, IEnumerable<string>> find) =>
         [
             .. state
                 .Keys.Where(key => key.Record.Service is null)
@@ -91,10 +94,10 @@ internal static class KeyPolicies
 
     private static Dictionary<string, string> Bind(AwsCall call, KeyRecord key, ResourcePolicy policy)
     {
-        var kept = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
+        var deleted = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
         try
         {
-            return call.Rights.Bind(policy.Principals.Except(kept.Select(one => one.Id)));
+            return call.Rights.Bind(policy.Principals.Except(deleted.Select(principal => principal.Id)));
         }
         catch (PolicyException unknown)
         {

@@ -30,7 +30,11 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
         else if (name is null || call.Operation == "ListAliases")
         {
             call.Rights.RequirePossible(action, "*");
-            _ = name is null ? null : access.RequireWithoutPolicy(call);
+            if (name is not null)
+            {
+                access.RequireWithoutPolicy(call);
+            }
+
             return;
         }
 

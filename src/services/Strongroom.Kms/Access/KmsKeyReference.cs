@@ -29,7 +29,7 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
         if (text.StartsWith("arn:", StringComparison.Ordinal))
         {
             if (
-                text.Split(':', 6) is not [_, _, "kms", var region, var named, var rest]
+                text.Split(':', 6) is not [_, _, "kms", var region, var arnAccount, var rest]
                 || !(rest.StartsWith(KeyPrefix, StringComparison.Ordinal) || rest.StartsWith(AliasPrefix, StringComparison.Ordinal))
             )
             {
@@ -41,7 +41,7 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
                 throw KmsErrors.NotFound($"Invalid arn {region}");
             }
 
-            account = named;
+            account = arnAccount;
             resource = rest.StartsWith(KeyPrefix, StringComparison.Ordinal) ? rest[KeyPrefix.Length..] : rest;
         }
 
@@ -63,9 +63,8 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
             return new KmsKeyReference(account, resource, null);
         }
 
-        return seeded?.Key(new KeyName(call.Region, IdOfName(resource))) is { } key
-            ? new KmsKeyReference(account, key.Record.Id, null)
-            : throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
+        var key = seeded?.Key(new KeyName(call.Region, IdOfName(resource))) ?? throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
+        return new KmsKeyReference(account, key.Record.Id, null);
     }
 
     /// <summary>Whether a test can choose this text as a key's id.</summary>

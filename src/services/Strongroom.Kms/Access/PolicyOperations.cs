@@ -22,13 +22,9 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     {
         var key = access.Require(call).Record;
         CheckName(call);
-        if (key.Service is not null)
-        {
-            throw KmsErrors.Managed(key.Arn);
-        }
-
+        ManagedKeys.RequireCustomerKey(key);
         var wanted = KeyPolicies.Apply(call, key);
-        return changes.ChangeAsync(call, changed => changed with { Policy = wanted.Policy, PrincipalIds = wanted.PrincipalIds }, cancel);
+        return changes.ChangeAsync(call, old => WithPolicyOf(wanted, old), cancel);
     }
 
     /// <summary>
@@ -42,11 +38,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         RequestConditions.AddRequest(call, call.Operation);
         RequestConditions.AddKey(call, key);
         call.Rights.Require("kms:ReplaceKeyPolicy", key.Arn);
-        if (key.Service is not null)
-        {
-            throw KmsErrors.Managed(key.Arn);
-        }
-
+        ManagedKeys.RequireCustomerKey(key);
         var wanted = KeyPolicies.Apply(call, key);
         var isShort = records.NeedsShortStatements();
         var statement = StatementOf(key, wanted, isShort);
@@ -57,19 +49,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
                 throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
             }
 
-            await changes.ChangeAsync(
-                key.Name,
-                KeyNeed.None,
-                now =>
-                    StatementOf(now, wanted, isShort) == statement
-                        ? now with
-                        {
-                            Policy = wanted.Policy,
-                            PrincipalIds = wanted.PrincipalIds,
-                        }
-                        : throw KmsErrors.State(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace"),
-                cancel
-            );
+            await changes.ChangeAsync(key.Name, KeyNeed.None, Replace, cancel);
         }
 
         return new JsonObject
@@ -79,7 +59,19 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
             ["Statement"] = statement,
             ["IsReplaced"] = call.Input.ContainsKey("Approval"), // for the trail, which omits the approval
         };
+
+        KeyRecord Replace(KeyRecord newest)
+        {
+            if (StatementOf(newest, wanted, isShort) != statement)
+            {
+                throw KmsErrors.State(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace");
+            }
+
+            return WithPolicyOf(wanted, newest);
+        }
     }
+
+    private static KeyRecord WithPolicyOf(KeyRecord source, KeyRecord key) => key with { Policy = source.Policy, PrincipalIds = source.PrincipalIds };
 
     // The statement identifies both policies. So an approval can't be used again after the policy has changed.
     private static string StatementOf(KeyRecord old, KeyRecord wanted, bool isShort)

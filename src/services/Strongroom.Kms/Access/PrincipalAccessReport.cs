@@ -19,14 +19,17 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         var name = call.Input.Text("PrincipalName");
         var principal = call
             .Rights.CallersOf(call.Caller.AccountId, [])
-            .FirstOrDefault(one => one.IsAnySession == (type == "Role") && one.Caller.PrincipalArn.Split('/')[^1] == name);
-        return principal.Caller is null
-            ? throw KmsErrors.NotFound($"{type} '{name}' does not exist")
-            : KeyAccessReport.RunUnderLockAsync(() => List(call, principal, cancel), cancel);
+            .FirstOrDefault(entry => entry.IsAnySession == (type == "Role") && entry.Caller.PrincipalArn.Split('/')[^1] == name);
+        if (principal.Caller is null)
+        {
+            throw KmsErrors.NotFound($"{type} '{name}' does not exist");
+        }
+
+        return KeyAccessReport.RunUnderLockAsync(() => List(call, principal, cancel), cancel);
     }
 
     // A role's session is named by the role's id, a colon, and the session's name.
-    private static bool Names(string name, Caller caller) => caller.Is(name) || name.Split(':')[0] == caller.PrincipalId;
+    private static bool IsNameOf(string name, Caller caller) => caller.Is(name) || name.Split(':')[0] == caller.PrincipalId;
 
     private JsonObject List(AwsCall call, (Caller Caller, bool IsAnySession) principal, CancellationToken cancel)
     {
@@ -40,40 +43,41 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         var ordered =
             from key in visible
             let view = KeyView.Of(state, key)
-            let inPolicy = key.Policy.Principals.Any(name => Names(name, caller))
-            let inGrant = view.Grants.ById.Values.Any(grant => Names(grant.GranteeId ?? grant.Grantee, caller))
-            orderby inPolicy || inGrant descending, (seesAliases ? view.Aliases.Min : null) ?? key.Arn
+            let inPolicy = key.Policy.Principals.Any(name => IsNameOf(name, caller))
+            let inGrant = view.Grants.ById.Values.Any(grant => IsNameOf(grant.GranteeId ?? grant.Grantee, caller))
+            let alias = seesAliases ? view.Aliases.Min : null
+            orderby inPolicy || inGrant descending, alias ?? key.Arn
             select (View: view, InPolicy: inPolicy, InGrant: inGrant);
         var entries =
-            from one in ordered.Take(MaxChecked)
-            let isNamed = one.InPolicy || one.InGrant
-            let found = Find(one.View, isNamed)
-            where isNamed || found.Length > 0
-            select Members.Compact(
-                new JsonObject
-                {
-                    ["KeyArn"] = one.View.Key.Arn,
-                    ["Alias"] = seesAliases ? one.View.Aliases.Min : null,
-                    ["IsInPolicy"] = one.InPolicy,
-                    ["IsInGrant"] = one.InGrant,
-                    ["Access"] = KeyAccessReport.Show(found),
-                }
-            );
+            from candidate in ordered.Take(MaxChecked)
+            let isNamed = candidate.InPolicy || candidate.InGrant
+            let permissions = Find(candidate.View, isNamed)
+            where isNamed || permissions.Length > 0
+            select new JsonObject
+            {
+                ["KeyArn"] = candidate.View.Key.Arn,
+                ["Alias"] = seesAliases ? candidate.View.Aliases.Min : null,
+                ["IsInPolicy"] = candidate.InPolicy,
+                ["IsInGrant"] = candidate.InGrant,
+                ["Access"] = KeyAccessReport.Show(permissions),
+            };
         return new JsonObject
         {
-            ["Keys"] = Members.Array(entries),
+            ["Keys"] = Members.Array(entries.Select(Members.Compact)),
             ["Hidden"] = all.Length - visible.Length,
             ["Unchecked"] = Math.Max(0, visible.Length - MaxChecked),
         };
 
+        bool IsPrincipal((Caller Caller, bool IsAnySession) other) => other.Caller.PrincipalId == caller.PrincipalId;
+
         KeyPermission[] Find(KeyView view, bool isNamed)
         {
             var permissions = new KeyPermissions(call, access, view);
-            var callers = isNamed ? call.Rights.CallersOf(account, permissions.Named).Where(one => one.Caller.PrincipalId == caller.PrincipalId) : [principal];
+            var callers = isNamed ? call.Rights.CallersOf(account, permissions.Named).Where(IsPrincipal) : [principal];
             var ofClients = hasClients && seesClients ? permissions.OfKmipClients(state.Kmip) : [];
             return KeyAccessReport.WithoutSessionsLikeRoles([
                 .. permissions.OfCallers(callers, cancel),
-                .. ofClients.Where(one => one.Principal == Partitions.Shown(caller.Arn, call.Region)),
+                .. ofClients.Where(entry => entry.Principal == Partitions.Shown(caller.Arn, call.Region)),
             ]);
         }
     }

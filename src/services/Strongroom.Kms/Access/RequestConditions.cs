@@ -98,7 +98,7 @@ internal static class RequestConditions
         {
             if (Members.TryGetValue(member, out var key))
             {
-                context[key] = value is JsonArray items ? [.. items.Select(item => Print(item!))] : [Print(value!)];
+                context[key] = value is JsonArray items ? [.. items.Select(item => TextOf(item!))] : [TextOf(value!)];
             }
         }
 
@@ -111,17 +111,15 @@ internal static class RequestConditions
             }
         }
 
-        if (Defaults.TryGetValue(operation, out var usual))
+        if (Defaults.TryGetValue(operation, out var omitted))
         {
-            context.TryAdd(usual.Key, usual.Value);
+            context.TryAdd(omitted.Key, omitted.Value);
         }
 
         if (operation is "ReEncryptFrom" or "ReEncryptTo")
         {
-            context["kms:EncryptionAlgorithm"] =
-            [
-                call.Input.OptionalText(operation == "ReEncryptFrom" ? "SourceEncryptionAlgorithm" : "DestinationEncryptionAlgorithm") ?? KeyKinds.Symmetric,
-            ];
+            var member = operation == "ReEncryptFrom" ? "SourceEncryptionAlgorithm" : "DestinationEncryptionAlgorithm";
+            context["kms:EncryptionAlgorithm"] = [call.Input.OptionalText(member) ?? KeyKinds.Symmetric];
         }
 
         if (operation is "CreateGrant" or "ListGrants" or "RevokeGrant")
@@ -133,16 +131,8 @@ internal static class RequestConditions
         if (call.Input["Constraints"] is JsonObject constraints)
         {
             context["kms:GrantConstraintType"] = [.. GrantConstraint.Of(constraints).Select(constraint => constraint.Key)];
-            AddContext(
-                call,
-                [
-                    .. constraints
-                        .Select(constraint => constraint.Value)
-                        .OfType<JsonObject>()
-                        .SelectMany(entries => entries)
-                        .Select(entry => KeyValuePair.Create(entry.Key, Print(entry.Value!))),
-                ]
-            );
+            var entries = constraints.Select(pair => pair.Value).OfType<JsonObject>().SelectMany(pairs => pairs);
+            AddContext(call, [.. entries.Select(entry => KeyValuePair.Create(entry.Key, TextOf(entry.Value!)))]);
         }
 
         if (call.Input["Tags"] is JsonArray tags)
@@ -197,6 +187,6 @@ internal static class RequestConditions
         }
     }
 
-    private static string Print(JsonNode value) =>
+    private static string TextOf(JsonNode value) =>
         value.GetValueKind() is System.Text.Json.JsonValueKind.String ? value.GetValue<string>() : value.ToJsonString();
 }

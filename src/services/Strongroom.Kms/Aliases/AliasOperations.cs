@@ -22,14 +22,12 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         call.Rights.Require("kms:CreateAlias", arn);
         var key = access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
         var now = time.GetUtcNow();
-        return await WriteAsync(
-            set =>
-                set.Alias(key.Region, key.Account, name) is not null
-                    ? throw new AwsException("AlreadyExistsException", $"An alias with the name {arn} already exists")
-                    : new AliasRecord(key.Account, key.Region, name, key.Id, now, now),
-            key,
-            cancel
-        );
+        return await WriteAsync(Create, key, cancel);
+
+        AliasRecord Create(ChangeSet set) =>
+            set.Alias(key.Region, key.Account, name) is null
+                ? new(key.Account, key.Region, name, key.Id, now, now)
+                : throw new AwsException("AlreadyExistsException", $"An alias with the name {arn} already exists");
     }
 
     public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
@@ -38,44 +36,41 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         call.Rights.Require("kms:UpdateAlias", arn);
         var key = access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
         KeyStates.Require(key, KeyNeed.NotEnding);
-        var old = Find(call, name, arn);
-        if (state.Key(new KeyName(old.Region, old.Key)) is { } before)
+        var old = RequireAlias(call, name, arn);
+        if (state.Key(new KeyName(old.Region, old.Key)) is { } oldKey)
         {
-            access.Authorise(call, call.Operation, before, context: null);
-            if (before.Record.Usage != key.Usage || Kind(before.Record) != Kind(key))
+            access.Authorise(call, call.Operation, oldKey, context: null);
+            if (oldKey.Record.Usage != key.Usage || KindOf(oldKey.Record) != KindOf(key))
             {
                 throw KmsErrors.Invalid(
-                    $"Alias {arn} cannot be changed from key {before.Arn} to {key.Arn}: both must be symmetric, asymmetric or HMAC keys, of the same key usage."
+                    $"Alias {arn} cannot be changed from key {oldKey.Arn} to {key.Arn}: both must be symmetric, asymmetric or HMAC keys, of the same key usage."
                 );
             }
         }
 
-        return await WriteAsync(
-            set => (set.Alias(key.Region, key.Account, name) ?? throw NotFound(arn)) with { Key = key.Id, Updated = time.GetUtcNow() },
-            key,
-            cancel
-        );
+        return await WriteAsync(Update, key, cancel);
+
+        AliasRecord Update(ChangeSet set)
+        {
+            var alias = set.Alias(key.Region, key.Account, name) ?? throw NotFound(arn);
+            return alias with { Key = key.Id, Updated = time.GetUtcNow() };
+        }
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var (name, arn) = ReadName(call);
         call.Rights.Require("kms:DeleteAlias", arn);
-        var old = Find(call, name, arn);
+        var old = RequireAlias(call, name, arn);
         if (state.Key(new KeyName(old.Region, old.Key)) is { } key)
         {
             access.Authorise(call, call.Operation, key, context: null);
         }
 
-        await records.ChangeAsync(
-            set =>
-            {
-                set.Delete((set.Alias(old.Region, old.Account, name) ?? throw NotFound(arn)).Path);
-                return true;
-            },
-            cancel
-        );
+        await records.ChangeAsync(Delete, cancel);
         return [];
+
+        void Delete(ChangeSet set) => set.Delete((set.Alias(old.Region, old.Account, name) ?? throw NotFound(arn)).Path);
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -121,31 +116,25 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
 
     private async Task<JsonObject> WriteAsync(Func<ChangeSet, AliasRecord> change, KeyRecord key, CancellationToken cancel)
     {
-        if (key.Service is not null)
-        {
-            throw KmsErrors.Managed(key.Arn);
-        }
-
-        await records.ChangeUnderLockAsync(
-            key.Name.Path,
-            set =>
-            {
-                var alias = change(set);
-                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn), KeyNeed.NotEnding);
-                if (set.State.AliasesOf(key.Name) is { Count: >= MaxPerKey } names && !names.Contains(alias.Name))
-                {
-                    throw KmsErrors.Limit($"A key has at most {MaxPerKey} aliases.");
-                }
-
-                set.Put(alias);
-                return true;
-            },
-            cancel
-        );
+        ManagedKeys.RequireCustomerKey(key);
+        await records.ChangeUnderLockAsync(key.Name.Path, Put, cancel);
         return [];
+
+        void Put(ChangeSet set)
+        {
+            var alias = change(set);
+            set.RequireKey(key, KeyNeed.NotEnding);
+            var aliases = set.State.AliasesOf(key.Name);
+            if (aliases.Count >= MaxPerKey && !aliases.Contains(alias.Name))
+            {
+                throw KmsErrors.Limit($"A key has at most {MaxPerKey} aliases.");
+            }
+
+            set.Put(alias);
+        }
     }
 
-    private AliasRecord Find(AwsCall call, string name, string arn) => state.Alias(call.Region, call.Caller.AccountId, name) ?? throw NotFound(arn);
+    private AliasRecord RequireAlias(AwsCall call, string name, string arn) => state.Alias(call.Region, call.Caller.AccountId, name) ?? throw NotFound(arn);
 
     private static AwsException NotFound(string arn) => KmsErrors.NotFound($"Alias {arn} is not found.");
 
@@ -167,7 +156,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         return (name, AliasRecord.ArnOf(call.Region, call.Caller.AccountId, name));
     }
 
-    private static string Kind(KeyRecord key)
+    private static string KindOf(KeyRecord key)
     {
         if (key.Spec == KeyKinds.Symmetric)
         {

@@ -18,7 +18,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
     private const int MaxMeasurements = 32;
     private const int MaxCertificates = 16;
     private const int MinKeyLength = 2048;
-    private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
     /// <summary>Returns the measurements in a document before anything in it is verified. Empty if the document can't be read.</summary>
     public static IReadOnlyDictionary<int, byte[]> ReadMeasurements(ReadOnlyMemory<byte> document)
@@ -33,7 +33,6 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
         }
     }
 
-    /// <param name="document">The document that the program sent.</param>
     /// <param name="roots">The CAs that are trusted to certify such hardware.</param>
     /// <param name="now">The current time. The document must be at most a few minutes old.</param>
     /// <exception cref="AttestationException">The document can't be trusted, or is not an attestation document.</exception>
@@ -43,24 +42,20 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
         {
             var message = CoseMessage.DecodeSign1(document.Span);
             var content = Content.Read(message);
-            using var signer = Trust(content, roots, now);
+            using var signer = VerifySigner(content, roots, now);
             using var key = signer.GetECDsaPublicKey() ?? throw new AttestationException("its certificate does not have an elliptic curve key");
-            if (
-                !message.ProtectedHeaders.TryGetValue(CoseHeaderLabel.Algorithm, out var algorithm)
-                || algorithm.GetValueAsInt32() != Es384
-                || message.Signature.Length != SignatureSize
-                || !message.VerifyEmbedded(key)
-            )
+            var isEs384 = message.ProtectedHeaders.TryGetValue(CoseHeaderLabel.Algorithm, out var algorithm) && algorithm.GetValueAsInt32() == Es384;
+            if (!isEs384 || message.Signature.Length != SignatureSize || !message.VerifyEmbedded(key))
             {
                 throw new AttestationException("its signature is wrong");
             }
 
-            if ((now - content.Time).Duration() > Fresh)
+            if ((now - content.Time).Duration() > MaxAge)
             {
-                throw new AttestationException($"it is of {content.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}, and more than {Fresh.TotalMinutes:0} minutes off");
+                throw new AttestationException($"it is of {content.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}, and more than {MaxAge.TotalMinutes:0} minutes off");
             }
 
-            return new AttestationDocument(content.Measurements, RsaKey(content.PublicKey));
+            return new AttestationDocument(content.Measurements, RequireRsaKey(content.PublicKey));
         }
         catch (Exception malformed) when (IsMalformed(malformed))
         {
@@ -71,7 +66,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
     private static bool IsMalformed(Exception failure) =>
         failure is CborContentException or InvalidOperationException or CryptographicException or OverflowException or ArgumentException;
 
-    private static X509Certificate2 Trust(Content content, X509Certificate2Collection roots, DateTimeOffset now)
+    private static X509Certificate2 VerifySigner(Content content, X509Certificate2Collection roots, DateTimeOffset now)
     {
         var signer = X509CertificateLoader.LoadCertificate(content.Certificate);
         using var chain = new X509Chain();
@@ -88,16 +83,16 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
         return chain.Build(signer) ? signer : throw new AttestationException("its certificate is not valid under the root that this server trusts");
     }
 
-    private static PublicKey RsaKey(byte[]? key)
+    private static PublicKey RequireRsaKey(byte[]? key)
     {
         if (key is null)
         {
             throw new AttestationException("it has no public key, so nothing can be encrypted for the program");
         }
 
-        var read = PublicKey.CreateFromSubjectPublicKeyInfo(key, out _);
-        using var rsa = read.GetRSAPublicKey();
-        return rsa?.KeySize >= MinKeyLength ? read : throw new AttestationException($"its public key is not an RSA key of {MinKeyLength} bits or more");
+        var publicKey = PublicKey.CreateFromSubjectPublicKeyInfo(key, out _);
+        using var rsa = publicKey.GetRSAPublicKey();
+        return rsa?.KeySize >= MinKeyLength ? publicKey : throw new AttestationException($"its public key is not an RSA key of {MinKeyLength} bits or more");
     }
 
     private sealed record Content(DateTimeOffset Time, Dictionary<int, byte[]> Measurements, byte[] Certificate, List<byte[]> Bundle, byte[]? PublicKey)
@@ -119,7 +114,8 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
                         time = DateTimeOffset.FromUnixTimeMilliseconds((long)reader.ReadUInt64());
                         break;
                     case "pcrs":
-                        for (reader.ReadStartMap(); reader.PeekState() != CborReaderState.EndMap && measurements.Count < MaxMeasurements; )
+                        reader.ReadStartMap();
+                        while (reader.PeekState() != CborReaderState.EndMap && measurements.Count < MaxMeasurements)
                         {
                             measurements[reader.ReadInt32()] = reader.ReadByteString();
                         }
@@ -130,7 +126,8 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
                         certificate = reader.ReadByteString();
                         break;
                     case "cabundle":
-                        for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray && bundle.Count < MaxCertificates; )
+                        reader.ReadStartArray();
+                        while (reader.PeekState() != CborReaderState.EndArray && bundle.Count < MaxCertificates)
                         {
                             bundle.Add(reader.ReadByteString());
                         }

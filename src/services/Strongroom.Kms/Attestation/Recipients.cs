@@ -9,7 +9,6 @@ namespace Strongroom.Kms.Attestation;
 /// Answers that only an attested program can read (the member Recipient). Instead of the plaintext, they contain the plaintext encrypted for the program.
 /// </summary>
 /// <param name="authorities">The PEM file with the CAs that are trusted to certify the hardware of such programs; null if there are none.</param>
-/// <param name="time">The clock that shows how old documents are.</param>
 internal sealed class Recipients(string? authorities, TimeProvider time)
 {
     private const string Aes256Cbc = "2.16.840.1.101.3.4.1.42";
@@ -20,12 +19,12 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
     /// </summary>
     public Recipient? Of(AwsCall call)
     {
-        if (call.Input["Recipient"] is not JsonObject named)
+        if (call.Input["Recipient"] is not JsonObject recipient)
         {
             return null;
         }
 
-        var document = named.Blob("AttestationDocument");
+        var document = recipient.Blob("AttestationDocument");
         if (authorities is not null && document is not null)
         {
             foreach (var (number, value) in AttestationDocument.ReadMeasurements(document))
@@ -69,9 +68,8 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
         {
             var roots = new X509Certificate2Collection();
             roots.ImportFromPemFile(authorities);
-            return AttestationDocument
-                .Read(document ?? throw KmsErrors.Invalid("Recipient.AttestationDocument is required."), roots, time.GetUtcNow())
-                .PublicKey;
+            var required = document ?? throw KmsErrors.Invalid("Recipient.AttestationDocument is required.");
+            return AttestationDocument.Read(required, roots, time.GetUtcNow()).PublicKey;
         }
         catch (AttestationException refused)
         {

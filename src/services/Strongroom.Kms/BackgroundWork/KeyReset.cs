@@ -23,16 +23,9 @@ internal sealed class KeyReset(RecordStore records, LastUses uses)
             .. keys.Where(key => state.LastUseOf(key) is not null).Select(LastUse.PathOf),
             .. keys.Select(key => key.Path),
         ];
-        foreach (var some in paths.Chunk(Committer.ChangesPerProposal))
+        foreach (var batch in paths.Chunk(Committer.ChangesPerProposal))
         {
-            await records.ChangeAsync(
-                set =>
-                {
-                    Array.ForEach(Array.FindAll(some, set.Has), set.Delete);
-                    return true;
-                },
-                cancel
-            );
+            await records.ChangeAsync(set => Array.ForEach(Array.FindAll(batch, set.Has), set.Delete), cancel);
         }
 
         return true;

@@ -26,12 +26,12 @@ internal sealed class KeyTokenRenewal(
 )
 {
     // The maximum size and number of tokens in one request. Most tokens have 200 bytes; those of large RSA keys have 2,500.
-    private const int Together = 256 << 10;
-    private const int TokensTogether = 100;
-    private static readonly TimeSpan TryAgain = TimeSpan.FromHours(1);
+    private const int MaxBatchBytes = 256 << 10;
+    private const int MaxBatchTokens = 100;
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
 
     // The epoch and the time of the last attempt to renew all keys. The KMS makes one after each start, to find unusable keys.
-    private (ulong Epoch, long When) _tried;
+    private (ulong Epoch, long When) _lastAttempt;
 
     // The tokens that the HSMs refused in that attempt. Replaced as a whole, and read by every thread.
     private volatile Refused[] _refused = [];
@@ -39,7 +39,7 @@ internal sealed class KeyTokenRenewal(
     private sealed record Refused(KeyRecord Key, byte[] Token, string Cause);
 
     /// <summary>Describes the keys that the HSMs can't use; null if there are none. Keys that are scheduled for deletion do not count.</summary>
-    public string? Trouble => Unusable() is { Length: > 0 } keys ? $"the HSMs can't use {keys.Length} of its keys, which {check.ResultFile} lists" : null;
+    public string? Trouble => UnusableKeys() is { Length: > 0 } keys ? $"the HSMs can't use {keys.Length} of its keys, which {check.ResultFile} lists" : null;
 
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
@@ -57,32 +57,37 @@ internal sealed class KeyTokenRenewal(
         records.OldestEpoch = epoch;
         await records.LookAsync();
         var oldest = await ReportAsync(epoch, cancel);
-        if (isAsked || epoch != _tried.Epoch || ((oldest < epoch || _refused.Length > 0) && time.GetElapsedTime(_tried.When) >= TryAgain))
+        var isRetryDue = (oldest < epoch || _refused.Length > 0) && time.GetElapsedTime(_lastAttempt.When) >= RetryAfter;
+        if (isAsked || epoch != _lastAttempt.Epoch || isRetryDue)
         {
             var refused = new List<Refused>();
-            foreach (var keys in Portions(state.Keys.Select(known => known.Record).Where(HasTokens)))
+            foreach (var keys in Portions(KeysWithTokens()))
             {
                 await RenewAsync(keys, refused, cancel);
             }
 
-            _tried = (epoch, time.GetTimestamp());
+            _lastAttempt = (epoch, time.GetTimestamp());
             _refused = [.. refused];
-            await ReportAsync(epoch, cancel);
-            check.Answer(Unusable(), isAsked);
+            if (oldest < epoch)
+            {
+                await ReportAsync(epoch, cancel);
+            }
+
+            check.Answer(UnusableKeys(), isAsked);
         }
     }
 
     // Tells the HSMs the oldest epoch that a record needs, and returns it.
     private async Task<ulong> ReportAsync(ulong newest, CancellationToken cancel)
     {
-        var oldest = state
-            .Keys.Select(known => known.Record)
-            .Where(key => HasTokens(key) && !KeyDeletion.IsOver(key, passed))
-            .SelectMany(key => key.Materials.Where(material => material.IsThere))
-            .Select(material => Sealer.EpochOf(material.Token))
-            .Append(newest)
-            .Append(rotation.OldestNeeded)
-            .Min();
+        var oldest = newest;
+        var needed = KeysWithTokens().Where(key => !KeyDeletion.IsOver(key, passed));
+        foreach (var material in needed.SelectMany(key => key.Materials).Where(material => material.IsThere))
+        {
+            oldest = Math.Min(oldest, Sealer.EpochOf(material.Token));
+        }
+
+        oldest = Math.Min(oldest, rotation.OldestNeeded);
 
         // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.
         if (!setAside.HasKey(() => state.Deployment.Records))
@@ -93,19 +98,21 @@ internal sealed class KeyTokenRenewal(
         return oldest;
     }
 
-    private string[] Unusable() =>
+    private string[] UnusableKeys() =>
         [
             .. _refused
-                .Where(one =>
-                    state.Key(one.Key.Name)?.Record is { DeletionWait: null } now
-                    && Array.Exists(now.Materials, material => material.Token.AsSpan().SequenceEqual(one.Token))
+                .Where(refusal =>
+                    state.Key(refusal.Key.Name)?.Record is { DeletionWait: null } key
+                    && Array.Exists(key.Materials, material => material.Token.AsSpan().SequenceEqual(refusal.Token))
                 )
-                .DistinctBy(one => one.Key.Name)
-                .Select(one => $"{one.Key.Arn}: {one.Cause}"),
+                .DistinctBy(refusal => refusal.Key.Name)
+                .Select(refusal => $"{refusal.Key.Arn}: {refusal.Cause}"),
         ];
 
+    private IEnumerable<KeyRecord> KeysWithTokens() => state.Keys.Select(key => key.Record).Where(HasTokens);
+
     // A key in a customer's cluster has no token. Its label is stored instead.
-    private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && key.Materials.Any(material => material.IsThere);
+    private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && Array.Exists(key.Materials, material => material.IsThere);
 
     private static IEnumerable<List<KeyRecord>> Portions(IEnumerable<KeyRecord> keys)
     {
@@ -114,9 +121,9 @@ internal sealed class KeyTokenRenewal(
         var tokens = 0;
         foreach (var key in keys)
         {
-            var more = key.Materials.Sum(material => material.Token.Length);
-            var count = key.Materials.Length;
-            if (portion.Count > 0 && (bytes + more > Together || tokens + count > TokensTogether))
+            var keyBytes = key.Materials.Sum(material => material.Token.Length);
+            var keyTokens = key.Materials.Length;
+            if (portion.Count > 0 && (bytes + keyBytes > MaxBatchBytes || tokens + keyTokens > MaxBatchTokens))
             {
                 yield return portion;
                 portion = [];
@@ -125,8 +132,8 @@ internal sealed class KeyTokenRenewal(
             }
 
             portion.Add(key);
-            bytes += more;
-            tokens += count;
+            bytes += keyBytes;
+            tokens += keyTokens;
         }
 
         if (portion.Count > 0)
@@ -137,15 +144,12 @@ internal sealed class KeyTokenRenewal(
 
     private async Task RenewAsync(List<KeyRecord> keys, List<Refused> refused, CancellationToken cancel)
     {
-        (KeyRecord Key, Material Material)[] old =
-        [
-            .. keys.SelectMany(key => key.Materials.Where(material => material.IsThere).Select(material => (key, material))),
-        ];
+        var withTokens = keys.SelectMany(key => key.Materials, (key, material) => (Key: key, Material: material)).Where(entry => entry.Material.IsThere);
         var renewed = new Dictionary<(KeyName, string), byte[]>();
-        foreach (var some in old.Chunk(TokensTogether))
+        foreach (var batch in withTokens.Chunk(MaxBatchTokens))
         {
-            var tokens = await fleet.RenewAsync([.. some.Select(one => new WireKeyToken(one.Key.Id, one.Material.Token))], cancel);
-            foreach (var ((key, material), token) in some.Zip(tokens))
+            var tokens = await fleet.RenewAsync([.. batch.Select(entry => new WireKeyToken(entry.Key.Id, entry.Material.Token))], cancel);
+            foreach (var ((key, material), token) in batch.Zip(tokens))
             {
                 if (token.Token.Span.SequenceEqual(material.Token))
                 {
@@ -156,7 +160,7 @@ internal sealed class KeyTokenRenewal(
                 {
                     renewed[(key.Name, material.Id)] = token.Token.ToArray();
                 }
-                else if (state.Key(key.Name)?.Record is { } now && !KeyDeletion.IsOver(now, passed))
+                else if (state.Key(key.Name)?.Record is { } current && !KeyDeletion.IsOver(current, passed))
                 {
                     refused.Add(new(key, material.Token, token.Cause));
                     log.NotRenewed(key.Arn, token.Cause);
@@ -164,42 +168,34 @@ internal sealed class KeyTokenRenewal(
             }
         }
 
-        if (renewed.Count == 0)
+        if (renewed.Count > 0)
         {
-            return;
+            await records.ChangeAsync(PutRenewed, cancel);
         }
 
-        await records.ChangeAsync(
-            set =>
+        void PutRenewed(ChangeSet set)
+        {
+            foreach (var key in keys)
             {
-                foreach (var key in keys)
+                if (set.Key(key.Name) is not { } current)
                 {
-                    if (set.Key(key.Name) is not { } now)
-                    {
-                        continue;
-                    }
-
-                    var materials = Array.ConvertAll(now.Materials, material => Renewed(key, material));
-                    if (!materials.SequenceEqual(now.Materials))
-                    {
-                        set.Put(now with { Materials = materials });
-                    }
+                    continue;
                 }
 
-                return true;
-            },
-            cancel
-        );
+                var materials = Array.ConvertAll(current.Materials, material => Renewed(key, material));
+                if (!materials.SequenceEqual(current.Materials))
+                {
+                    set.Put(current with { Materials = materials });
+                }
+            }
+        }
 
         // Material that was replaced meanwhile is already sealed in the newest epoch.
-        Material Renewed(KeyRecord key, Material material) =>
-            renewed.TryGetValue((key.Name, material.Id), out var token)
-            && Array.Find(key.Materials, before => before.Id == material.Id) is { } before
-            && before.Token.AsSpan().SequenceEqual(material.Token)
-                ? material with
-                {
-                    Token = token,
-                }
-                : material;
+        Material Renewed(KeyRecord key, Material material)
+        {
+            var before = Array.Find(key.Materials, earlier => earlier.Id == material.Id);
+            var isUnchanged = before is not null && before.Token.AsSpan().SequenceEqual(material.Token);
+            return isUnchanged && renewed.TryGetValue((key.Name, material.Id), out var token) ? material with { Token = token } : material;
+        }
     }
 }

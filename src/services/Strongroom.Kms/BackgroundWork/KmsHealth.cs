@@ -8,7 +8,7 @@ namespace Strongroom.Kms.BackgroundWork;
 /// <summary>Checks whether calls would succeed now. The check of the KMS itself is not logged, because load balancers repeat it every few seconds.</summary>
 internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fleet, KeyStoreConnections connections, TrailLog trail)
 {
-    private const int Tries = 3;
+    private const int MaxTries = 3;
     private const int EventBytes = 2048;
 
     /// <returns>Null if calls succeed; otherwise the cause.</returns>
@@ -29,8 +29,8 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
     /// <summary>Returns the custom key stores whose keys can't be used, and the causes. Stores that somebody has disconnected are not included.</summary>
     public async Task<IReadOnlyList<(KeyStoreRecord Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
     {
-        var found = await Task.WhenAll(state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel))));
-        return [.. found.Where(one => one.Cause is not null).Select(one => (one.Store, one.Cause!))];
+        var checks = await Task.WhenAll(state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel))));
+        return [.. checks.Where(check => check.Cause is not null).Select(check => (check.Store, check.Cause!))];
     }
 
     private async Task<string?> FindTroubleAsync(KeyStoreRecord store, CancellationToken cancel)
@@ -52,7 +52,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
             {
                 return "it does not answer in time";
             }
-            catch (ProxyRefusal) when (tries < Tries)
+            catch (ProxyRefusal) when (tries < MaxTries)
             {
                 // A proxy has 250 ms to answer, so one late answer does not count as a failure.
             }

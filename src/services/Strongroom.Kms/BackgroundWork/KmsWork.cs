@@ -21,7 +21,7 @@ internal sealed class KmsWork(
     Rotating rotating,
     KeyStoreConnections connections,
     LastUses uses,
-    ScheduledDeletions ends,
+    ScheduledDeletions deletions,
     KeyTokenRenewal renewal,
     KeyCheck check,
     OwnEvents events,
@@ -31,8 +31,8 @@ internal sealed class KmsWork(
 )
 {
     // The maximum number of grants of a deleted key that are deleted in one commit.
-    private const int Together = 100;
-    private static readonly TimeSpan Every = TimeSpan.FromMinutes(1);
+    private const int GrantsPerCommit = 100;
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LookForRequest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RetryRequest = TimeSpan.FromSeconds(5);
 
@@ -42,14 +42,14 @@ internal sealed class KmsWork(
     private readonly Lock _starting = new();
     private Task _newestRun = Task.CompletedTask;
 
-    public int Keys => state.Keys.Count();
+    public int Keys => state.KeyCount;
 
     /// <inheritdoc cref="KeyTokenRenewal.Trouble"/>
     public string? Trouble => renewal.Trouble;
 
     public async Task RunAsync(CancellationToken stop)
     {
-        await Background.RepeatAsync(Every, time, DoDueAsync, stop);
+        await Background.RepeatAsync(Interval, time, DoDueAsync, stop);
         using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
         await TryAsync("last uses", () => uses.WriteAsync(records, deadline.Token));
     }
@@ -71,9 +71,8 @@ internal sealed class KmsWork(
         if (check.IsAsked)
         {
             await DoDueAsync(cancel);
-            await Background
-                .PauseAsync(check.IsAsked ? RetryRequest : TimeSpan.Zero, TimeProvider.System, cancel)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = check.IsAsked ? RetryRequest : TimeSpan.Zero;
+            await Background.PauseAsync(pause, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -82,7 +81,7 @@ internal sealed class KmsWork(
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         passed.Look();
         var isAsked = check.IsAsked;
-        await TryAsync("deletions that the HSMs know of", () => ends.CompareAsync(isAsked, cancel));
+        await TryAsync("deletions that the HSMs know of", () => deletions.CompareAsync(isAsked, cancel));
         var now = time.GetUtcNow();
         foreach (var key in state.Keys.Select(known => known.Record))
         {
@@ -90,7 +89,7 @@ internal sealed class KmsWork(
             {
                 await TryAsync(key.Arn, () => EndAsync(key, cancel));
             }
-            else if (key.Materials.FirstOrDefault(material => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.MaxValidity)) is { } expired)
+            else if (key.Materials.FirstOrDefault(IsExpired) is { } expired)
             {
                 await TryAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)));
             }
@@ -100,21 +99,22 @@ internal sealed class KmsWork(
             }
         }
 
-        foreach (
-            var due in state.Kmip.Objects.Where(one =>
-                !cancel.IsCancellationRequested && one.Deletion is { } end && end <= now && passed.IsOver(end, KmipObject.WaitingPeriod)
-            )
-        )
+        var dueObjects = state.Kmip.Objects.Where(stored =>
+            !cancel.IsCancellationRequested && stored.Deletion is { } end && end <= now && passed.IsOver(end, KmipObject.WaitingPeriod)
+        );
+        foreach (var due in dueObjects)
         {
-            await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, () => records.ChangeAsync(set => Delete(set, due), cancel)));
+            await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, () => records.ChangeAsync(set => DeleteObject(set, due), cancel)));
         }
 
         await TryAsync("new domain key of the HSMs", () => renewal.RunAsync(isAsked, cancel));
         await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
     }
 
+    private bool IsExpired(Material material) => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.MaxValidity);
+
     // Returns null if the object was restored meanwhile.
-    private static JsonObject? Delete(ChangeSet set, KmipObject due)
+    private static JsonObject? DeleteObject(ChangeSet set, KmipObject due)
     {
         if (set.KmipObject(due.Id)?.Deletion != due.Deletion)
         {
@@ -128,18 +128,15 @@ internal sealed class KmsWork(
     // Returns the details for the log. Returns null if the material was deleted or imported again meanwhile.
     private async Task<JsonObject?> ExpireAsync(KeyRecord key, Material expired, CancellationToken cancel)
     {
-        var isThere = false;
-        await changes.ChangeAsync(
-            key.Name,
-            KeyNeed.None,
-            old =>
-            {
-                isThere = old.Materials.Any(material => material.Id == expired.Id && material.ValidTo == expired.ValidTo);
-                return isThere ? old.Without(expired.Id) : old;
-            },
-            cancel
-        );
-        return isThere ? new JsonObject { ["keyMaterialId"] = expired.Id } : null;
+        var hasExpired = false;
+        await changes.ChangeAsync(key.Name, KeyNeed.None, Expire, cancel);
+        return hasExpired ? new JsonObject { ["keyMaterialId"] = expired.Id } : null;
+
+        KeyRecord Expire(KeyRecord old)
+        {
+            hasExpired = old.Materials.Any(other => other.Id == expired.Id && other.ValidTo == expired.ValidTo);
+            return hasExpired ? old.Without(expired.Id) : old;
+        }
     }
 
     private async Task EndAsync(KeyRecord key, CancellationToken cancel)
@@ -148,94 +145,82 @@ internal sealed class KmsWork(
         {
             await events.RunAsync("CancelKeyDeletion", key, async () =>
             {
-                await ends.CancelAsync(key, cancel);
+                await deletions.CancelAsync(key, cancel);
                 return [];
             });
             return;
         }
 
-        await ends.TellAsync(key, cancel);
-        if (KeyDeletion.IsOver(key, passed))
+        await deletions.TellAsync(key, cancel);
+        if (!KeyDeletion.IsOver(key, passed))
         {
-            if (key.Store is not null && state.IsAvailable(key))
-            {
-                await records.RequirePermission(cancel);
-                await (await connections.OfAsync(key, cancel)).EndKeyAsync(key, cancel);
-            }
-            else if (key.IsUnmade && state.Store(new KeyName(key.Region, key.Store!)) is not null)
-            {
-                // The key was never finished, but may be in the cluster. It is deleted when the key store is connected again.
-                return;
-            }
-
-            await events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel) ? [] : null);
-            log.KeyDeleted(key.Arn);
+            return;
         }
+
+        if (key.Store is not null && state.IsAvailable(key))
+        {
+            await records.RequirePermission(cancel);
+            var keyStore = await connections.OfAsync(key, cancel);
+            await keyStore.EndKeyAsync(key, cancel);
+        }
+        else if (key.IsUnmade && state.Store(new KeyName(key.Region, key.Store!)) is not null)
+        {
+            // The key was never finished, but may be in the cluster. It is deleted once the key store reconnects.
+            return;
+        }
+
+        await events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel) ? [] : null);
+        log.KeyDeleted(key.Arn);
     }
 
     // The key is deleted last. If this process stops before that, the next process finds the key and continues. A multi-Region key can
     // return to this region. Then it must not find its old grants.
     private async Task<bool> DeleteAsync(KeyRecord key, CancellationToken cancel)
     {
-        foreach (var some in state.GrantsOf(key.Name).ById.Values.Chunk(Together))
+        foreach (var grants in state.GrantsOf(key.Name).ById.Values.Chunk(GrantsPerCommit))
         {
-            await records.ChangeAsync(
-                set =>
-                {
-                    foreach (var grant in set.Key(key.Name) is { DeletionWait: not null } ? some : [])
-                    {
-                        set.Delete(grant.Path);
-                    }
-
-                    return true;
-                },
-                cancel
-            );
+            await records.ChangeAsync(set => DeleteGrants(set, grants), cancel);
         }
 
-        return await records.ChangeAsync(
-            set =>
+        return await records.ChangeAsync(DeleteKey, cancel);
+
+        void DeleteGrants(ChangeSet set, GrantRecord[] grants)
+        {
+            if (set.Key(key.Name) is { DeletionWait: not null })
             {
-                if (set.Key(key.Name) is not { DeletionWait: not null } old || old.Deletion != key.Deletion)
-                {
-                    return false;
-                }
+                Array.ForEach(grants, grant => set.Delete(grant.Path));
+            }
+        }
 
-                set.Delete(old.Name.Path);
-                set.Delete(LastUse.PathOf(old.Name));
-                foreach (var alias in set.State.AliasesOf(old.Name))
-                {
-                    set.Delete(AliasRecord.PathOf(old.Region, old.Account, alias));
-                }
+        bool DeleteKey(ChangeSet set)
+        {
+            if (set.Key(key.Name) is not { DeletionWait: not null } old || old.Deletion != key.Deletion)
+            {
+                return false;
+            }
 
-                foreach (
-                    var other in old.IsMultiRegion
-                        ? KeyChange
-                            .RegionsOf(old)
-                            .Where(region => region != old.Region)
-                            .Select(region => set.Key(old.Name with { Region = region }))
-                            .OfType<KeyRecord>()
-                        : []
-                )
-                {
-                    set.Put(WithoutRegion(other, old.Region, time.GetUtcNow()));
-                }
+            set.Delete(old.Name.Path);
+            set.Delete(LastUse.PathOf(old.Name));
+            foreach (var alias in set.State.AliasesOf(old.Name))
+            {
+                set.Delete(AliasRecord.PathOf(old.Region, old.Account, alias));
+            }
 
-                return true;
-            },
-            cancel
-        );
+            foreach (var other in KeyChange.InOtherRegions(set, old))
+            {
+                set.Put(WithoutReplicaIn(other, old.Region, time.GetUtcNow()));
+            }
+
+            return true;
+        }
     }
 
     // If a primary has waited for the deletion of its last replica, its own waiting period begins now.
-    private static KeyRecord WithoutRegion(KeyRecord key, string region, DateTimeOffset now)
+    private static KeyRecord WithoutReplicaIn(KeyRecord key, string region, DateTimeOffset now)
     {
         string[] left = [.. key.ReplicaRegions.Where(name => name != region)];
-        return key with
-        {
-            ReplicaRegions = left,
-            Deletion = key is { IsPrimary: true, DeletionWait: { } days } && left.Length == 0 ? now.AddDays(days) : key.Deletion,
-        };
+        var beginsWait = key.IsPrimary && key.DeletionWait is not null && left.Length == 0;
+        return key with { ReplicaRegions = left, Deletion = beginsWait ? now.AddDays(key.DeletionWait!.Value) : key.Deletion };
     }
 
     private async Task TryAsync(string subject, Func<Task> work)

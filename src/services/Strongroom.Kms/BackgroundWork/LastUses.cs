@@ -9,10 +9,10 @@ namespace Strongroom.Kms.BackgroundWork;
 internal sealed class LastUses(TimeProvider time)
 {
     // This many uses, with their paths, fit into one commit.
-    private const int Together = 100;
+    private const int UsesPerCommit = 100;
     private readonly ConcurrentDictionary<KeyName, LastUse> _unwritten = new();
 
-    public void Note(AwsCall call, KnownKey key) => _unwritten[key.Record.Name] = new LastUse(call.Operation, time.GetUtcNow(), call.RequestId, call.RequestId);
+    public void Add(AwsCall call, KnownKey key) => _unwritten[key.Record.Name] = new LastUse(call.Operation, time.GetUtcNow(), call.RequestId, call.RequestId);
 
     public LastUse? Of(KmsState state, KeyName key) => _unwritten.GetValueOrDefault(key) ?? state.LastUseOf(key);
 
@@ -20,24 +20,18 @@ internal sealed class LastUses(TimeProvider time)
 
     public async Task WriteAsync(RecordStore store, CancellationToken cancel)
     {
-        foreach (var some in _unwritten.ToArray().Chunk(Together))
+        foreach (var batch in _unwritten.ToArray().Chunk(UsesPerCommit))
         {
-            await store.ChangeAsync(
-                set =>
-                {
-                    foreach (var (key, use) in some.Where(use => set.State.Key(use.Key) is not null))
-                    {
-                        set.Put(key, use);
-                    }
+            await store.ChangeAsync(set => Put(set, batch), cancel);
+            Array.ForEach(batch, use => _unwritten.TryRemove(use));
+        }
+    }
 
-                    return true;
-                },
-                cancel
-            );
-            foreach (var use in some)
-            {
-                _unwritten.TryRemove(use);
-            }
+    private static void Put(ChangeSet set, KeyValuePair<KeyName, LastUse>[] batch)
+    {
+        foreach (var (key, use) in batch.Where(entry => set.State.Key(entry.Key) is not null))
+        {
+            set.Put(key, use);
         }
     }
 }

@@ -36,6 +36,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
     public async Task DoDueAsync(CancellationToken cancel)
     {
         await _round.WaitAsync(cancel);
+        using var releasedOnExit = new EnteredSemaphore(_round);
         try
         {
             var orders = await FollowKeyAsync(cancel);
@@ -50,16 +51,13 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         {
             if (failed.Message != _failure)
             {
-                log.RotationWaits(_failure = failed.Message);
+                _failure = failed.Message;
+                log.RotationWaits(_failure);
             }
         }
         catch (Exception) when (cancel.IsCancellationRequested)
         {
             // The next process continues.
-        }
-        finally
-        {
-            _round.Release();
         }
     }
 
@@ -101,7 +99,8 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         }
 
         await keys.FetchAsync(orders.Epoch, cancel);
-        for (var epoch = keys.Keys.CurrentEpoch; _finishedEpoch < epoch; )
+        var epoch = keys.Keys.CurrentEpoch;
+        while (_finishedEpoch < epoch)
         {
             var left = await records.ResealAsync(cancel);
             await fleet.FollowRotationAsync(records.Epoch, cancel);

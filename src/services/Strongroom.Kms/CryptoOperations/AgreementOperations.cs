@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.BackgroundWork;
 using Strongroom.Kms.HsmCalls;
@@ -21,7 +22,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         var secret = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel);
         using var clearedOnExit = new ClearedBytes(secret);
         UseRequest.EndDryRun(call);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -36,13 +37,13 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         var key = access.Require(call);
         var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
         UseRequest.EndDryRun(call);
-        var made = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel);
-        uses.Note(call, key);
+        var output = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Plaintexts.Move(made[^SecretSize..]),
-            ["SharedSecretCiphertextBlob"] = Convert.ToBase64String(made.Span[..^SecretSize]),
+            ["SharedSecret"] = Plaintexts.Move(output[^SecretSize..]),
+            ["SharedSecretCiphertextBlob"] = Convert.ToBase64String(output.Span[..^SecretSize]),
             ["EncapsulationAlgorithm"] = algorithm,
         };
     }
@@ -51,17 +52,12 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
     {
         var key = access.Require(call);
         var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
-        var secret = await fleet.UseAsync(
-            UseRequest.Current(call, key),
-            Wire.Use.Decapsulate,
-            algorithm,
-            isDigest: false,
-            call.Input.Blob("SharedSecretCiphertextBlob"),
-            cancel
-        );
+        var current = UseRequest.Current(call, key);
+        var ciphertext = call.Input.Blob("SharedSecretCiphertextBlob");
+        var secret = await fleet.UseAsync(current, Wire.Use.Decapsulate, algorithm, isDigest: false, ciphertext, cancel);
         using var clearedOnExit = new ClearedBytes(secret);
         UseRequest.EndDryRun(call);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,

@@ -4,8 +4,6 @@ namespace Strongroom.Kms.CryptoOperations;
 /// The beginning of every symmetric ciphertext. It identifies the key, and which of the key's materials was used. The HSM checks the
 /// rest. The layout is described in docs/reference/kms-formats.md.
 /// </summary>
-/// <param name="Key">The key's id.</param>
-/// <param name="Material">The material's id.</param>
 internal sealed record CiphertextName(string Key, string Material)
 {
     /// <summary>The length of this beginning in bytes.</summary>
@@ -28,33 +26,23 @@ internal sealed record CiphertextName(string Key, string Material)
     /// <returns>Null if the data is not a ciphertext of this KMS.</returns>
     public static CiphertextName? Read(ReadOnlySpan<byte> ciphertext)
     {
-        if (
-            ciphertext.Length < Size + IvAndTag
-            || ciphertext[0] is not (InHsms or InCluster or BehindProxy)
-            || ciphertext[1] > 1
-            || (ciphertext[0] == InHsms && ciphertext.Length < Size + Salt + IvAndTag)
-        )
+        var minLength = Size + IvAndTag + (ciphertext is [InHsms, ..] ? Salt : 0);
+        if (ciphertext.Length < minLength || ciphertext[0] is not (InHsms or InCluster or BehindProxy) || ciphertext[1] > 1)
         {
             return null;
         }
 
         var number = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
-        return new CiphertextName(
-            ciphertext[1] == 1 ? $"{MultiRegion}{number:N}" : number.ToString("D"),
-            Convert.ToHexStringLower(ciphertext.Slice(MaterialAt, MaterialSize))
-        );
+        var isMultiRegion = ciphertext[1] == 1;
+        var key = isMultiRegion ? $"{MultiRegion}{number:N}" : number.ToString("D");
+        return new CiphertextName(key, Convert.ToHexStringLower(ciphertext.Slice(MaterialAt, MaterialSize)));
     }
 
     /// <summary>Returns the beginning of a ciphertext that the KMS assembles itself.</summary>
     public static byte[] Write(byte format, string key, string material)
     {
         var isMultiRegion = key.StartsWith(MultiRegion, StringComparison.Ordinal);
-        return
-        [
-            format,
-            isMultiRegion ? (byte)1 : (byte)0,
-            .. Guid.Parse(isMultiRegion ? key[MultiRegion.Length..] : key).ToByteArray(bigEndian: true),
-            .. Convert.FromHexString(material),
-        ];
+        var id = Guid.Parse(isMultiRegion ? key[MultiRegion.Length..] : key).ToByteArray(bigEndian: true);
+        return [format, isMultiRegion ? (byte)1 : (byte)0, .. id, .. Convert.FromHexString(material)];
     }
 }

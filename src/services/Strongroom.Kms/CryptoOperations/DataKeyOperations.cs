@@ -34,10 +34,12 @@ internal sealed class DataKeyOperations(
         return new JsonObject { ["Plaintext"] = Plaintexts.Move(await drawn) };
     }
 
-    private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel) =>
-        store.State == KeyStoreRecord.Connected
-            ? await (await connections.OfAsync(store.Place, store.Id, cancel)).DrawAsync(length, cancel)
-            : throw KeyStoreOperations.State(store, "must be connected");
+    private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel)
+    {
+        KeyStoreOperations.RequireConnected(store);
+        var keyStore = await connections.OfAsync(store.Place, store.Id, cancel);
+        return await keyStore.DrawAsync(length, cancel);
+    }
 
     private async Task<JsonObject> GenerateAsync(AwsCall call, bool reveal, CancellationToken cancel)
     {
@@ -51,16 +53,15 @@ internal sealed class DataKeyOperations(
         };
         UseRequest.EndDryRun(call);
         var (ciphertext, plaintext) = await symmetric.DrawAsync(UseRequest.Current(call, key), context.Canonical, length, reveal, cancel);
-        uses.Note(call, key);
-        return Members.Compact(
-            new JsonObject
-            {
-                ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
-                ["Plaintext"] = reveal ? Plaintexts.Move(plaintext) : null,
-                ["KeyId"] = key.Arn,
-                ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
-            }
-        );
+        uses.Add(call, key);
+        var answer = new JsonObject
+        {
+            ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
+            ["Plaintext"] = reveal ? Plaintexts.Move(plaintext) : null,
+            ["KeyId"] = key.Arn,
+            ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
+        };
+        return Members.Compact(answer);
     }
 
     private async Task<JsonObject> GeneratePairAsync(AwsCall call, bool reveal, CancellationToken cancel)
@@ -78,19 +79,18 @@ internal sealed class DataKeyOperations(
         }
 
         UseRequest.EndDryRun(call);
-        var made = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel);
-        uses.Note(call, key);
-        return Members.Compact(
-            new JsonObject
-            {
-                ["PrivateKeyCiphertextBlob"] = Convert.ToBase64String(made.Ciphertext.Span),
-                ["PrivateKeyPlaintext"] = reveal ? Plaintexts.Move(made.Plaintext) : null,
-                ["PublicKey"] = Convert.ToBase64String(made.PublicKey.Span),
-                ["KeyId"] = key.Arn,
-                ["KeyPairSpec"] = spec,
-                ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
-            }
-        );
+        var pair = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel);
+        uses.Add(call, key);
+        var answer = new JsonObject
+        {
+            ["PrivateKeyCiphertextBlob"] = Convert.ToBase64String(pair.Ciphertext.Span),
+            ["PrivateKeyPlaintext"] = reveal ? Plaintexts.Move(pair.Plaintext) : null,
+            ["PublicKey"] = Convert.ToBase64String(pair.PublicKey.Span),
+            ["KeyId"] = key.Arn,
+            ["KeyPairSpec"] = spec,
+            ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
+        };
+        return Members.Compact(answer);
     }
 
     private (KnownKey Key, EncryptionContext Context) RequireSymmetric(AwsCall call)

@@ -6,8 +6,6 @@ namespace Strongroom.Kms.CryptoOperations;
 /// <summary>A ciphertext and the key that decrypts it. Decrypt and ReEncrypt begin with this.</summary>
 /// <param name="Material">The key's material; null for an asymmetric key.</param>
 /// <param name="Algorithm">The algorithm with which the data was encrypted. Empty if the caller only checks its permissions. Then nothing is decrypted.</param>
-/// <param name="Context">The encryption context to which the ciphertext is bound.</param>
-/// <param name="Ciphertext">The ciphertext that the client sent.</param>
 internal sealed record Decryption(KnownKey Key, Material? Material, string Algorithm, EncryptionContext Context, byte[] Ciphertext)
 {
     private const string Unknown =
@@ -35,14 +33,13 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
     public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix)
     {
-        if (call.Input.OptionalText($"{prefix}KeyId") is { } named)
+        if (call.Input.OptionalText($"{prefix}KeyId") is { } keyId)
         {
-            return access.Find(call, named);
+            return access.Find(call, keyId);
         }
 
-        return call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name
-            ? state.Key(new KeyName(call.Region, name.Key))
-            : null;
+        var name = call.Input.Blob("CiphertextBlob") is { } ciphertext ? CiphertextName.Read(ciphertext) : null;
+        return name is null ? null : state.Key(new KeyName(call.Region, name.Key));
     }
 
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
@@ -51,10 +48,10 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     public static Decryption Begin(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)
     {
         var context = EncryptionContext.Read(call.Input, $"{prefix}EncryptionContext");
-        var named = call.Input.OptionalText($"{prefix}KeyId");
+        var keyId = call.Input.OptionalText($"{prefix}KeyId");
         if (call.Input.Flag("DryRun") && call.Input.Texts("DryRunModifiers").Contains("IGNORE_CIPHERTEXT"))
         {
-            var asked = named ?? KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
+            var asked = keyId ?? KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
             return new Decryption(access.Require(call, operation, asked, context), null, "", context, []);
         }
 
@@ -64,33 +61,35 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
         var algorithm = call.Input.OptionalText($"{prefix}EncryptionAlgorithm") ?? KeyKinds.Symmetric;
         if (algorithm != KeyKinds.Symmetric)
         {
-            var asymmetric = access.Require(call, operation, named ?? throw KmsErrors.Invalid("KeyId is required for asymmetric algorithms."), context);
-            return context.Entries.Count > 0
-                ? throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.")
-                : new Decryption(asymmetric, null, UseRequest.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm"), context, ciphertext);
+            var requiredId = keyId ?? throw KmsErrors.Invalid("KeyId is required for asymmetric algorithms.");
+            var asymmetric = access.Require(call, operation, requiredId, context);
+            if (context.Entries.Count > 0)
+            {
+                throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.");
+            }
+
+            algorithm = UseRequest.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm");
+            return new Decryption(asymmetric, null, algorithm, context, ciphertext);
         }
 
         var name = CiphertextName.Read(ciphertext);
-        if (name is null && named is null)
+        if (name is null && keyId is null)
         {
             throw KmsErrors.InvalidCiphertext;
         }
 
-        if (named is null && state.Key(new KeyName(call.Region, name!.Key)) is not { })
+        keyId ??= state.Key(new KeyName(call.Region, name!.Key))?.Arn ?? throw new AwsException("AccessDeniedException", Unknown);
+        var key = access.Require(call, operation, keyId, context, name?.Key);
+        _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm"); // Refuses an asymmetric key.
+        if (Array.Find(key.Record.Materials, material => material.Id == name?.Material) is { } namedMaterial)
         {
-            throw new AwsException("AccessDeniedException", Unknown);
-        }
-
-        var key = access.Require(call, operation, named ?? state.Key(new KeyName(call.Region, name!.Key))!.Arn, context, name?.Key);
-        _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm");
-        if (Array.Find(key.Record.Materials, material => material.Id == name?.Material) is { } own)
-        {
-            return new Decryption(key, own, algorithm, context, ciphertext);
+            return new Decryption(key, namedMaterial, algorithm, context, ciphertext);
         }
 
         // Each cluster gives the same material another id. So a ciphertext from another deployment does not show which material it needs.
         var canBeElsewhere = name is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
-        return canBeElsewhere && Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) is [var first, .. var others]
+        var candidates = canBeElsewhere ? Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) : [];
+        return candidates is [var first, .. var others]
             ? new Decryption(key, first, algorithm, context, ciphertext) { Others = others }
             : throw KmsErrors.InvalidCiphertext;
     }

@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.BackgroundWork;
 using Strongroom.Kms.CustomKeyStores;
@@ -17,7 +18,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         CheckLength(key, algorithm, plaintext.Length, context);
         UseRequest.EndDryRun(call);
         var ciphertext = await EncryptAsync(call, key, algorithm, context, plaintext, cancel);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
@@ -28,54 +29,52 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
 
     public async Task<JsonObject> DecryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var from = Decryption.Begin(access, state, call, call.Operation, "");
-        EndQuestion(from);
-        var (plaintext, material) = await from.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
+        var source = Decryption.Begin(access, state, call, call.Operation, "");
+        EndIfOnlyPermissionCheck(source);
+        var (plaintext, material) = await source.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
         using var clearedOnExit = new ClearedBytes(plaintext);
         UseRequest.EndDryRun(call);
-        uses.Note(call, from.Key);
-        return Members.Compact(
-            new JsonObject
-            {
-                ["KeyId"] = from.Key.Arn,
-                ["Plaintext"] = Plaintexts.Move(plaintext),
-                ["EncryptionAlgorithm"] = from.Algorithm,
-                ["KeyMaterialId"] = from.Key.Record.ShownId(material),
-            }
-        );
+        uses.Add(call, source.Key);
+        var answer = new JsonObject
+        {
+            ["KeyId"] = source.Key.Arn,
+            ["Plaintext"] = Plaintexts.Move(plaintext),
+            ["EncryptionAlgorithm"] = source.Algorithm,
+            ["KeyMaterialId"] = source.Key.Record.ShownId(material),
+        };
+        return Members.Compact(answer);
     }
 
     public async Task<JsonObject> ReEncryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var isSameKey =
-            Decryption.KeyOf(access, state, call, "Source") is { } known && known.Arn == access.Find(call, call.Input.Text("DestinationKeyId"))?.Arn;
+        var sourceKey = Decryption.KeyOf(access, state, call, "Source");
+        var isSameKey = sourceKey is not null && sourceKey.Arn == access.Find(call, call.Input.Text("DestinationKeyId"))?.Arn;
         call.Rights.Context["kms:ReEncryptOnSameKey"] = [isSameKey ? "true" : "false"];
         var source = Decryption.Begin(access, state, call, "ReEncryptFrom", "Source");
         var context = EncryptionContext.Read(call.Input, "DestinationEncryptionContext");
         var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
         var algorithm = UseRequest.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
-        EndQuestion(source);
+        EndIfOnlyPermissionCheck(source);
         var (ciphertext, material) = await source.RunAsync(attempt => ReEncryptAsync(call, attempt, key, algorithm, context, cancel));
         UseRequest.EndDryRun(call);
-        uses.Note(call, source.Key);
-        uses.Note(call, key);
-        return Members.Compact(
-            new JsonObject
-            {
-                ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
-                ["SourceKeyId"] = source.Key.Arn,
-                ["KeyId"] = key.Arn,
-                ["SourceEncryptionAlgorithm"] = source.Algorithm,
-                ["DestinationEncryptionAlgorithm"] = algorithm,
-                ["SourceKeyMaterialId"] = source.Key.Record.ShownId(material),
-                ["DestinationKeyMaterialId"] = algorithm == KeyKinds.Symmetric ? key.Record.ShownId(key.Record.Current) : null,
-            }
-        );
+        uses.Add(call, source.Key);
+        uses.Add(call, key);
+        var answer = new JsonObject
+        {
+            ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
+            ["SourceKeyId"] = source.Key.Arn,
+            ["KeyId"] = key.Arn,
+            ["SourceEncryptionAlgorithm"] = source.Algorithm,
+            ["DestinationEncryptionAlgorithm"] = algorithm,
+            ["SourceKeyMaterialId"] = source.Key.Record.ShownId(material),
+            ["DestinationKeyMaterialId"] = algorithm == KeyKinds.Symmetric ? key.Record.ShownId(key.Record.Current) : null,
+        };
+        return Members.Compact(answer);
     }
 
-    private static void EndQuestion(Decryption from)
+    private static void EndIfOnlyPermissionCheck(Decryption source)
     {
-        if (from.Algorithm.Length == 0)
+        if (source.Algorithm.Length == 0)
         {
             throw KmsErrors.DryRun;
         }
@@ -92,14 +91,8 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
     {
         if (source.Algorithm == KeyKinds.Symmetric && algorithm == KeyKinds.Symmetric)
         {
-            return await symmetric.ReEncryptAsync(
-                source.Sealed(call),
-                source.Context.Canonical,
-                source.Ciphertext,
-                UseRequest.Current(call, key),
-                context.Canonical,
-                cancel
-            );
+            var destination = UseRequest.Current(call, key);
+            return await symmetric.ReEncryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, destination, context.Canonical, cancel);
         }
 
         using var plaintext = new ClearedBytes(await DecryptAsync(call, source, cancel));
@@ -121,15 +114,16 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
             return fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
         }
 
+        // The direct call saves a task in the most frequent case.
         return key.Record.Store is null
             ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
             : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
     }
 
-    private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption from, CancellationToken cancel) =>
-        from.Algorithm == KeyKinds.Symmetric
-            ? symmetric.DecryptAsync(from.Sealed(call), from.Context.Canonical, from.Ciphertext, cancel)
-            : fleet.UseAsync(from.Sealed(call), Wire.Use.Decrypt, from.Algorithm, isDigest: false, from.Ciphertext, cancel);
+    private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption source, CancellationToken cancel) =>
+        source.Algorithm == KeyKinds.Symmetric
+            ? symmetric.DecryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, cancel)
+            : fleet.UseAsync(source.Sealed(call), Wire.Use.Decrypt, source.Algorithm, isDigest: false, source.Ciphertext, cancel);
 
     // RFC 8017, 7.1.1: The maximum length for OAEP is the length of the modulus, minus twice the length of the hash, minus 2 bytes.
     private static void CheckLength(KnownKey key, string algorithm, int length, EncryptionContext context)
@@ -144,10 +138,9 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
             throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.");
         }
 
-        var longest =
-            (int.Parse(key.Record.Spec["RSA_".Length..], System.Globalization.CultureInfo.InvariantCulture) / 8)
-            - (2 * (algorithm == "RSAES_OAEP_SHA_1" ? 20 : 32))
-            - 2;
+        var modulusLength = int.Parse(key.Record.Spec["RSA_".Length..], System.Globalization.CultureInfo.InvariantCulture) / 8;
+        var hashLength = algorithm == "RSAES_OAEP_SHA_1" ? 20 : 32;
+        var longest = modulusLength - (2 * hashLength) - 2;
         if (length > longest)
         {
             throw KmsErrors.Invalid($"Algorithm {algorithm} and key spec {key.Record.Spec} cannot encrypt data larger than {longest} bytes.");

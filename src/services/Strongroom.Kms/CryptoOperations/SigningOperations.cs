@@ -9,10 +9,10 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
 {
     public async Task<JsonObject> SignAsync(AwsCall call, CancellationToken cancel)
     {
-        var (key, algorithm, isDigest, message) = Read(call);
+        var (key, algorithm, isDigest, message) = ReadSigningInput(call);
         UseRequest.EndDryRun(call);
         var signature = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -23,7 +23,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
 
     public async Task<JsonObject> VerifyAsync(AwsCall call, CancellationToken cancel)
     {
-        var (key, algorithm, isDigest, message) = Read(call);
+        var (key, algorithm, isDigest, message) = ReadSigningInput(call);
         var allowsAnySalt = call.Input.Flag("AnySaltLength");
         if (allowsAnySalt && !algorithm.StartsWith("RSASSA_PSS_", StringComparison.Ordinal))
         {
@@ -37,7 +37,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         }
 
         UseRequest.EndDryRun(call);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -52,7 +52,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
         UseRequest.EndDryRun(call);
         var mac = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["Mac"] = Convert.ToBase64String(mac.Span),
@@ -71,7 +71,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         }
 
         UseRequest.EndDryRun(call);
-        uses.Note(call, key);
+        uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -80,7 +80,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         };
     }
 
-    private (KnownKey Key, string Algorithm, bool IsDigest, byte[] Message) Read(AwsCall call)
+    private (KnownKey Key, string Algorithm, bool IsDigest, byte[] Message) ReadSigningInput(AwsCall call)
     {
         var key = access.Require(call);
         var algorithm = UseRequest.AlgorithmOf(call, key, "SigningAlgorithm");
@@ -98,15 +98,16 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
             throw KmsErrors.Invalid($"Message type {type} is not valid for algorithm {algorithm}.");
         }
 
-        return type == "RAW" || message.Length == DigestLength(algorithm)
-            ? (key, algorithm, type != "RAW", message)
+        var isDigest = type != "RAW";
+        return !isDigest || message.Length == DigestLength(algorithm)
+            ? (key, algorithm, isDigest, message)
             : throw KmsErrors.Invalid($"Digest is invalid length for algorithm {algorithm}.");
     }
 
     private static int DigestLength(string algorithm) =>
         algorithm switch
         {
-            "ML_DSA_SHAKE_256" => 64,
+            "ML_DSA_SHAKE_256" => 64, // μ has 64 bytes, although the name ends in 256 (FIPS 204 6.2)
             _ when algorithm.EndsWith("_256", StringComparison.Ordinal) => 32,
             _ when algorithm.EndsWith("_384", StringComparison.Ordinal) => 48,
             _ => 64,

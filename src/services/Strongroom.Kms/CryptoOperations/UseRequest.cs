@@ -21,7 +21,7 @@ internal static class UseRequest
     /// <param name="member">The member that names the algorithm. If the request does not have it, the algorithm is SYMMETRIC_DEFAULT.</param>
     public static string AlgorithmOf(AwsCall call, KnownKey key, string member)
     {
-        var named = call.Input.OptionalText(member) ?? KeyKinds.Symmetric;
-        return KeyKinds.AlgorithmsOf(key.Record.Spec, key.Record.Usage).Contains(named) ? named : throw KmsErrors.Algorithm(named, key.Record.Spec);
+        var algorithm = call.Input.OptionalText(member) ?? KeyKinds.Symmetric;
+        return KeyKinds.AlgorithmsOf(key.Record.Spec, key.Record.Usage).Contains(algorithm) ? algorithm : throw KmsErrors.Algorithm(algorithm, key.Record.Spec);
     }
 }

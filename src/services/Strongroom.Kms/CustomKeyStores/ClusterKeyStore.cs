@@ -19,7 +19,6 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 {
     public const string User = "kmsuser";
 
-    // Attributes, mechanisms and return values of PKCS#11.
     private const ulong GcmShape = 2;
     private const ulong KeySize = 32;
     private const ulong TagBits = 128;
@@ -80,7 +79,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     {
         foreach (var handle in await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)))
         {
-            await AskAsync(key.Arn, hsms.AskAsync(session => EndAsync(session, handle, cancel), cancel));
+            await AskAsync(key.Arn, hsms.AskAsync(session => DestroyAsync(session, handle, cancel), cancel));
         }
     }
 
@@ -102,22 +101,26 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     // Keys of older versions have the id of the KMS key as label.
     private static string LabelOf(Material material) => Encoding.UTF8.GetString(material.Token);
 
-    private static async Task<bool> EndAsync(HsmSession session, ulong handle, CancellationToken cancel)
+    private static async Task<bool> DestroyAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
         await session.DestroyObjectAsync(handle, cancel);
         return true;
     }
 
-    private async Task<ReadOnlyMemory<byte>> UseAsync(KeyFleet.Sealed key, Wire.Use use, byte[] bound, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    private async Task<ReadOnlyMemory<byte>> UseAsync(
+        KeyFleet.Sealed key,
+        Wire.Use use,
+        byte[] associatedData,
+        ReadOnlyMemory<byte> data,
+        CancellationToken cancel
+    )
     {
         var request = Guid.Parse(key.Call.RequestId);
         var label = LabelOf(key.Material);
         var arn = key.Key.Arn;
-        var done = await AskAsync(
-            arn,
-            hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel)
-        );
-        return done?.Data
+        var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: associatedData, Bits: TagBits);
+        var reply = await AskAsync(arn, hsms.PerformAsync(request, use, mechanism, label, data, cancel));
+        return reply?.Data
             ?? throw new AwsException(
                 "KMSInvalidStateException",
                 $"{arn} has no key in its CloudHSM cluster: the key with the label {label} was deleted there, or does not belong to {User}."

@@ -9,7 +9,6 @@ public interface ICustomerClusters
     Task<CustomerCluster?> FindAsync(string id, CancellationToken cancel);
 }
 
-/// <summary>A customer's cluster.</summary>
 /// <param name="IsActive">Whether the cluster serves applications.</param>
 /// <param name="Zones">The availability zone of each HSM that serves.</param>
 /// <param name="TrustAnchor">The customer's CA as PEM.</param>

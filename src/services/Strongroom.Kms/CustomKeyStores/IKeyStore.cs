@@ -9,7 +9,6 @@ internal interface IKeyStore : IAsyncDisposable
     bool IsLost { get; }
 
     /// <summary>Creates or checks the key that a new KMS key uses in the store.</summary>
-    /// <param name="request">The id of the request.</param>
     /// <param name="caller">The ARN of the calling user or role, for the store's own log.</param>
     /// <param name="key">The new KMS key. For a cluster, it already has the material that it will use. For a proxy, it has none yet.</param>
     Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel);

@@ -24,9 +24,9 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     private sealed record Connection(KeyStoreRecord Record, Lazy<Task<IKeyStore>> Store)
     {
         /// <summary>Whether the connection has the settings of this record and still works.</summary>
-        public bool IsGoodFor(KeyStoreRecord record) =>
-            IsSame(Record, record)
-            && !(Store is { IsValueCreated: true, Value: { IsCompleted: true } opened } && (!opened.IsCompletedSuccessfully || opened.Result.IsLost));
+        public bool IsGoodFor(KeyStoreRecord record) => IsSameSetup(Record, record) && !IsBroken;
+
+        private bool IsBroken => Store.IsValueCreated && Store.Value.IsCompleted && (!Store.Value.IsCompletedSuccessfully || Store.Value.Result.IsLost);
     }
 
     public ICustomerClusters Clusters => clusters;
@@ -39,9 +39,11 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     {
         while (true)
         {
-            var record = records.State.Store(store) is { State: KeyStoreRecord.Connected } connected
-                ? connected
-                : throw KmsErrors.State(subject, "unavailable");
+            if (records.State.Store(store) is not { State: KeyStoreRecord.Connected } record)
+            {
+                throw KmsErrors.State(subject, "unavailable");
+            }
+
             var connection = _connections.GetOrAdd(store, _ => new Connection(record, new Lazy<Task<IKeyStore>>(() => OpenAsync(record))));
             if (connection.IsGoodFor(record))
             {
@@ -107,8 +109,8 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         await Task.WhenAll(_closing.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static bool IsSame(KeyStoreRecord one, KeyStoreRecord? other) =>
-        ReferenceEquals(one, other) || (other is not null && one.Cluster == other.Cluster && one.Proxy == other.Proxy);
+    private static bool IsSameSetup(KeyStoreRecord store, KeyStoreRecord? other) =>
+        ReferenceEquals(store, other) || (other is not null && store.Cluster == other.Cluster && store.Proxy == other.Proxy);
 
     private void Close(KeyName store, Connection connection)
     {
@@ -169,25 +171,18 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         async Task<bool> IsOutdatedAsync()
         {
             await records.LookAsync();
-            return records.State.Store(record.Place)?.Cluster is not { } now || (now with { IsRefused = null }) != settings;
+            return records.State.Store(record.Place)?.Cluster is not { } current || (current with { IsRefused = null }) != settings;
         }
 
         // If this fails, the connection stays and does not repeat the password. Its next refusal tries this again.
-        async Task NoteRefusalAsync() =>
-            await (
-                (Task)
-                    records.ChangeAsync(
-                        set =>
-                        {
-                            if (set.Store(record.Place) is { State: KeyStoreRecord.Connected } now && IsSame(record, now))
-                            {
-                                set.Put(now with { Cluster = settings with { IsRefused = true } });
-                            }
+        async Task NoteRefusalAsync() => await records.ChangeAsync(MarkRefused, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-                            return true;
-                        },
-                        _ending.Token
-                    )
-            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        void MarkRefused(ChangeSet set)
+        {
+            if (set.Store(record.Place) is { State: KeyStoreRecord.Connected } current && IsSameSetup(record, current))
+            {
+                set.Put(current with { Cluster = settings with { IsRefused = true } });
+            }
+        }
     }
 }

@@ -13,8 +13,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // If the server that was asked to connect a store has not done it within this time, another server does it.
-    private static readonly TimeSpan OthersAfter = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TakeOverAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     // AWS KMS asks proxies every few minutes too. The request also keeps a connection open for the next one. In a cluster, the check
     // shows whether kmsuser has got another password.
@@ -39,47 +39,47 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         Dictionary<KeyName, (Task Work, long Until)> connecting = [];
         Dictionary<KeyName, (Task Work, long Until)> checking = [];
         await Background.RepeatOrWakeAsync(Interval, TimeProvider.System, _wake, BeginDueWork, stop);
-        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(one => one.Work));
+        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(run => run.Work));
 
         void BeginDueWork()
         {
             stores.CloseDisconnected();
-            Begin(
+            BeginForEachStore(
                 connecting,
                 KeyStoreRecord.Connecting,
                 store => _asked.TryRemove(store.Place, out _),
-                records.IsShared ? OthersAfter : TimeSpan.Zero,
-                records.IsShared ? OthersAfter : AgainAfter,
+                records.IsShared ? TakeOverAfter : TimeSpan.Zero,
+                records.IsShared ? TakeOverAfter : RetryAfter,
                 (store, isAsked) => ConnectAsync(store, isAsked || !records.IsShared, stop)
             );
-            Begin(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
+            BeginForEachStore(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
         }
     }
 
     public void Dispose() => _wake.Dispose();
 
-    // Starts work for each store in a state. If the work was requested, it starts at once. Otherwise it starts after the time 'first',
-    // and is repeated after the time 'again'. Each store has at most one such work at a time.
-    private void Begin(
-        Dictionary<KeyName, (Task Work, long Until)> all,
+    // Starts work for each store in a state. If the work was requested, it starts at once. Otherwise it starts after firstDelay,
+    // and is repeated after the interval. Each store has at most one such work at a time.
+    private void BeginForEachStore(
+        Dictionary<KeyName, (Task Work, long Until)> runs,
         string state,
         Func<KeyStoreRecord, bool> isAsked,
-        TimeSpan first,
-        TimeSpan again,
+        TimeSpan firstDelay,
+        TimeSpan interval,
         Func<KeyStoreRecord, bool, Task> work
     )
     {
         var now = Environment.TickCount64;
-        KeyStoreRecord[] found = [.. records.State.Stores.Where(store => store.State == state)];
-        foreach (var gone in all.Keys.Except(found.Select(store => store.Place)).Where(store => all[store].Work.IsCompleted).ToArray())
+        KeyStoreRecord[] inState = [.. records.State.Stores.Where(store => store.State == state)];
+        foreach (var place in runs.Keys.Except(inState.Select(store => store.Place)).Where(store => runs[store].Work.IsCompleted).ToArray())
         {
-            all.Remove(gone);
+            runs.Remove(place);
         }
 
-        foreach (var store in found)
+        foreach (var store in inState)
         {
-            all.TryAdd(store.Place, (Task.CompletedTask, now + (long)first.TotalMilliseconds));
-            var last = all[store.Place];
+            runs.TryAdd(store.Place, (Task.CompletedTask, now + (long)firstDelay.TotalMilliseconds));
+            var last = runs[store.Place];
             if (!last.Work.IsCompleted)
             {
                 continue;
@@ -88,7 +88,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             var asked = isAsked(store);
             if (asked || now >= last.Until)
             {
-                all[store.Place] = (work(store, asked), now + (long)again.TotalMilliseconds);
+                runs[store.Place] = (work(store, asked), now + (long)interval.TotalMilliseconds);
             }
         }
     }
@@ -104,19 +104,14 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             }
 
             await records.RequirePermission(cancel);
-            var failure =
-                _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster
-                    ? earlier.Failure
-                    : await TryConnectAsync(store, cancel);
+            var isRepeat = _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
+            var failure = isRepeat ? earlier.Failure : await TryConnectAsync(store, cancel);
             if (failure is not null)
             {
                 _unwritten[store.Place] = (store.Cluster, failure);
                 log.StoreFailed(store.Id, failure.Message);
-                await ChangeAsync(
-                    store,
-                    old => old with { State = KeyStoreRecord.Failed, Error = (failure as KeyStoreFailure)?.Code ?? KeyStoreFailure.Internal },
-                    cancel
-                );
+                var code = (failure as KeyStoreFailure)?.Code ?? KeyStoreFailure.Internal;
+                await ChangeAsync(store, old => old with { State = KeyStoreRecord.Failed, Error = code }, cancel);
                 _unwritten.TryRemove(store.Place, out _);
             }
         }
@@ -124,10 +119,10 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         {
             // The store will be connected when this server starts again.
         }
-        catch (Exception left) when (left is not OperationCanceledException)
+        catch (Exception failed) when (failed is not OperationCanceledException)
         {
             // Usually, the records can't be written, or somebody has disconnected the store.
-            log.StoreLeft(store.Id, left.Message);
+            log.StoreLeft(store.Id, failed.Message);
         }
     }
 
@@ -184,21 +179,20 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     }
 
     // Changes a store that is being connected, but only while it still has the settings with which the connection began.
-    private async Task ChangeAsync(KeyStoreRecord begun, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel) =>
-        await records.ChangeAsync(
-            set =>
+    private Task ChangeAsync(KeyStoreRecord begun, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel)
+    {
+        return records.ChangeAsync(Put, cancel);
+
+        void Put(ChangeSet set)
+        {
+            var current = set.Store(begun.Place) ?? throw KeyStoreOperations.NotFound(begun.Id);
+            var hasSameCluster = current.Cluster?.Id == begun.Cluster?.Id && current.Cluster?.Password == begun.Cluster?.Password;
+            if (current.State != KeyStoreRecord.Connecting || current.Proxy != begun.Proxy || !hasSameCluster)
             {
-                var now = set.Store(begun.Place) ?? throw KeyStoreOperations.NotFound(begun.Id);
-                set.Put(
-                    now.State == KeyStoreRecord.Connecting
-                    && now.Proxy == begun.Proxy
-                    && now.Cluster?.Id == begun.Cluster?.Id
-                    && now.Cluster?.Password == begun.Cluster?.Password
-                        ? change(now)
-                        : throw KeyStoreOperations.State(now, "is connected by somebody else, or no more")
-                );
-                return true;
-            },
-            cancel
-        );
+                throw KeyStoreOperations.State(current, "is connected by somebody else, or no more");
+            }
+
+            set.Put(change(current));
+        }
+    }
 }

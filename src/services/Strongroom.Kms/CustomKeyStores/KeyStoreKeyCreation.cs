@@ -10,18 +10,19 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     /// <exception cref="AwsException">The store can't have such a key, or is not ready.</exception>
     public KeyRecord Check(AwsCall call, KeyRecord key)
     {
-        var named = call.Input.OptionalText("CustomKeyStoreId");
-        var external = call.Input.OptionalText("XksKeyId");
+        var storeId = call.Input.OptionalText("CustomKeyStoreId");
+        var externalKey = call.Input.OptionalText("XksKeyId");
         if (key.Origin is KeyRecord.FromKms or KeyRecord.Imported)
         {
-            return named is null && external is null
+            return storeId is null && externalKey is null
                 ? key
                 : throw KmsErrors.Invalid(
                     $"A key of origin {key.Origin} can't be in a custom key store: its origin is {KeyRecord.InCluster} or {KeyRecord.BehindProxy}."
                 );
         }
 
-        var store = KeyStoreOperations.Find(kmsState, call, named ?? throw KmsErrors.Invalid($"CustomKeyStoreId is required for keys of origin {key.Origin}."));
+        var requiredId = storeId ?? throw KmsErrors.Invalid($"CustomKeyStoreId is required for keys of origin {key.Origin}.");
+        var store = KeyStoreOperations.Find(kmsState, call, requiredId);
         if (store.Type != key.Origin)
         {
             throw KmsErrors.Invalid($"Custom key store {store.Id} has keys of origin {store.Type}, not {key.Origin}.");
@@ -32,19 +33,14 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
             throw KmsErrors.Unsupported("Custom key stores support only single-Region symmetric encryption keys.");
         }
 
-        if (store.State != KeyStoreRecord.Connected)
+        KeyStoreOperations.RequireConnected(store);
+        if ((store.Proxy is null) != (externalKey is null))
         {
-            throw KeyStoreOperations.State(store, "must be connected");
+            var rule = externalKey is null ? "is required" : "is not";
+            throw KmsErrors.Invalid($"XksKeyId {rule} for keys of origin {key.Origin}.");
         }
 
-        if (store.Proxy is null != external is null)
-        {
-            throw KmsErrors.Invalid(
-                external is null ? $"XksKeyId is required for keys of origin {key.Origin}." : $"XksKeyId is not for keys of origin {key.Origin}."
-            );
-        }
-
-        key = key with { Store = store.Id, ExternalKey = external };
+        key = key with { Store = store.Id, ExternalKey = externalKey };
         CheckUnique(kmsState, key);
         return key;
     }
@@ -53,9 +49,13 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     public async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
     {
         var store = await connections.OfNewKeyAsync(key, cancel);
-        return key.Origin == KeyRecord.InCluster
-            ? await MakeInClusterAsync(call, store, key, cancel)
-            : await AddAsync(key with { Materials = [await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel)] }, cancel);
+        if (key.Origin == KeyRecord.InCluster)
+        {
+            return await MakeInClusterAsync(call, store, key, cancel);
+        }
+
+        var material = await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
+        return await AddAsync(key with { Materials = [material] }, cancel);
     }
 
     // Without a record, nobody would know about the key in the customer's cluster. So the record is written first, with a deletion date.
@@ -78,22 +78,21 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         return await changes.ChangeAsync(key.Name, KeyNeed.None, made => made with { DeletionWait = null, Deletion = null }, cancel);
     }
 
+    // The deletion of the store uses the same lock, because it looks for the store's keys.
     private Task<KeyRecord> AddAsync(KeyRecord key, CancellationToken cancel) =>
-        records.ChangeUnderLockAsync(
-            KeyStoreRecord.PathOf(new KeyName(key.Region, key.Store!)), // the deletion of the store uses the same lock, because it looks for the store's keys
-            set =>
-            {
-                if (set.Store(new KeyName(key.Region, key.Store!)) is null)
-                {
-                    throw KeyStoreOperations.NotFound(key.Store!);
-                }
+        records.ChangeUnderLockAsync(KeyStoreRecord.PathOf(new KeyName(key.Region, key.Store!)), set => Add(set, key), cancel);
 
-                CheckUnique(set.State, key);
-                set.Put(key);
-                return key;
-            },
-            cancel
-        );
+    private static KeyRecord Add(ChangeSet set, KeyRecord key)
+    {
+        if (set.Store(new KeyName(key.Region, key.Store!)) is null)
+        {
+            throw KeyStoreOperations.NotFound(key.Store!);
+        }
+
+        CheckUnique(set.State, key);
+        set.Put(key);
+        return key;
+    }
 
     private static void CheckUnique(KmsState state, KeyRecord key)
     {

@@ -22,20 +22,17 @@ internal sealed class KeyStoreOperations(
             throw KmsErrors.Invalid("You can specify either CustomKeyStoreId or CustomKeyStoreName, but not both.");
         }
 
-        KeyStoreRecord[] found =
-        [
-            .. kmsState
-                .Stores.Where(store =>
-                    store.Region == call.Region
-                    && store.Account == call.Caller.AccountId
-                    && (id is null || store.Id == id)
-                    && (name is null || store.Name == name)
-                )
-                .OrderBy(store => store.Id, StringComparer.Ordinal),
-        ];
-        return (id ?? name) is { } wanted && found.Length == 0
-            ? throw NotFound(wanted)
-            : Task.FromResult(Paging.Of(call, "CustomKeyStores", 1000, found, store => store.Id, Document));
+        var stores = kmsState
+            .Stores.Where(store => store.Region == call.Region && store.Account == call.Caller.AccountId)
+            .Where(store => (id is null || store.Id == id) && (name is null || store.Name == name))
+            .OrderBy(store => store.Id, StringComparer.Ordinal)
+            .ToArray();
+        if (stores is [] && (id ?? name) is { } wanted)
+        {
+            throw NotFound(wanted);
+        }
+
+        return Task.FromResult(Paging.Of(call, "CustomKeyStores", 1000, stores, store => store.Id, Document));
     }
 
     public async Task<JsonObject> ConnectAsync(AwsCall call, CancellationToken cancel)
@@ -43,72 +40,61 @@ internal sealed class KeyStoreOperations(
         var store = Require(kmsState, call);
 
         // A store that is connected or being connected remains so.
-        var isAsked = await ChangeAsync(
-            store,
-            old =>
-                old.State switch
-                {
-                    KeyStoreRecord.Disconnected => old with { State = KeyStoreRecord.Connecting, Error = null },
-                    KeyStoreRecord.Failed => throw State(old, "must be disconnected before it can be connected"),
-                    _ => old,
-                },
-            cancel
-        );
-        if (isAsked)
+        if (await ChangeAsync(store, BeginConnecting, cancel))
         {
             connector.Connect(store.Place);
         }
 
         return [];
+
+        static KeyStoreRecord BeginConnecting(KeyStoreRecord old) =>
+            old.State switch
+            {
+                KeyStoreRecord.Disconnected => old with { State = KeyStoreRecord.Connecting, Error = null },
+                KeyStoreRecord.Failed => throw State(old, "must be disconnected before it can be connected"),
+                _ => old,
+            };
     }
 
     public async Task<JsonObject> DisconnectAsync(AwsCall call, CancellationToken cancel)
     {
-        var store = Require(kmsState, call);
-        await ChangeAsync(
-            store,
-            old =>
-                old.State != KeyStoreRecord.Disconnected
-                    ? old with
-                    {
-                        State = KeyStoreRecord.Disconnected,
-                        Error = null,
-                    }
-                    : throw State(old, "is disconnected already"),
-            cancel
-        );
+        await ChangeAsync(Require(kmsState, call), Disconnect, cancel);
         connections.CloseDisconnected();
         return [];
+
+        static KeyStoreRecord Disconnect(KeyStoreRecord old) =>
+            old.State switch
+            {
+                KeyStoreRecord.Disconnected => throw State(old, "is disconnected already"),
+                _ => old with { State = KeyStoreRecord.Disconnected, Error = null },
+            };
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var store = Require(kmsState, call);
-        await records.ChangeUnderLockAsync(
-            store.Path,
-            set =>
-            {
-                var old = set.Store(store.Place) ?? throw NotFound(store.Id);
-                if (old.State is not (KeyStoreRecord.Disconnected or KeyStoreRecord.Failed))
-                {
-                    throw State(old, "must be disconnected before it can be deleted");
-                }
-
-                // Keys whose waiting period is over are ignored. They may be waiting for a connection that there will never be.
-                if (set.State.Keys.Any(key => key.Record.Store == old.Id && key.Record.Region == old.Region && !KeyDeletion.IsOver(key.Record, passed)))
-                {
-                    throw new AwsException(
-                        "CustomKeyStoreHasCMKsException",
-                        $"Custom key store {old.Id} has KMS keys. Schedule their deletion, and wait until they are deleted."
-                    );
-                }
-
-                set.Delete(old.Path);
-                return true;
-            },
-            cancel
-        );
+        await records.ChangeUnderLockAsync(store.Path, Delete, cancel);
         return [];
+
+        void Delete(ChangeSet set)
+        {
+            var old = set.Store(store.Place) ?? throw NotFound(store.Id);
+            if (old.State is not (KeyStoreRecord.Disconnected or KeyStoreRecord.Failed))
+            {
+                throw State(old, "must be disconnected before it can be deleted");
+            }
+
+            // Keys whose waiting period is over are ignored. They may be waiting for a connection that there will never be.
+            if (set.State.Keys.Any(key => key.Record.Store == old.Id && key.Record.Region == old.Region && !KeyDeletion.IsOver(key.Record, passed)))
+            {
+                throw new AwsException(
+                    "CustomKeyStoreHasCMKsException",
+                    $"Custom key store {old.Id} has KMS keys. Schedule their deletion, and wait until they are deleted."
+                );
+            }
+
+            set.Delete(old.Path);
+        }
     }
 
     /// <summary>Returns the store that a request names, if the caller has permission for the operation.</summary>
@@ -121,6 +107,14 @@ internal sealed class KeyStoreOperations(
     /// <exception cref="AwsException">The caller's account has no such store.</exception>
     public static KeyStoreRecord Find(KmsState state, AwsCall call, string id) =>
         state.Store(new KeyName(call.Region, id)) is { } store && store.Account == call.Caller.AccountId ? store : throw NotFound(id);
+
+    public static void RequireConnected(KeyStoreRecord store)
+    {
+        if (store.State != KeyStoreRecord.Connected)
+        {
+            throw State(store, "must be connected");
+        }
+    }
 
     public static AwsException NotFound(string store) => new("CustomKeyStoreNotFoundException", $"Custom key store {store} is not found.");
 
@@ -157,19 +151,18 @@ internal sealed class KeyStoreOperations(
                 ["ConnectionErrorCode"] = store.Error,
                 ["CreationDate"] = Members.Seconds(store.Created),
                 ["CustomKeyStoreType"] = store.Type,
-                ["XksProxyConfiguration"] = store.Proxy is not { } proxy
-                    ? null
-                    : Members.Compact(
-                        new JsonObject
-                        {
-                            ["Connectivity"] = proxy.Connectivity,
-                            ["AccessKeyId"] = proxy.AccessKeyId,
-                            ["UriEndpoint"] = proxy.Endpoint,
-                            ["UriPath"] = proxy.Path,
-                            ["VpcEndpointServiceName"] = proxy.VpcService,
-                            ["VpcEndpointServiceOwner"] = proxy.VpcOwner,
-                        }
-                    ),
+                ["XksProxyConfiguration"] = store.Proxy is null ? null : Members.Compact(ProxyDocument(store.Proxy)),
             }
         );
+
+    private static JsonObject ProxyDocument(ProxySettings proxy) =>
+        new()
+        {
+            ["Connectivity"] = proxy.Connectivity,
+            ["AccessKeyId"] = proxy.AccessKeyId,
+            ["UriEndpoint"] = proxy.Endpoint,
+            ["UriPath"] = proxy.Path,
+            ["VpcEndpointServiceName"] = proxy.VpcService,
+            ["VpcEndpointServiceOwner"] = proxy.VpcOwner,
+        };
 }

@@ -10,15 +10,15 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
 
     // Two stores that are created at the same moment must not get the same name, cluster or proxy.
     private const string LockName = "stores";
-    private static readonly string[] OfCluster = ["CloudHsmClusterId", "TrustAnchorCertificate", "KeyStorePassword"];
-    private static readonly string[] OfProxy = ["XksProxyConnectivity", "XksProxyUriEndpoint", "XksProxyUriPath", "XksProxyAuthenticationCredential"];
-    private static readonly string[] OfService = ["XksProxyVpcEndpointServiceName", "XksProxyVpcEndpointServiceOwner"];
+    private static readonly string[] ClusterInputs = ["CloudHsmClusterId", "TrustAnchorCertificate", "KeyStorePassword"];
+    private static readonly string[] ProxyInputs = ["XksProxyConnectivity", "XksProxyUriEndpoint", "XksProxyUriPath", "XksProxyAuthenticationCredential"];
+    private static readonly string[] VpcInputs = ["XksProxyVpcEndpointServiceName", "XksProxyVpcEndpointServiceOwner"];
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:CreateCustomKeyStore", "*");
         var type = call.Input.OptionalText("CustomKeyStoreType") ?? InCluster;
-        CheckMembers(call, type, type == InCluster ? OfCluster : OfProxy);
+        CheckMembers(call, type, type == InCluster ? ClusterInputs : ProxyInputs);
         var store = new KeyStoreRecord(
             call.Caller.AccountId,
             call.Region,
@@ -26,46 +26,35 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             call.Input.Text("CustomKeyStoreName"),
             time.GetUtcNow()
         );
-        store =
-            type == InCluster
-                ? store with
-                {
-                    Cluster = await ReadClusterAsync(
-                        call.Input.Text("CloudHsmClusterId"),
-                        call.Input.Text("TrustAnchorCertificate"),
-                        call.Input.Text("KeyStorePassword"),
-                        cancel
-                    ),
-                }
-                : store with
-                {
-                    Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel),
-                };
-        var id = await records.ChangeUnderLockAsync(
-            LockName,
-            set =>
+        if (type == InCluster)
+        {
+            store = store with { Cluster = await ReadClusterAsync(call.Input, cancel) };
+        }
+        else
+        {
+            store = store with { Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel) };
+        }
+
+        return new JsonObject { ["CustomKeyStoreId"] = await records.ChangeUnderLockAsync(LockName, Add, cancel) };
+
+        string Add(ChangeSet set)
+        {
+            // A client that got no answer repeats its request. It gets the store that exists already.
+            var existing = set.State.Stores.FirstOrDefault(other => other == store with { Id = other.Id, Created = other.Created });
+            if (existing is not null)
             {
-                // A client that got no answer repeats its request. It gets the store that exists already.
-                if (
-                    set.State.Stores.FirstOrDefault(other => IsBeside(other, store) && other == store with { Id = other.Id, Created = other.Created }) is
-                    { } same
-                )
-                {
-                    return same.Id;
-                }
+                return existing.Id;
+            }
 
-                CheckUnique(set.State, store);
-                if (set.State.Stores.Count(other => IsBeside(other, store)) >= MaxStores)
-                {
-                    throw KmsErrors.Limit($"An account has at most {MaxStores} custom key stores in a region.");
-                }
+            CheckUnique(set.State, store);
+            if (set.State.Stores.Count(other => IsInSameAccountAndRegion(other, store)) >= MaxStores)
+            {
+                throw KmsErrors.Limit($"An account has at most {MaxStores} custom key stores in a region.");
+            }
 
-                set.Put(store);
-                return store.Id;
-            },
-            cancel
-        );
-        return new JsonObject { ["CustomKeyStoreId"] = id };
+            set.Put(store);
+            return store.Id;
+        }
     }
 
     public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
@@ -73,37 +62,33 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         var store = KeyStoreOperations.Require(kmsState, call);
         CheckMembers(call, store.Type, []);
         var changed = store with { Name = call.Input.OptionalText("NewCustomKeyStoreName") ?? store.Name };
-        var needsDisconnection = OfCluster.Any(call.Input.ContainsKey);
+        var needsDisconnection = ClusterInputs.Any(call.Input.ContainsKey);
         RequireState(store, needsDisconnection);
         if (store.Cluster is { } cluster && needsDisconnection)
         {
-            var found = await FindAsync(call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id, cancel);
-            changed = changed with
+            var id = call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id;
+            var lineage = (await FindAsync(id, cancel)).Lineage;
+            if (id != cluster.Id && lineage != cluster.Lineage)
             {
-                Cluster =
-                    found.Id != cluster.Id && found.Cluster.Lineage != cluster.Lineage
-                        ? throw new AwsException(
-                            "CloudHsmClusterNotRelatedException",
-                            $"CloudHSM cluster {found.Id} does not come from the same backup as {cluster.Id}, so it does not have the keys of this key store."
-                        )
-                        : cluster with
-                        {
-                            Id = found.Id,
-                            Lineage = found.Cluster.Lineage,
-                            Password = call.Input.OptionalText("KeyStorePassword") ?? cluster.Password,
-                        },
-            };
+                throw new AwsException(
+                    "CloudHsmClusterNotRelatedException",
+                    $"CloudHSM cluster {id} does not come from the same backup as {cluster.Id}, so it does not have the keys of this key store."
+                );
+            }
+
+            var password = call.Input.OptionalText("KeyStorePassword") ?? cluster.Password;
+            changed = changed with { Cluster = cluster with { Id = id, Lineage = lineage, Password = password } };
         }
         else if (store.Proxy is { } proxy && call.Input.Any(member => member.Key.StartsWith("XksProxy", StringComparison.Ordinal)))
         {
-            var read = ReadProxy(call, proxy);
+            var wanted = ReadProxy(call, proxy);
             needsDisconnection =
-                read.Endpoint != proxy.Endpoint
-                || read.Connectivity != proxy.Connectivity
-                || read.VpcService != proxy.VpcService
-                || read.VpcOwner != proxy.VpcOwner;
+                wanted.Endpoint != proxy.Endpoint
+                || wanted.Connectivity != proxy.Connectivity
+                || wanted.VpcService != proxy.VpcService
+                || wanted.VpcOwner != proxy.VpcOwner;
             RequireState(store, needsDisconnection);
-            changed = changed with { Proxy = await CheckedAsync(call, read, store.State, cancel) };
+            changed = changed with { Proxy = await CheckedAsync(call, wanted, store.State, cancel) };
         }
 
         await records.ChangeUnderLockAsync(
@@ -122,7 +107,6 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                 };
                 CheckUnique(set.State, next);
                 set.Put(next);
-                return true;
             },
             cancel
         );
@@ -136,7 +120,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             throw KmsErrors.Invalid($"{missing} is required for a custom key store of type {type}.");
         }
 
-        if ((type == InCluster ? OfProxy.Concat(OfService) : OfCluster).FirstOrDefault(call.Input.ContainsKey) is { } foreign)
+        var forbidden = type == InCluster ? ProxyInputs.Concat(VpcInputs) : ClusterInputs;
+        if (forbidden.FirstOrDefault(call.Input.ContainsKey) is { } foreign)
         {
             throw KmsErrors.Invalid($"{foreign} is not for a custom key store of type {type}.");
         }
@@ -151,18 +136,23 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
     }
 
-    private async Task<ClusterStoreSettings> ReadClusterAsync(string id, string trustAnchor, string password, CancellationToken cancel)
+    private async Task<ClusterStoreSettings> ReadClusterAsync(JsonObject input, CancellationToken cancel)
     {
-        var (found, cluster) = await FindAsync(id, cancel);
-        return Plain(cluster.TrustAnchor) == Plain(trustAnchor)
-            ? new ClusterStoreSettings(found, cluster.Lineage, trustAnchor, password)
-            : throw new AwsException(
+        var id = input.Text("CloudHsmClusterId");
+        var trustAnchor = input.Text("TrustAnchorCertificate");
+        var cluster = await FindAsync(id, cancel);
+        if (WithoutSpaces(cluster.TrustAnchor) != WithoutSpaces(trustAnchor))
+        {
+            throw new AwsException(
                 "IncorrectTrustAnchorException",
                 $"The trust anchor certificate is not the one that {id} was initialized with, customerCA.crt."
             );
+        }
+
+        return new ClusterStoreSettings(id, cluster.Lineage, trustAnchor, input.Text("KeyStorePassword"));
     }
 
-    private async Task<(string Id, CustomerCluster Cluster)> FindAsync(string id, CancellationToken cancel)
+    private async Task<CustomerCluster> FindAsync(string id, CancellationToken cancel)
     {
         var cluster = await connections.Clusters.FindAsync(id, cancel)
             ?? throw new AwsException("CloudHsmClusterNotFoundException", $"CloudHSM cluster {id} is not found.");
@@ -172,7 +162,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
 
         KeyStoreConnections.RequireZones(id, cluster);
-        return (id, cluster);
+        return cluster;
     }
 
     private static ProxySettings ReadProxy(AwsCall call, ProxySettings? old)
@@ -188,6 +178,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             throw KmsErrors.Invalid("XksProxyVpcEndpointServiceName is required for the connectivity VPC_ENDPOINT_SERVICE.");
         }
 
+        var hasNewSecret = credential is not null && credential.Text("RawSecretAccessKey") != old?.Secret;
         return new ProxySettings(
             input.OptionalText("XksProxyUriEndpoint") ?? old!.Endpoint,
             input.OptionalText("XksProxyUriPath") ?? old!.Path,
@@ -198,7 +189,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             isPublic ? null : owner
         )
         {
-            IsUnlogged = credential is null || credential.Text("RawSecretAccessKey") == old?.Secret ? old!.IsUnlogged : true,
+            IsUnlogged = hasNewSecret || old!.IsUnlogged,
         };
     }
 
@@ -224,13 +215,14 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
 
     private static void CheckUnique(KmsState state, KeyStoreRecord store)
     {
-        KeyStoreRecord[] others = [.. state.Stores.Where(other => other.Id != store.Id && IsBeside(other, store))];
+        KeyStoreRecord[] others = [.. state.Stores.Where(other => other.Id != store.Id && IsInSameAccountAndRegion(other, store))];
         if (others.Any(other => other.Name == store.Name))
         {
             throw new AwsException("CustomKeyStoreNameInUseException", $"A custom key store with the name {store.Name} already exists.");
         }
 
-        if (store.Cluster is { } cluster && others.Any(other => other.Cluster is { } taken && (taken.Id == cluster.Id || taken.Lineage == cluster.Lineage)))
+        var takenClusters = others.Select(other => other.Cluster).Where(taken => taken is not null);
+        if (store.Cluster is { } cluster && takenClusters.Any(taken => taken!.Id == cluster.Id || taken.Lineage == cluster.Lineage))
         {
             throw new AwsException(
                 "CloudHsmClusterInUseException",
@@ -266,7 +258,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
     }
 
-    private static bool IsBeside(KeyStoreRecord one, KeyStoreRecord other) => one.Region == other.Region && one.Account == other.Account;
+    private static bool IsInSameAccountAndRegion(KeyStoreRecord store, KeyStoreRecord other) => store.Region == other.Region && store.Account == other.Account;
 
-    private static string Plain(string pem) => string.Concat(pem.Where(letter => !char.IsWhiteSpace(letter)));
+    private static string WithoutSpaces(string pem) => string.Concat(pem.Where(letter => !char.IsWhiteSpace(letter)));
 }

@@ -82,13 +82,13 @@ internal static class KmsUserLogin
         {
             Application = Application,
             StopsWhenCertificateIsRefused = true,
-            ReachWithin = Shorter(hsms.ReachWithin),
-            AnswerWithin = Shorter(hsms.AnswerWithin),
+            ReachWithin = LimitToMaxWait(hsms.ReachWithin),
+            AnswerWithin = LimitToMaxWait(hsms.AnswerWithin),
         };
 
     private static HsmClient Client(HsmClientOptions hsms) => new(Options(hsms));
 
-    private static TimeSpan Shorter(TimeSpan time) => time < MaxWait ? time : MaxWait;
+    private static TimeSpan LimitToMaxWait(TimeSpan time) => time < MaxWait ? time : MaxWait;
 
     // Returns false if the cluster refuses the login.
     private static async Task<bool> LogInAsync(HsmClient client, string password, CancellationToken cancel)

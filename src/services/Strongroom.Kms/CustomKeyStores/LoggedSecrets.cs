@@ -8,12 +8,10 @@ internal static class LoggedSecrets
     /// <summary>Returns advice for the operator; null if there is nothing to do.</summary>
     public static string? Advise(IEnumerable<KeyStoreRecord> stores)
     {
-        string[] found =
-        [
-            .. stores.Where(store => store.Proxy is { IsUnlogged: false }).Select(store => $"{store.Id} ({store.Region})").Order(StringComparer.Ordinal),
-        ];
-        return found.Length == 0
+        var logged = stores.Where(store => store.Proxy is { IsUnlogged: false });
+        string[] names = [.. logged.Select(store => $"{store.Id} ({store.Region})").Order(StringComparer.Ordinal)];
+        return names.Length == 0
             ? null
-            : $"replace the proxy credential of {string.Join(", ", found)}, at the proxy and with `aws kms update-custom-key-store`: an earlier release wrote it into the trail";
+            : $"replace the proxy credential of {string.Join(", ", names)}, at the proxy and with `aws kms update-custom-key-store`: an earlier release wrote it into the trail";
     }
 }

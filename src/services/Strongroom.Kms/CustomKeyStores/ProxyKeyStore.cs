@@ -25,16 +25,12 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
     public async Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
     {
-        JsonObject known;
+        JsonObject metadata;
         try
         {
-            known = await proxy.AskAsync(
-                key.ExternalKey!,
-                "metadata",
-                new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", null) },
-                cancel
-            );
-            if (known["keySpec"] is null || known["keyUsage"] is not JsonArray || known["keyStatus"] is null)
+            var body = new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", null) };
+            metadata = await proxy.AskAsync(key.ExternalKey!, "metadata", body, cancel);
+            if (metadata["keySpec"] is null || metadata["keyUsage"] is not JsonArray || metadata["keyStatus"] is null)
             {
                 throw new ProxyRefusal(ProxyRefusal.Malformed, "the key's metadata lack members");
             }
@@ -44,54 +40,43 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             throw new AwsException(refusal.Row.Creation, refusal.Row.Text);
         }
 
-        string[] usages = [.. known["keyUsage"]!.AsArray().Select(usage => usage?.ToString() ?? "")];
-        return
-            known["keySpec"]?.ToString() == "AES_256" && usages.Contains("ENCRYPT") && usages.Contains("DECRYPT") && known["keyStatus"]?.ToString() == "ENABLED"
-            ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel)
-            : throw new AwsException(
+        string[] usages = [.. metadata["keyUsage"]!.AsArray().Select(usage => usage?.ToString() ?? "")];
+        var hasBothUsages = usages.Contains("ENCRYPT") && usages.Contains("DECRYPT");
+        if (metadata["keySpec"]?.ToString() != "AES_256" || !hasBothUsages || metadata["keyStatus"]?.ToString() != "ENABLED")
+        {
+            throw new AwsException(
                 "XksKeyInvalidConfigurationException",
                 $"The external key {key.ExternalKey} must be an enabled AES_256 key for encryption and decryption."
             );
+        }
+
+        return await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel);
     }
 
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
         var inner = await fleet.EncryptAsync(key, context, data, cancel);
-        var answer = await AskAsync(
-            key,
-            "encrypt",
-            context,
-            new JsonObject { ["plaintext"] = Convert.ToBase64String(inner.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" },
-            cancel
-        );
-        var ciphertext = Bytes(key, answer, "ciphertext");
-        var iv = Bytes(key, answer, "initializationVector");
-        var tag = Bytes(key, answer, "authenticationTag");
-        var metadata = answer["ciphertextMetadata"] is not null ? Bytes(key, answer, "ciphertextMetadata") : [];
-        var whole = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
-        return
-            iv.Length is 12 or 16
-            && ciphertext.Length == inner.Length
-            && tag.Length == TagSize
-            && metadata.Length <= MaxPart
-            && CryptographicOperations.FixedTimeEquals(whole, Bytes(key, answer, "ciphertextDataIntegrityValue"))
-            ? (byte[])
-                [
-                    .. CiphertextName.Write(CiphertextName.BehindProxy, key.Key.Id, key.Material.Id),
-                    (byte)iv.Length,
-                    .. iv,
-                    (byte)metadata.Length,
-                    .. metadata,
-                    .. tag,
-                    .. ciphertext,
-                ]
-            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
+        var request = new JsonObject { ["plaintext"] = Convert.ToBase64String(inner.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" };
+        var answer = await AskAsync(key, "encrypt", context, request, cancel);
+        var ciphertext = ReadBase64(key, answer, "ciphertext");
+        var iv = ReadBase64(key, answer, "initializationVector");
+        var tag = ReadBase64(key, answer, "authenticationTag");
+        var metadata = answer["ciphertextMetadata"] is not null ? ReadBase64(key, answer, "ciphertextMetadata") : [];
+        var integrity = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
+        var hasRightLengths = iv.Length is 12 or 16 && ciphertext.Length == inner.Length && tag.Length == TagSize && metadata.Length <= MaxPart;
+        if (!hasRightLengths || !CryptographicOperations.FixedTimeEquals(integrity, ReadBase64(key, answer, "ciphertextDataIntegrityValue")))
+        {
+            throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
+        }
+
+        var header = CiphertextName.Write(CiphertextName.BehindProxy, key.Key.Id, key.Material.Id);
+        return (byte[])[.. header, (byte)iv.Length, .. iv, (byte)metadata.Length, .. metadata, .. tag, .. ciphertext];
     }
 
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel)
     {
         var rest = ciphertext[CiphertextName.Size..];
-        if (Take(ref rest, Length(ref rest)) is not { } iv || Take(ref rest, Length(ref rest)) is not { } metadata || Take(ref rest, TagSize) is not { } tag)
+        if (TakeWithLength(ref rest) is not { } iv || TakeWithLength(ref rest) is not { } metadata || TakeBytes(ref rest, TagSize) is not { } tag)
         {
             throw KmsErrors.InvalidCiphertext;
         }
@@ -107,7 +92,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             request["ciphertextMetadata"] = Convert.ToBase64String(metadata.Span);
         }
 
-        var inner = Bytes(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
+        var inner = ReadBase64(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
         return inner.Length == rest.Length
             ? await fleet.DecryptAsync(key, context, inner, cancel)
             : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
@@ -158,23 +143,18 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         }
     }
 
-    private static JsonObject Metadata(string request, string caller, string operation, string? key)
-    {
-        var metadata = new JsonObject
-        {
-            ["awsPrincipalArn"] = caller,
-            ["kmsOperation"] = operation,
-            ["kmsRequestId"] = request,
-        };
-        if (key is not null)
-        {
-            metadata["kmsKeyArn"] = key;
-        }
+    private static JsonObject Metadata(string request, string caller, string operation, string? key) =>
+        Members.Compact(
+            new JsonObject
+            {
+                ["awsPrincipalArn"] = caller,
+                ["kmsOperation"] = operation,
+                ["kmsRequestId"] = request,
+                ["kmsKeyArn"] = key,
+            }
+        );
 
-        return metadata;
-    }
-
-    private static byte[] Bytes(KeyFleet.Sealed key, JsonObject answer, string member)
+    private static byte[] ReadBase64(KeyFleet.Sealed key, JsonObject answer, string member)
     {
         try
         {
@@ -189,12 +169,20 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     private static AwsException Refusal(KeyFleet.Sealed key, ProxyRefusal refusal) =>
         new("KMSInvalidStateException", $"{key.Key.Arn} can't be used: {refusal.Row.Text}");
 
-    private static int Length(ref ReadOnlyMemory<byte> rest) => Take(ref rest, 1) is { } length ? length.Span[0] : -1;
+    private static ReadOnlyMemory<byte>? TakeWithLength(ref ReadOnlyMemory<byte> rest)
+    {
+        if (TakeBytes(ref rest, 1) is not { } length)
+        {
+            return null;
+        }
+
+        return TakeBytes(ref rest, length.Span[0]);
+    }
 
     // Returns null if fewer bytes are left.
-    private static ReadOnlyMemory<byte>? Take(ref ReadOnlyMemory<byte> rest, int length)
+    private static ReadOnlyMemory<byte>? TakeBytes(ref ReadOnlyMemory<byte> rest, int length)
     {
-        if (length < 0 || length > rest.Length)
+        if (length > rest.Length)
         {
             return null;
         }

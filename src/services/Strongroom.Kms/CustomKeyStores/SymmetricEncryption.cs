@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.CustomKeyStores;
@@ -30,10 +31,9 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
         }
 
         var store = await stores.OfAsync(key.Key, cancel);
-        var drawn = await (key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel)).ConfigureAwait(
-            false
-        );
-        using var original = new ClearedBytes(drawn);
+        var drawing = key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel);
+        var drawn = await drawing;
+        using var clearedOnExit = new ClearedBytes(drawn);
         return (await store.EncryptAsync(key, context, drawn, cancel), reveal ? drawn.ToArray() : default);
     }
 

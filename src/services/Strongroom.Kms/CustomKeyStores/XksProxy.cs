@@ -16,20 +16,14 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
     /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>
     public async Task CheckHealthAsync(string request, string operation, CancellationToken cancel)
     {
-        var answer = await AskAsync(
-            "health",
-            new JsonObject
-            {
-                ["requestMetadata"] = new JsonObject { ["kmsRequestId"] = request, ["kmsOperation"] = operation },
-            },
-            cancel
-        );
+        var metadata = new JsonObject { ["kmsRequestId"] = request, ["kmsOperation"] = operation };
+        var answer = await AskAsync("health", new JsonObject { ["requestMetadata"] = metadata }, cancel);
         if (answer["ekmFleetDetails"] is not JsonArray { Count: > 0 } fleet || answer["xksProxyFleetSize"] is null)
         {
             throw new ProxyRefusal(ProxyRefusal.Malformed, "the health status lacks members");
         }
 
-        if (fleet.All(one => one?["healthStatus"]?.ToString() == "UNAVAILABLE"))
+        if (fleet.All(manager => manager?["healthStatus"]?.ToString() == "UNAVAILABLE"))
         {
             throw new ProxyRefusal(ProxyRefusal.Unreachable, "the external key manager is not available");
         }
@@ -51,14 +45,16 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
         try
         {
             using var response = await _http.SendAsync(request, cancel);
-            var answer =
-                JsonNode.Parse(await response.Content.ReadAsByteArrayAsync(cancel), documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject;
-            return response.StatusCode == HttpStatusCode.OK && answer is not null
-                ? answer
-                : throw new ProxyRefusal(
-                    answer?.OptionalText("errorName") ?? ProxyRefusal.Malformed,
-                    $"{target}: {(int)response.StatusCode} {answer?.OptionalText("errorMessage")}"
-                );
+            var content = await response.Content.ReadAsByteArrayAsync(cancel);
+            var answer = JsonNode.Parse(content, documentOptions: new() { MaxDepth = 8 }) as JsonObject;
+            if (response.StatusCode == HttpStatusCode.OK && answer is not null)
+            {
+                return answer;
+            }
+
+            var error = answer?.OptionalText("errorName") ?? ProxyRefusal.Malformed;
+            var message = answer?.OptionalText("errorMessage");
+            throw new ProxyRefusal(error, $"{target}: {(int)response.StatusCode} {message}");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -70,10 +66,8 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
         }
         catch (HttpRequestException failed)
         {
-            throw new ProxyRefusal(
-                failed.InnerException is AuthenticationException ? ProxyRefusal.Tls : ProxyRefusal.Unreachable,
-                $"{target}: {failed.InnerException?.Message ?? failed.Message}"
-            );
+            var error = failed.InnerException is AuthenticationException ? ProxyRefusal.Tls : ProxyRefusal.Unreachable;
+            throw new ProxyRefusal(error, $"{target}: {failed.InnerException?.Message ?? failed.Message}");
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
         {

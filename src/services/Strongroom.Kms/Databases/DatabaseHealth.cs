@@ -12,22 +12,24 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     private const int MaxTriedObjects = 100;
 
     /// <param name="users">Null if the server has no users. Permissions are then not checked.</param>
-    public Trouble? FindTroubleOfClients(UserCalls? users) =>
-        (missing.Cause ?? state.Kmip.Clients.GroupBy(client => client.Place).SelectMany(scope => CausesIn(scope, users)).FirstOrDefault()) is { } cause
-            ? new Trouble("a KMIP client can't use its objects", cause)
-            : null;
+    public Trouble? FindTroubleOfClients(UserCalls? users)
+    {
+        var cause = missing.Cause ?? state.Kmip.Clients.GroupBy(client => client.Place).SelectMany(scope => CausesIn(scope, users)).FirstOrDefault();
+        return cause is null ? null : new Trouble("a KMIP client can't use its objects", cause);
+    }
 
     /// <inheritdoc cref="FindTroubleOfClients"/>
-    public Trouble? FindTroubleOfSecrets(UserCalls? users) =>
-        SecretKeyUse.In(state.Deployment.Records).Select(use => CauseOf(use, users)).FirstOrDefault(found => found is not null) is { } cause
-            ? new Trouble("a program can't read its secret", cause)
-            : null;
+    public Trouble? FindTroubleOfSecrets(UserCalls? users)
+    {
+        var cause = SecretKeyUse.In(state.Deployment.Records).Select(use => CauseOf(use, users)).OfType<string>().FirstOrDefault();
+        return cause is null ? null : new Trouble("a program can't read its secret", cause);
+    }
 
     private static AwsCall BeginDecrypt(UserCalls users, Caller caller, string region) =>
         users.Begin(caller, "Decrypt", [], new CallOrigin("127.0.0.1", IsSecure: true, region));
 
     // Returns null if the key can be used.
-    private string? ConditionOf(KnownKey? key, string? material = null)
+    private string? FindKeyFault(KnownKey? key, string? material = null)
     {
         if (key is null)
         {
@@ -41,20 +43,21 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         }
 
         // Each cluster gives imported material another id.
-        var hasMaterial = material is null || key.Record.Origin == KeyRecord.Imported || Array.Exists(key.Record.Materials, one => one.Id == material);
+        var hasMaterial = material is null || key.Record.Origin == KeyRecord.Imported || Array.Exists(key.Record.Materials, stored => stored.Id == material);
         return hasMaterial ? null : "missing the needed key material";
     }
 
     private string? CauseOf(SecretKeyUse use, UserCalls? users)
     {
         KnownKey?[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>().DefaultIfEmpty()];
-        if (keys.Select(key => ConditionOf(key, use.Material)).FirstOrDefault(found => found is not null) is { } condition)
+        if (keys.Select(key => FindKeyFault(key, use.Material)).FirstOrDefault(found => found is not null) is { } condition)
         {
             return $"the KMS key {use.KeyId} of {use.Name} is {condition}. Make the key usable again. {use.Advice}";
         }
 
         string[] readers = [.. state.Deployment.Records.All(VaultToken.Kind).Select(token => token.UserId).Distinct()];
-        if (users is not null && readers is not [] && !readers.Any(reader => keys.Any(key => MayRead(reader, use.Secret, key!, users))))
+        bool MayReadSecret(string reader) => keys.Any(key => MayRead(reader, use.Secret, key!, users!));
+        if (users is not null && readers is not [] && !readers.Any(MayReadSecret))
         {
             return $"no token may read {use.Name}. Check the tokens' users, their policies, and the policy of the KMS key {use.KeyId}. {use.Advice}";
         }
@@ -72,15 +75,15 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
 
     private IEnumerable<string> CausesIn(IGrouping<KmipScope, KmipClient> clients, UserCalls? users)
     {
-        string[] ofObjects = [.. state.Kmip.CountsIn(clients.Key).Keys.Where(kind => !kind.IsDestroyed).Select(kind => kind.Key)];
-        foreach (var id in ofObjects.Union(clients.Select(client => client.Key)))
+        string[] keysOfObjects = [.. state.Kmip.CountsIn(clients.Key).Keys.Where(kind => !kind.IsDestroyed).Select(kind => kind.Key)];
+        foreach (var id in keysOfObjects.Union(clients.Select(client => client.Key)))
         {
             var key = state.Key(new KeyName(clients.Key.Region, id));
-            if (ConditionOf(key) is { } condition)
+            if (FindKeyFault(key) is { } condition)
             {
                 yield return $"the KMS key {id} of {clients.First().Name} is {condition}";
             }
-            else if (users is not null && ofObjects.Contains(id) && !clients.Any(client => MayRead(client, key!, users)))
+            else if (users is not null && keysOfObjects.Contains(id) && !clients.Any(client => MayRead(client, key!, users)))
             {
                 yield return $"no client of the scope {clients.Key.Name} may read its objects. Check their users, the users' policies, and the policy of the KMS key {id}";
             }
@@ -94,13 +97,11 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         return client.HasUser(call)
             && state
                 .Kmip.In(client.Place)
-                .Where(one => one.Deletion is null && one.Key == key.Record.Id)
+                .Where(stored => stored.Deletion is null && stored.Key == key.Record.Id)
                 .Take(MaxTriedObjects)
-                .Where(one =>
-                    Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action =>
-                        call.Rights.Forecast(action, one.Arn, Known.Session | Known.Arn) == Decision.Allowed
-                    )
-                )
-                .Any(one => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(one.Scope, one.Id)));
+                .Where(stored => Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => Allows(action, stored)))
+                .Any(stored => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(stored.Scope, stored.Id)));
+
+        bool Allows(string action, KmipObject stored) => call.Rights.Forecast(action, stored.Arn, Known.Session | Known.Arn) == Decision.Allowed;
     }
 }

@@ -33,21 +33,22 @@ internal sealed class NeededKeys(MissingObjects missing)
         var isScheduled = before.DeletionWait is null && after.DeletionWait is not null;
         var losesMaterial = InUse(before).ExceptBy(InUse(after).Select(material => material.Id), material => material.Id).Any();
         var isLasting = InUse(before).Any() && before.Materials.All(material => material.IsPending || material is { IsThere: true, ValidTo: null });
-        return isScheduled || losesMaterial || (isLasting && InUse(after).Any(material => material.ValidTo is not null));
+        var getsExpiry = isLasting && InUse(after).Any(material => material.ValidTo is not null);
+        return isScheduled || losesMaterial || getsExpiry;
     }
 
     private static IEnumerable<Material> InUse(KeyRecord key) => key.Materials.Where(material => material is { IsThere: true, IsPending: false });
 
     private string? NeedOf(ChangeSet set, KeyRecord key)
     {
-        if (set.State.Kmip.NeedOf(key.Name) is { } needy)
+        if (set.State.Kmip.NeedOf(key.Name) is { } user)
         {
-            return $"needed by {needy}. Disable the key, or first run `strongroom kmip move-scope`";
+            return $"needed by {user}. Disable the key, or first run `strongroom kmip scope move`";
         }
 
-        if (SecretKeyUse.In(set.Deployment().Records).FirstOrDefault(use => use.Keys.Contains(key.Name)) is { } found)
+        if (SecretKeyUse.In(set.Deployment().Records).FirstOrDefault(use => use.Keys.Contains(key.Name)) is { } secret)
         {
-            return $"needed by {found.Name}. Disable the key instead. {found.Advice}";
+            return $"needed by {secret.Name}. Disable the key instead. {secret.Advice}";
         }
 
         return missing.CauseFor(key) is { } cause ? $"possibly needed by a KMIP object: {cause}" : null;

@@ -26,40 +26,32 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             );
         }
 
-        if (key.Service is not null)
-        {
-            throw KmsErrors.Managed(key.Arn);
-        }
-
+        ManagedKeys.RequireCustomerKey(key);
         passedTime.Look();
 
         // The record is changed first. If this server stops now, the background work informs the HSMs later.
-        key = await changes.ChangeAsync(
-            key.Name,
-            KeyNeed.NotEnding,
-            old =>
-                old with
-                {
-                    Decisions = old.Decisions + 1,
-                    DeletionWait = days,
-                    Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
-                },
-            cancel
-        );
+        key = await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, Schedule, cancel);
         if (IsLast(key, kmsState))
         {
             await fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel);
         }
 
-        return Members.Compact(
-            new JsonObject
+        var answer = new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["DeletionDate"] = key.Deletion is { } deletion ? Members.Seconds(deletion) : null,
+            ["KeyState"] = KeyStates.Of(key).ToString(),
+            ["PendingWindowInDays"] = days,
+        };
+        return Members.Compact(answer);
+
+        KeyRecord Schedule(KeyRecord old) =>
+            old with
             {
-                ["KeyId"] = key.Arn,
-                ["DeletionDate"] = key.Deletion is { } deletion ? Members.Seconds(deletion) : null,
-                ["KeyState"] = KeyStates.Of(key).ToString(),
-                ["PendingWindowInDays"] = days,
-            }
-        );
+                Decisions = old.Decisions + 1,
+                DeletionWait = days,
+                Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
+            };
     }
 
     public async Task<JsonObject> CancelAsync(AwsCall call, CancellationToken cancel)
@@ -88,12 +80,10 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             await fleet.SetEndAsync(request, key.Id, 0, key.Decisions + 1, cancel);
         }
 
-        await changes.ChangeAsync(
-            key.Name,
-            KeyNeed.None,
-            old => old.DeletionWait is null ? old : old with { Decisions = old.Decisions + 1, DeletionWait = null, Deletion = null, IsDisabled = true },
-            cancel
-        );
+        await changes.ChangeAsync(key.Name, KeyNeed.None, Cancel, cancel);
+
+        static KeyRecord Cancel(KeyRecord old) =>
+            old.DeletionWait is null ? old : old with { Decisions = old.Decisions + 1, DeletionWait = null, Deletion = null, IsDisabled = true };
     }
 
     /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>

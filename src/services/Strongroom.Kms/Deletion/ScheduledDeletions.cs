@@ -12,16 +12,17 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     private static readonly TimeSpan CompareEvery = TimeSpan.FromHours(1);
 
     // For each key, the last decision about its deletion that the HSMs have confirmed to this process.
-    private readonly Dictionary<KeyName, int> _told = [];
+    private readonly Dictionary<KeyName, int> _confirmed = [];
     private long? _compared;
 
     /// <summary>Informs the HSMs that a key will be deleted. Each call tries this again until the HSMs have confirmed it.</summary>
     public async Task TellAsync(KeyRecord key, CancellationToken cancel)
     {
-        if (IsEnding(key) && !(_told.TryGetValue(key.Name, out var told) && told == key.Decisions))
+        var isConfirmed = _confirmed.TryGetValue(key.Name, out var decision) && decision == key.Decisions;
+        if (IsEnding(key) && !isConfirmed)
         {
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel);
-            _told[key.Name] = key.Decisions;
+            _confirmed[key.Name] = key.Decisions;
         }
     }
 
@@ -31,22 +32,23 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     /// <param name="isAsked">Whether to compare now, even if the hour is not over.</param>
     public async Task CompareAsync(bool isAsked, CancellationToken cancel)
     {
-        if ((!isAsked && _compared is { } last && time.GetElapsedTime(last) < CompareEvery) || await fleet.ListEndsAsync(cancel) is not { } known)
+        var isDue = isAsked || _compared is not { } last || time.GetElapsedTime(last) >= CompareEvery;
+        if (!isDue || await fleet.ListEndsAsync(cancel) is not { } endsInHsms)
         {
             return;
         }
 
-        foreach (var key in state.Keys.Select(one => one.Record).Where(key => key.Store is null))
+        foreach (var key in state.Keys.Select(entry => entry.Record).Where(key => key.Store is null))
         {
-            var isKnown = known.TryGetValue(key.Id, out var end);
-            if (IsEnding(key) == (isKnown && end.IsEnding) || KeyDeletion.IsOver(key, passed))
+            var isEndingInHsms = endsInHsms.TryGetValue(key.Id, out var end) && end.IsEnding;
+            if (IsEnding(key) == isEndingInHsms || KeyDeletion.IsOver(key, passed))
             {
                 continue;
             }
 
             // This counts as a new decision, but changes nothing else here. Its number is higher than that of the wrong decision, so the HSMs
             // accept it as newer.
-            var told = await changes.ChangeAsync(
+            var renumbered = await changes.ChangeAsync(
                 key.Name,
                 KeyNeed.None,
                 old => old.Decisions == key.Decisions ? old with { Decisions = Math.Max(old.Decisions, (int)end.Version) + 1 } : old,
@@ -54,9 +56,10 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             );
             try
             {
-                if (IsEnding(told) == IsEnding(key))
+                if (IsEnding(renumbered) == IsEnding(key))
                 {
-                    await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel);
+                    var wait = IsEnding(renumbered) ? renumbered.DeletionWait!.Value : 0;
+                    await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, wait, renumbered.Decisions, cancel);
                 }
             }
             catch (AwsException ended) when (ended.Code == "KMSInvalidStateException")

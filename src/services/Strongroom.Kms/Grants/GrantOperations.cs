@@ -8,39 +8,37 @@ namespace Strongroom.Kms.Grants;
 internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
 {
     private const int MaxPerKey = 50_000;
-    private static readonly string[] Everywhere = ["CreateGrant", "RetireGrant", "DescribeKey"];
+    private static readonly string[] ForAnyKey = ["CreateGrant", "RetireGrant", "DescribeKey"];
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
-        var known = access.Require(call);
-        var key = known.Record;
+        var knownKey = access.Require(call);
+        var key = knownKey.Record;
         var wanted = Read(call, key);
-        GrantRules.CheckDelegation(state.GrantsOf(key.Name), known, call, wanted);
+        GrantRules.CheckDelegation(state.GrantsOf(key.Name), knownKey, call, wanted);
         UseRequest.EndDryRun(call);
-        var grant = await records.ChangeUnderLockAsync(
-            wanted.Name is null ? wanted.Path : key.Name.Path,
-            set =>
-            {
-                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn), KeyNeed.Usable);
-                var grants = set.State.GrantsOf(key.Name);
-
-                // If a request with a name is repeated, it returns the same grant.
-                if (wanted.Name is not null && grants.Like(wanted).Find(old => old.Name == wanted.Name && IsSame(old, wanted)) is { } there)
-                {
-                    return there;
-                }
-
-                if (grants.ById.Count >= MaxPerKey)
-                {
-                    throw KmsErrors.Limit($"A key has at most {MaxPerKey} grants.");
-                }
-
-                set.Put(wanted);
-                return wanted;
-            },
-            cancel
-        );
+        var grant = await records.ChangeUnderLockAsync(wanted.Name is null ? wanted.Path : key.Name.Path, Add, cancel);
         return new JsonObject { ["GrantToken"] = GrantTokens.Of(grant), ["GrantId"] = grant.Id };
+
+        GrantRecord Add(ChangeSet set)
+        {
+            set.RequireKey(key, KeyNeed.Usable);
+            var grants = set.State.GrantsOf(key.Name);
+
+            // If a request with a name is repeated, it returns the same grant.
+            if (wanted.Name is not null && grants.Like(wanted).Find(old => old.Name == wanted.Name && IsSame(old, wanted)) is { } existing)
+            {
+                return existing;
+            }
+
+            if (grants.ById.Count >= MaxPerKey)
+            {
+                throw KmsErrors.Limit($"A key has at most {MaxPerKey} grants.");
+            }
+
+            set.Put(wanted);
+            return wanted;
+        }
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -57,7 +55,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
     {
         if (id is not null)
         {
-            return grants.ById.TryGetValue(id, out var one) && (grantee is null || grantee == one.Grantee) ? [one] : [];
+            var isMatch = grants.ById.TryGetValue(id, out var named) && (grantee is null || grantee == named.Grantee);
+            return isMatch ? [named!] : [];
         }
 
         return grantee is null ? grants.ById.Values : grants.Of(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
@@ -72,19 +71,13 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             throw call.Rights.Denied("kms:ListRetirableGrants", principal, "because the principal is of another account");
         }
 
-        return Task.FromResult(
-            Paging.Of(
-                call,
-                "Grants",
-                50,
-                state.RetirableBy(call.Region, principal).Next,
-                name =>
-                    name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.GetValueOrDefault(id) is { } grant
-                        ? Show(call, grant)
-                        : null,
-                most: 100
-            )
-        );
+        var retirable = state.RetirableBy(call.Region, principal);
+        return Task.FromResult(Paging.Of(call, "Grants", 50, retirable.Next, ShowByName, most: 100));
+
+        JsonObject? ShowByName(string name) =>
+            name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.TryGetValue(id, out var grant)
+                ? Show(call, grant)
+                : null;
     }
 
     /// <summary>
@@ -100,9 +93,9 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         };
         var arn = state.Key(grant.KeyName)?.Arn ?? grant.Key;
         call.IsAbout(arn);
-        var isNamed =
-            (grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId)))
-            || (call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller) && grant.Operations.Contains("RetireGrant"));
+        var isRetirer = grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId));
+        var isGrantee = call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller);
+        var isNamed = isRetirer || (isGrantee && grant.Operations.Contains("RetireGrant"));
         if (!isNamed && call.Caller.AccountId != grant.Issuer && grant.Retirer != $"arn:aws:iam::{call.Caller.AccountId}:root")
         {
             throw call.Rights.Denied("kms:RetireGrant", arn, "because no resource-based policy allows the kms:RetireGrant action");
@@ -139,15 +132,10 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
     private async Task<JsonObject> DeleteAsync(GrantRecord grant, CancellationToken cancel)
     {
-        await records.ChangeAsync(
-            set =>
-            {
-                set.Delete((set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id)).Path);
-                return true;
-            },
-            cancel
-        );
+        await records.ChangeAsync(Delete, cancel);
         return [];
+
+        void Delete(ChangeSet set) => set.Delete((set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id)).Path);
     }
 
     private GrantRecord FindById(AwsCall call, string key, string id) =>
@@ -167,7 +155,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var retirerId = retirer is null ? null : Bind(call, retirer);
 
         var operations = input.Texts("Operations").Distinct().ToArray();
-        if (operations.FirstOrDefault(operation => !Everywhere.Contains(operation) && !Suits(operation, key)) is { } wrong)
+        if (operations.FirstOrDefault(operation => !ForAnyKey.Contains(operation) && !FitsKey(operation, key)) is { } wrong)
         {
             throw KmsErrors.Invalid($"Grant operation {wrong} is not supported for a key of spec {key.Spec} and usage {key.Usage}.");
         }
@@ -184,15 +172,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             throw KmsErrors.Invalid("Only grants for symmetric keys can have an encryption context constraint.");
         }
 
-        return new GrantRecord(
-            key.Region,
-            key.Id,
-            Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)),
-            grantee,
-            operations,
-            call.Caller.AccountId,
-            time.GetUtcNow()
-        )
+        var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+        return new GrantRecord(key.Region, key.Id, id, grantee, operations, call.Caller.AccountId, time.GetUtcNow())
         {
             GranteeId = granteeId,
             Retirer = retirer,
@@ -218,20 +199,20 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         AwsException Invalid() => new("InvalidArnException", $"{arn} is not the ARN of a user, role or account of this deployment.");
     }
 
-    private static bool Suits(string operation, KeyRecord key) =>
-        operation == "GetPublicKey"
-            ? KeyKinds.IsAsymmetric(key.Spec)
-            : Access.OperationRule.Of(operation).Usage == key.Usage
-                && (key.Spec == KeyKinds.Symmetric || !operation.StartsWith("GenerateDataKey", StringComparison.Ordinal));
+    private static bool FitsKey(string operation, KeyRecord key)
+    {
+        var fitsSpec = key.Spec == KeyKinds.Symmetric || !operation.StartsWith("GenerateDataKey", StringComparison.Ordinal);
+        return operation == "GetPublicKey" ? KeyKinds.IsAsymmetric(key.Spec) : Access.OperationRule.Of(operation).Usage == key.Usage && fitsSpec;
+    }
 
     // Grants store their principals with the partition aws.
     private static string? PrincipalIn(JsonObject input, string member) => input.OptionalText(member) is { } arn ? Partitions.Stored(arn) : null;
 
-    private static bool IsSame(GrantRecord one, GrantRecord other) =>
-        (one.GranteeId, one.Retirer, one.RetirerId) == (other.GranteeId, other.Retirer, other.RetirerId)
-        && one.Operations.ToHashSet().SetEquals(other.Operations)
-        && GrantRules.IsSame(one.ContextEquals, other.ContextEquals)
-        && GrantRules.IsSame(one.ContextSubset, other.ContextSubset);
+    private static bool IsSame(GrantRecord grant, GrantRecord other) =>
+        (grant.GranteeId, grant.Retirer, grant.RetirerId) == (other.GranteeId, other.Retirer, other.RetirerId)
+        && grant.Operations.ToHashSet().SetEquals(other.Operations)
+        && GrantRules.IsSame(grant.ContextEquals, other.ContextEquals)
+        && GrantRules.IsSame(grant.ContextSubset, other.ContextSubset);
 
     private static AwsException NoGrant(string id) => KmsErrors.NotFound($"Grant ID {id} not found");
 
@@ -247,17 +228,12 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 ["RetiringPrincipal"] = grant.Retirer is null ? null : call.Rights.ShowPrincipal(grant.Retirer, grant.RetirerId, grant.Region),
                 ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
                 ["Operations"] = Members.TextArray(grant.Operations),
-                ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null
-                    ? null
-                    : Members.Compact(
-                        new JsonObject
-                        {
-                            ["EncryptionContextEquals"] = Document(grant.ContextEquals),
-                            ["EncryptionContextSubset"] = Document(grant.ContextSubset),
-                        }
-                    ),
+                ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null ? null : ConstraintsOf(grant),
             }
         );
+
+    private static JsonObject ConstraintsOf(GrantRecord grant) =>
+        Members.Compact(new() { [GrantConstraint.Equal] = Document(grant.ContextEquals), [GrantConstraint.Subset] = Document(grant.ContextSubset) });
 
     private static JsonObject? Document(Dictionary<string, string>? entries) =>
         entries is null ? null : new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));

@@ -21,25 +21,11 @@ internal static class GrantRules
     /// A caller whose right to create grants comes only from a grant can pass on only what that grant lets it do itself, under
     /// constraints that are the same or stricter.
     /// </summary>
-    /// <param name="wanted">The new grant.</param>
     /// <exception cref="AwsException">AccessDeniedException: the new grant allows more than that.</exception>
     public static void CheckDelegation(KeyGrants grants, KnownKey key, AwsCall call, GrantRecord wanted)
     {
         var account = $"arn:aws:iam::{call.Caller.AccountId}:root";
-        var isCovered =
-            KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key)
-            || ArnsOf(call.Caller)
-                .Append(account)
-                .SelectMany(grants.Of)
-                .Any(grant =>
-                    IsFor(grant, call.Caller)
-                    && grant.Operations.Contains("CreateGrant")
-                    && wanted.Operations.All(operation =>
-                        grant.Operations.Contains(operation) && MayUse(call, operation, key, needsOwnPolicy: grant.Grantee == account)
-                    )
-                    && (grant.ContextEquals is null || IsSame(grant.ContextEquals, wanted.ContextEquals))
-                    && (grant.ContextSubset is null || ((wanted.ContextEquals ?? wanted.ContextSubset) is { } entries && Has(entries, grant.ContextSubset)))
-                );
+        var isCovered = KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key) || ArnsOf(call.Caller).Append(account).SelectMany(grants.Of).Any(Delegates);
         if (!isCovered)
         {
             throw call.Rights.Denied(
@@ -48,11 +34,22 @@ internal static class GrantRules
                 "because the new grant allows more than the caller may do by the grant that lets it create grants"
             );
         }
+
+        bool Delegates(GrantRecord grant) =>
+            IsFor(grant, call.Caller)
+            && grant.Operations.Contains("CreateGrant")
+            && wanted.Operations.All(operation =>
+                grant.Operations.Contains(operation) && MayUse(call, operation, key, needsOwnPolicy: grant.Grantee == account)
+            )
+            && KeepsConstraintsOf(grant);
+
+        bool KeepsConstraintsOf(GrantRecord grant) =>
+            (grant.ContextEquals is null || IsSame(grant.ContextEquals, wanted.ContextEquals))
+            && (grant.ContextSubset is null || ((wanted.ContextEquals ?? wanted.ContextSubset) is { } entries && Includes(entries, grant.ContextSubset)));
     }
 
-    /// <summary>Whether two constraints are the same.</summary>
-    public static bool IsSame(Dictionary<string, string>? one, Dictionary<string, string>? other) =>
-        one is null || other is null ? one == other : one.Count == other.Count && Has(one, other) && Has(other, one);
+    public static bool IsSame(Dictionary<string, string>? first, Dictionary<string, string>? second) =>
+        first is null || second is null ? first == second : first.Count == second.Count && Includes(first, second) && Includes(second, first);
 
     /// <summary>Whether the grant is for this caller, and not for an earlier user with the same name.</summary>
     public static bool IsFor(GrantRecord grant, Caller caller) => grant.GranteeId is null || caller.Is(grant.GranteeId);
@@ -61,19 +58,15 @@ internal static class GrantRules
     // denial takes precedence over any grant.
     private static bool MayUse(AwsCall call, string operation, KnownKey key, bool needsOwnPolicy)
     {
-        var (own, byKey) = KeyAccess.Decide(call, $"kms:{operation}", key);
-        return !byKey.IsDenied && (needsOwnPolicy ? own == Decision.Allowed : own != Decision.Denied);
+        var (byCaller, byKey) = KeyAccess.Decide(call, $"kms:{operation}", key);
+        return !byKey.IsDenied && (needsOwnPolicy ? byCaller == Decision.Allowed : byCaller != Decision.Denied);
     }
 
     private static bool Covers(GrantRecord grant, string operation, EncryptionContext? context) =>
-        grant.Operations.Contains(operation)
-        && (
-            context is null
-            || (
-                (grant.ContextEquals is not { } wanted || IsSame(context.Entries, wanted))
-                && (grant.ContextSubset is not { } subset || Has(context.Entries, subset))
-            )
-        );
+        grant.Operations.Contains(operation) && (context is null || MeetsConstraints(grant, context.Entries));
+
+    private static bool MeetsConstraints(GrantRecord grant, Dictionary<string, string> context) =>
+        (grant.ContextEquals is null || IsSame(context, grant.ContextEquals)) && (grant.ContextSubset is null || Includes(context, grant.ContextSubset));
 
     // A grant can be for a role, or for one session of a role.
     private static string[] ArnsOf(Caller caller) => caller.RoleArn is { } role ? [role, caller.Arn] : [caller.Arn];
@@ -82,6 +75,6 @@ internal static class GrantRules
         context is null ? grants.Of(grantee) : grants.Of(grantee, context.Entries);
 
     // As in AWS, the names in a constraint are not case-sensitive, but the values are.
-    private static bool Has(Dictionary<string, string> entries, Dictionary<string, string> wanted) =>
-        wanted.All(entry => entries.Any(one => one.Value == entry.Value && string.Equals(one.Key, entry.Key, StringComparison.OrdinalIgnoreCase)));
+    private static bool Includes(Dictionary<string, string> entries, Dictionary<string, string> wanted) =>
+        wanted.All(entry => entries.Any(given => given.Value == entry.Value && string.Equals(given.Key, entry.Key, StringComparison.OrdinalIgnoreCase)));
 }

@@ -14,12 +14,7 @@ internal static class GrantTokens
     public static GrantRecord Find(KmsState state, AwsCall call, string token)
     {
         var (key, id) = Parse(token);
-        if (key.Region != call.Region || !state.GrantsOf(key).ById.TryGetValue(id, out var grant))
-        {
-            throw Invalid();
-        }
-
-        return grant;
+        return key.Region == call.Region && state.GrantsOf(key).ById.TryGetValue(id, out var grant) ? grant : throw Invalid();
     }
 
     /// <summary>
@@ -30,7 +25,7 @@ internal static class GrantTokens
     {
         foreach (var token in call.Input.Texts("GrantTokens"))
         {
-            Parse(token);
+            Parse(token); // Throws if the token is malformed.
         }
     }
 

@@ -10,8 +10,6 @@ internal sealed partial class KeyFleet
     /// <summary>
     /// Tells the HSMs whether a key will be deleted. If it will, they refuse to use it from now on. After the waiting period, they refuse it permanently.
     /// </summary>
-    /// <param name="request">The id of the call.</param>
-    /// <param name="key">The key's id.</param>
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
     /// <param name="version">The value of <see cref="KeyRecord.Decisions"/>. The HSMs ignore a message if they know one with the same or
     /// a higher value.</param>
@@ -24,11 +22,11 @@ internal sealed partial class KeyFleet
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             // HSMs of an earlier release apply these messages in the order in which they arrive.
-            await (
+            Task sending =
                 days == 0
-                    ? (Task)AskAsync<CancelKeyEndRequest, CancelKeyEndReply>(new(request, key), cancel)
-                    : AskAsync<ScheduleKeyEndRequest, ScheduleKeyEndReply>(new(request, key, (ulong)days), cancel)
-            );
+                    ? AskAsync<CancelKeyEndRequest, CancelKeyEndReply>(new(request, key), cancel)
+                    : AskAsync<ScheduleKeyEndRequest, ScheduleKeyEndReply>(new(request, key, (ulong)days), cancel);
+            await sending;
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
@@ -47,22 +45,17 @@ internal sealed partial class KeyFleet
     /// <summary>Returns what the HSMs know about the deletion of keys, by key id. Null if the HSMs are of a release that can't report this.</summary>
     public async Task<Dictionary<string, WireKeyEnd>?> ListEndsAsync(CancellationToken cancel)
     {
-        var all = new Dictionary<string, WireKeyEnd>();
+        var ends = new Dictionary<string, WireKeyEnd>();
         try
         {
-            for (
-                var last = "";
-                (await Hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(last), cancel)).Ends is { Length: > 0 } page;
-                last = page[^1].Key
-            )
+            var after = "";
+            while (await Hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(after), cancel) is { Ends: { Length: > 0 } page })
             {
-                foreach (var end in page)
-                {
-                    all[end.Key] = end;
-                }
+                Array.ForEach(page, end => ends[end.Key] = end);
+                after = page[^1].Key;
             }
 
-            return all;
+            return ends;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {

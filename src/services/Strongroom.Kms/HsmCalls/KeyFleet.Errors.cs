@@ -51,15 +51,15 @@ internal sealed partial class KeyFleet
                 Sentence(refusal.Cause)
             ),
             HsmRefusedException refusal => KmsErrors.Internal(refusal.Cause),
-            HsmUnreachableException unreachable => Miss(unreachable),
-            HsmNotTrustedException foreign => Distrust(foreign),
+            HsmUnreachableException unreachable => OnUnreachable(unreachable),
+            HsmNotTrustedException foreign => OnNotTrusted(foreign),
             ObjectDisposedException => KmsErrors.Unavailable("this server is connecting to the HSMs again"),
             _ => null,
         };
 
-    private AwsException Miss(HsmUnreachableException unreachable)
+    private AwsException OnUnreachable(HsmUnreachableException unreachable)
     {
-        Search(areOthers is null ? null : IsCutOffAsync);
+        BeginSearch(areOthers is null ? null : IsCutOffAsync);
         return KmsErrors.Unavailable(unreachable.Message);
     }
 
@@ -83,7 +83,7 @@ internal sealed partial class KeyFleet
         }
     }
 
-    private void Search(Func<Task<bool>>? find)
+    private void BeginSearch(Func<Task<bool>>? find)
     {
         if (find is not null && Interlocked.Exchange(ref _searching, 1) == 0)
         {
@@ -110,7 +110,7 @@ internal sealed partial class KeyFleet
         }
     }
 
-    private AwsException Distrust(HsmNotTrustedException foreign)
+    private AwsException OnNotTrusted(HsmNotTrustedException foreign)
     {
         _unknown.TrySetResult();
         return KmsErrors.Unavailable(foreign.Message);

@@ -64,7 +64,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         catch (OperationCanceledException)
         {
             // The client tries old addresses for much longer than a health check waits.
-            Search(areGone);
+            BeginSearch(areGone);
             throw;
         }
     }
@@ -139,7 +139,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
     }
 
-    /// <summary>Encrypts with a symmetric key.</summary>
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
         // This is the most frequent call, so it does without the additional task of AskAsync.
@@ -163,11 +162,9 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         CancellationToken cancel
     )
     {
-        var made = await AskAsync<SealDataRequest, SealDataReply>(
-            new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, null, (ulong)length, reveal),
-            cancel
-        );
-        return (made.Ciphertext, made.Plaintext);
+        var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, null, (ulong)length, reveal);
+        var reply = await AskAsync<SealDataRequest, SealDataReply>(request, cancel);
+        return (reply.Ciphertext, reply.Plaintext);
     }
 
     /// <summary>Generates a data key pair and encrypts its private key.</summary>
@@ -189,13 +186,20 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         Sealed to,
         byte[] toContext,
         CancellationToken cancel
-    ) =>
-        (
-            await AskAsync<ResealDataRequest, ResealDataReply>(
-                new(from.Call.RequestId, from.Key.Id, from.Material.Token, context, ciphertext, to.Key.Id, to.Material.Token, toContext),
-                cancel
-            )
-        ).Ciphertext;
+    )
+    {
+        var request = new ResealDataRequest(
+            from.Call.RequestId,
+            from.Key.Id,
+            from.Material.Token,
+            context,
+            ciphertext,
+            to.Key.Id,
+            to.Material.Token,
+            toContext
+        );
+        return (await AskAsync<ResealDataRequest, ResealDataReply>(request, cancel)).Ciphertext;
+    }
 
     /// <summary>Uses an asymmetric key or an HMAC key.</summary>
     public async Task<ReadOnlyMemory<byte>> UseAsync(
@@ -205,15 +209,12 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         bool isDigest,
         ReadOnlyMemory<byte> data,
         CancellationToken cancel
-    ) =>
-        (
-            await AskAsync<UseKeyTokenRequest, UseKeyTokenReply>(
-                new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)use, algorithm, isDigest, data, Array.Empty<byte>()),
-                cancel
-            )
-        ).Data;
+    )
+    {
+        var request = new UseKeyTokenRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)use, algorithm, isDigest, data, Array.Empty<byte>());
+        return (await AskAsync<UseKeyTokenRequest, UseKeyTokenReply>(request, cancel)).Data;
+    }
 
-    /// <summary>Whether a signature or MAC is valid.</summary>
     public async Task<bool> VerifyAsync(
         Sealed key,
         string algorithm,
@@ -236,11 +237,14 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
             var strict = algorithm[..^AnySalt.Length];
             var isValid = await VerifyAsync(key, strict, isDigest, data, signature, cancel);
-            return isValid || !CryptoOperations.PssSalt.HasOtherLength(key.Material.PublicKey, strict, signature.Span)
-                ? isValid
-                : throw KmsErrors.Unsupported(
+            if (!isValid && CryptoOperations.PssSalt.HasOtherLength(key.Material.PublicKey, strict, signature.Span))
+            {
+                throw KmsErrors.Unsupported(
                     "The signature's salt is not as long as the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."
                 );
+            }
+
+            return isValid;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)
         {
@@ -266,20 +270,19 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            var made = await Hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(
-                new(request, key.Id, importToken, algorithm, wrapped, key.Spec, key.Usage),
-                cancel
-            );
+            FinishKeyImportRequest import = new(request, key.Id, importToken, algorithm, wrapped, key.Spec, key.Usage);
+            var made = await Hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(import, cancel);
             return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SavedStateInvalid or Ckr.PinExpired or Ckr.WrappedKeyInvalid or Ckr.WrappedKeyLenRange)
         {
-            throw refusal.Rv switch
+            var code = refusal.Rv switch
             {
-                Ckr.SavedStateInvalid => new AwsException("InvalidImportTokenException", Sentence(refusal.Cause)),
-                Ckr.PinExpired => new AwsException("ExpiredImportTokenException", Sentence(refusal.Cause)),
-                _ => new AwsException(KmsErrors.InvalidCiphertext.Code, Sentence(refusal.Cause)),
+                Ckr.SavedStateInvalid => "InvalidImportTokenException",
+                Ckr.PinExpired => "ExpiredImportTokenException",
+                _ => KmsErrors.InvalidCiphertext.Code,
             };
+            throw new AwsException(code, Sentence(refusal.Cause));
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
@@ -305,13 +308,11 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     }
 
     /// <summary>Seals a multi-Region key for another cluster, which admins must have enrolled.</summary>
-    public async Task<ReadOnlyMemory<byte>> SendAsync(string request, KeyRecord key, byte[] details, ReadOnlyMemory<byte> address, CancellationToken cancel) =>
-        (
-            await ExchangeAsync<SendKeyTokensRequest, SendKeyTokensReply>(
-                new(request, key.Id, [.. key.Materials.Select(material => new WireSealedToken(material.Token))], details, address),
-                cancel
-            )
-        ).Parcel;
+    public async Task<ReadOnlyMemory<byte>> SendAsync(string request, KeyRecord key, byte[] details, ReadOnlyMemory<byte> address, CancellationToken cancel)
+    {
+        WireSealedToken[] tokens = [.. key.Materials.Select(material => new WireSealedToken(material.Token))];
+        return (await ExchangeAsync<SendKeyTokensRequest, SendKeyTokensReply>(new(request, key.Id, tokens, details, address), cancel)).Parcel;
+    }
 
     /// <summary>Imports a multi-Region key that another cluster has sealed for this one.</summary>
     public Task<ReceiveKeyTokensReply> ReceiveAsync(string request, ReadOnlyMemory<byte> parcel, CancellationToken cancel) =>

@@ -14,7 +14,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
 
     public async Task<JsonObject> BeginAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Require(call);
+        var key = RequireImportedKey(call);
         var algorithm = call.Input.Text("WrappingAlgorithm");
         var spec = call.Input.Text("WrappingKeySpec");
         if (!ImportToken.Takes(algorithm) || spec == "SM2")
@@ -46,8 +46,8 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
 
     public async Task<JsonObject> ImportAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Require(call);
-        var validTo = ReadEnd(call);
+        var key = RequireImportedKey(call);
+        var validTo = ReadValidTo(call);
         var (algorithm, sealedKey) = ImportToken.Read(call.Input.Blob("ImportToken")!);
         var material = await fleet.FinishImportAsync(call.RequestId, key, sealedKey, algorithm, call.Input.Blob("EncryptedKeyMaterial")!, cancel) with
         {
@@ -60,13 +60,13 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         }
 
         var isNew = call.Input.OptionalText("ImportType") == "NEW_KEY_MATERIAL";
-        await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, old => With(old, material, isNew), cancel);
+        await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, old => WithMaterial(old, material, isNew), cancel);
         return new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = material.Id };
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Require(call);
+        var key = RequireImportedKey(call);
         var id = call.Input.OptionalText("KeyMaterialId") ?? key.Current?.Id;
         if (id is not null && key.Materials.All(material => material.Id != id))
         {
@@ -77,18 +77,18 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         return Members.Compact(new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = id });
     }
 
-    private static KeyRecord With(KeyRecord key, Material material, bool isNew)
+    private static KeyRecord WithMaterial(KeyRecord key, Material material, bool isNew)
     {
-        if (Array.Find(key.Materials, old => old.Id == material.Id) is { } known)
+        if (Array.Find(key.Materials, old => old.Id == material.Id) is { } earlier)
         {
-            var back = material with
+            var reimported = material with
             {
-                IsPending = known.IsPending,
-                Rotated = known.Rotated,
-                IsOnDemand = known.IsOnDemand,
-                Description = material.Description ?? known.Description,
+                IsPending = earlier.IsPending,
+                Rotated = earlier.Rotated,
+                IsOnDemand = earlier.IsOnDemand,
+                Description = material.Description ?? earlier.Description,
             };
-            return key with { Materials = [.. key.Materials.Select(old => old == known ? back : old)] };
+            return key with { Materials = [.. key.Materials.Select(old => old == earlier ? reimported : old)] };
         }
 
         if (key.Materials.Length == 0)
@@ -107,18 +107,21 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             throw WrongMaterial();
         }
 
-        return Array.Find(key.Materials, old => old.IsPending) is { } pending
-            ? throw new AwsException(
+        if (Array.Find(key.Materials, old => old.IsPending) is { } pending)
+        {
+            throw new AwsException(
                 "KMSInvalidStateException",
                 $"New key material (id: {material.Id}) cannot be imported into KMS key {key.Arn}, because another key material (id: {pending.Id}) is pending rotation."
-            )
-            : key with
-            {
-                Materials = [.. key.Materials, material with { IsPending = true }],
-            };
+            );
+        }
+
+        return key with
+        {
+            Materials = [.. key.Materials, material with { IsPending = true }],
+        };
     }
 
-    private DateTimeOffset? ReadEnd(AwsCall call)
+    private DateTimeOffset? ReadValidTo(AwsCall call)
     {
         var expires = (call.Input.OptionalText("ExpirationModel") ?? "KEY_MATERIAL_EXPIRES") == "KEY_MATERIAL_EXPIRES";
         if (call.Input["ValidTo"]?.GetValue<double>() is not { } seconds)
@@ -133,12 +136,13 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             throw KmsErrors.Invalid("A validTo date must not be set if the ExpirationModel is KEY_MATERIAL_DOES_NOT_EXPIRE");
         }
 
-        return seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds()
+        var isInRange = seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds();
+        return isInRange
             ? DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000))
             : throw KmsErrors.Invalid("ValidTo must be in the future, and within 365 days.");
     }
 
-    private KeyRecord Require(AwsCall call)
+    private KeyRecord RequireImportedKey(AwsCall call)
     {
         var key = access.Require(call).Record;
         return key.Origin == KeyRecord.Imported ? key : throw KmsErrors.Origin(key.Arn, key.Origin);

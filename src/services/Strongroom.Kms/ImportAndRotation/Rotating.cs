@@ -25,42 +25,35 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
     private async Task<JsonObject?> ReplaceAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
         JsonObject? details = null;
-        var made = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel) : null;
+        var generated = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel) : null;
         var now = time.GetUtcNow();
-        await changes.ChangeAsync(
-            key.Name,
-            KeyNeed.Usable,
-            old =>
-            {
-                details = null;
-
-                // Another server may already have done this scheduled rotation.
-                if (!isOnDemand && old.NextRotation != key.NextRotation)
-                {
-                    return old;
-                }
-
-                var next = (made ?? Array.Find(old.Materials, material => material.IsPending) ?? throw KmsErrors.NothingToRotateTo(old.Arn)) with
-                {
-                    IsPending = false,
-                    Rotated = now,
-                    IsOnDemand = isOnDemand,
-                };
-                details = new JsonObject
-                {
-                    ["rotationType"] = isOnDemand ? "ON_DEMAND" : "AUTOMATIC",
-                    ["keyOrigin"] = old.Origin,
-                    ["previousKeyMaterialId"] = old.Current?.Id,
-                    ["currentKeyMaterialId"] = next.Id,
-                };
-                return old with
-                {
-                    Materials = [.. old.Materials.Where(material => !material.IsPending), next],
-                    NextRotation = isOnDemand || old.RotationDays is not { } days ? old.NextRotation : now.AddDays(days),
-                };
-            },
-            cancel
-        );
+        await changes.ChangeAsync(key.Name, KeyNeed.Usable, Rotate, cancel);
         return details;
+
+        KeyRecord Rotate(KeyRecord old)
+        {
+            details = null;
+
+            // Another server may already have done this scheduled rotation.
+            if (!isOnDemand && old.NextRotation != key.NextRotation)
+            {
+                return old;
+            }
+
+            var next = generated ?? Array.Find(old.Materials, material => material.IsPending) ?? throw KmsErrors.NothingToRotateTo(old.Arn);
+            next = next with { IsPending = false, Rotated = now, IsOnDemand = isOnDemand };
+            details = new JsonObject
+            {
+                ["rotationType"] = isOnDemand ? "ON_DEMAND" : "AUTOMATIC",
+                ["keyOrigin"] = old.Origin,
+                ["previousKeyMaterialId"] = old.Current?.Id,
+                ["currentKeyMaterialId"] = next.Id,
+            };
+            return old with
+            {
+                Materials = [.. old.Materials.Where(material => !material.IsPending), next],
+                NextRotation = !isOnDemand && old.RotationDays is { } days ? now.AddDays(days) : old.NextRotation,
+            };
+        }
     }
 }

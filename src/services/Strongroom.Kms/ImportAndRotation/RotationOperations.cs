@@ -32,22 +32,19 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             throw KmsErrors.Origin(key.Arn, key.Origin);
         }
 
-        return Task.FromResult(
-            Members.Compact(
-                new JsonObject
-                {
-                    ["KeyId"] = key.Arn,
-                    ["KeyRotationEnabled"] = key.RotationDays is not null && key.DeletionWait is null,
-                    ["RotationPeriodInDays"] = key.RotationDays,
-                    ["NextRotationDate"] = key.NextRotation is { } next ? Members.Seconds(next) : null,
-                }
-            )
-        );
+        var answer = new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["KeyRotationEnabled"] = key.RotationDays is not null && key.DeletionWait is null,
+            ["RotationPeriodInDays"] = key.RotationDays,
+            ["NextRotationDate"] = key.NextRotation is { } next ? Members.Seconds(next) : null,
+        };
+        return Task.FromResult(Members.Compact(answer));
     }
 
     public async Task<JsonObject> RotateAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Require(call, imported: true);
+        var key = RequireRotatable(call, allowsImported: true);
         if (key.Materials.Count(material => material.IsOnDemand) >= MaxOnDemand)
         {
             throw KmsErrors.Limit(
@@ -55,7 +52,8 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             );
         }
 
-        if (key.Origin == KeyRecord.Imported && !(Array.Find(key.Materials, material => material.IsPending) is { } pending && IsEverywhere(key, pending)))
+        var pending = Array.Find(key.Materials, material => material.IsPending);
+        if (key.Origin == KeyRecord.Imported && (pending is null || !IsInAllRegions(key, pending)))
         {
             throw KmsErrors.NothingToRotateTo(key.Arn);
         }
@@ -71,27 +69,26 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Require(call, imported: true);
+        var key = RequireRotatable(call, allowsImported: true);
         var all = call.Input.OptionalText("IncludeKeyMaterial") == "ALL_KEY_MATERIAL";
         var shown = key.Materials.Index().Where(item => all || item.Item.Rotated is not null);
         return Task.FromResult(Paging.Of(call, "Rotations", 100, shown, item => $"{item.Index:D4}", item => Show(key, item.Item)));
     }
 
     // A multi-Region key can rotate only when each of its regions has the new material.
-    private bool IsEverywhere(KeyRecord key, Material material) =>
+    private bool IsInAllRegions(KeyRecord key, Material material) =>
         !key.IsMultiRegion
         || KeyChange
             .RegionsOf(key)
-            .All(region =>
-                state.Key(key.Name with { Region = region }) is not { Record: var one }
-                || Array.Exists(one.Materials, own => own.Id == material.Id && own.IsThere)
-            );
+            .Select(region => state.Key(key.Name with { Region = region }))
+            .OfType<KnownKey>()
+            .All(copy => Array.Exists(copy.Record.Materials, other => other.Id == material.Id && other.IsThere));
 
     // Whether the key can rotate at all is checked before whether it is enabled. For example, an imported key without material can never
     // rotate automatically, so the error is about its origin and not about the missing material.
     private async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
-        await changes.ChangeAsync(Require(call, imported: false).Name, KeyNeed.Usable, change, cancel);
+        await changes.ChangeAsync(RequireRotatable(call, allowsImported: false).Name, KeyNeed.Usable, change, cancel);
         return [];
     }
 
@@ -101,33 +98,32 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var importState = material.IsThere ? "IMPORTED" : "PENDING_IMPORT";
         var expiration = material.ValidTo is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE" : "KEY_MATERIAL_EXPIRES";
         var rotationType = material.IsOnDemand ? "ON_DEMAND" : "AUTOMATIC";
-        return Members.Compact(
-            new JsonObject
-            {
-                ["KeyId"] = key.Arn,
-                ["KeyMaterialId"] = material.Id,
-                ["KeyMaterialDescription"] = material.Description,
-                ["ImportState"] = isImported ? importState : null,
-                ["KeyMaterialState"] = StateOf(key, material),
-                ["ExpirationModel"] = isImported ? expiration : null,
-                ["ValidTo"] = material.ValidTo is { } end ? Members.Seconds(end) : null,
-                ["RotationDate"] = material.Rotated is { } rotated ? Members.Seconds(rotated) : null,
-                ["RotationType"] = material.Rotated is null ? null : rotationType,
-            }
-        );
+        var shown = new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["KeyMaterialId"] = material.Id,
+            ["KeyMaterialDescription"] = material.Description,
+            ["ImportState"] = isImported ? importState : null,
+            ["KeyMaterialState"] = StateOf(key, material),
+            ["ExpirationModel"] = isImported ? expiration : null,
+            ["ValidTo"] = material.ValidTo is { } end ? Members.Seconds(end) : null,
+            ["RotationDate"] = material.Rotated is { } rotated ? Members.Seconds(rotated) : null,
+            ["RotationType"] = material.Rotated is null ? null : rotationType,
+        };
+        return Members.Compact(shown);
     }
 
     private string StateOf(KeyRecord key, Material material)
     {
         if (material.IsPending)
         {
-            return IsEverywhere(key, material) ? "PENDING_ROTATION" : "PENDING_MULTI_REGION_IMPORT_AND_ROTATION";
+            return IsInAllRegions(key, material) ? "PENDING_ROTATION" : "PENDING_MULTI_REGION_IMPORT_AND_ROTATION";
         }
 
         return material == key.Current ? "CURRENT" : "NON_CURRENT";
     }
 
-    private KeyRecord Require(AwsCall call, bool imported)
+    private KeyRecord RequireRotatable(AwsCall call, bool allowsImported)
     {
         var key = access.Require(call).Record;
         if (key.Spec != KeyKinds.Symmetric)
@@ -135,7 +131,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             throw KmsErrors.Unsupported("");
         }
 
-        if (key.Origin != KeyRecord.FromKms && !(imported && key.Origin == KeyRecord.Imported))
+        if (key.Origin != KeyRecord.FromKms && !(allowsImported && key.Origin == KeyRecord.Imported))
         {
             throw KmsErrors.Origin(key.Arn, key.Origin);
         }

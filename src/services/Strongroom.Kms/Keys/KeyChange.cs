@@ -11,13 +11,13 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
     public async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
-        await ChangeAsync(key.Service is null ? key.Name : throw KmsErrors.Managed(key.Arn), OperationRule.Of(call.Operation).Need, change, cancel);
+        ManagedKeys.RequireCustomerKey(key);
+        await ChangeAsync(key.Name, OperationRule.Of(call.Operation).Need, change, cancel);
         return [];
     }
 
     /// <summary>Changes a key. If it is a multi-Region key, the properties that all its regions share change in all of them at once.</summary>
     /// <param name="need">The state that the key must still have.</param>
-    /// <param name="change">Returns the key with the changes.</param>
     public Task<KeyRecord> ChangeAsync(KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel) =>
         records.ChangeAsync(
             set =>
@@ -39,32 +39,32 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
 
     public static IEnumerable<string> RegionsOf(KeyRecord key) => [key.PrimaryRegion!, .. key.ReplicaRegions];
 
+    public static IEnumerable<KeyRecord> InOtherRegions(ChangeSet set, KeyRecord key)
+    {
+        var regions = key.IsMultiRegion ? RegionsOf(key).Where(region => region != key.Region) : [];
+        return regions.Select(region => set.Key(key.Name with { Region = region })).OfType<KeyRecord>();
+    }
+
     /// <summary>
     /// Returns the primary's materials for another region. Imported material must be imported into each region, and can be deleted from each.
     /// </summary>
-    /// <param name="primary">The primary's materials.</param>
-    /// <param name="own">The materials that the other region has had until now.</param>
-    public static Material[] WithOwnTokens(Material[] primary, Material[] own) =>
+    /// <param name="regional">The materials that the other region has had until now.</param>
+    public static Material[] WithOwnTokens(Material[] primary, Material[] regional) =>
         [
             .. from material in primary
-            let had = Array.Find(own, one => one.Id == material.Id)
+            let earlier = Array.Find(regional, other => other.Id == material.Id)
             select material with
             {
-                Token = had?.Token ?? [],
-                ValidTo = had?.ValidTo,
+                Token = earlier?.Token ?? [],
+                ValidTo = earlier?.ValidTo,
             },
         ];
 
     private static void UpdateOtherRegions(ChangeSet set, KeyRecord changed)
     {
-        foreach (var other in changed.IsMultiRegion ? RegionsOf(changed).Where(region => region != changed.Region) : [])
+        foreach (var replica in InOtherRegions(set, changed))
         {
-            if (set.Key(changed.Name with { Region = other }) is not { } replica)
-            {
-                continue;
-            }
-
-            var synced = Shared(replica, changed);
+            var synced = WithSharedProperties(replica, changed);
             if (synced != replica)
             {
                 set.Put(synced);
@@ -82,7 +82,7 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
         return changed.IsPrimary ? WithOwnTokens(changed.Materials, replica.Materials) : replica.Materials;
     }
 
-    private static KeyRecord Shared(KeyRecord replica, KeyRecord changed) =>
+    private static KeyRecord WithSharedProperties(KeyRecord replica, KeyRecord changed) =>
         replica with
         {
             Materials = SharedMaterials(replica, changed),

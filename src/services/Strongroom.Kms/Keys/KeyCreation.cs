@@ -24,7 +24,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
         key = KeyPolicies.Apply(call, inStores.Check(call, key));
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, isChosen: id is not null, cancel), state) };
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, isChosenId: id is not null, cancel), state) };
     }
 
     /// <summary>Returns the key of alias/aws/SERVICE in the caller's account. The key is created if it does not exist.</summary>
@@ -43,24 +43,21 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
                 NextRotation = now.AddDays(365),
             };
             key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
-            await records.ChangeAsync(
-                set =>
-                {
-                    // Another request may have been faster. Key and alias are written together, because nobody could delete a service's key that has no
-                    // alias.
-                    if (set.Alias(key.Region, key.Account, alias) is null)
-                    {
-                        set.Put(key);
-                        set.Put(new AliasRecord(key.Account, key.Region, alias, key.Id, now, now));
-                    }
-
-                    return true;
-                },
-                cancel
-            );
+            await records.ChangeAsync(set => PutUnlessAliasExists(set, key, now), cancel);
         }
 
         return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
+
+        // Another request may have been faster. Key and alias are written together, because nobody could delete a service's key that has no
+        // alias.
+        void PutUnlessAliasExists(ChangeSet set, KeyRecord key, DateTimeOffset now)
+        {
+            if (set.Alias(key.Region, key.Account, alias) is null)
+            {
+                set.Put(key);
+                set.Put(new AliasRecord(key.Account, key.Region, alias, key.Id, now, now));
+            }
+        }
     }
 
     public static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is in use in this deployment.");
@@ -95,7 +92,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         };
     }
 
-    private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, bool isChosen, CancellationToken cancel)
+    private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, bool isChosenId, CancellationToken cancel)
     {
         if (state.KeysOf(key.Region, key.Account).Count >= MaxKeys)
         {
@@ -120,11 +117,16 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             return await inStores.MakeAsync(call, key, cancel);
         }
 
-        return await (isChosen ? records.ChangeUnderLockAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
+        return await (isChosenId ? records.ChangeUnderLockAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
 
         KeyRecord Put(ChangeSet set)
         {
-            set.Put(isChosen && set.State.AnyKey(key.Id) is not null ? throw Taken(key.Id) : key);
+            if (isChosenId && set.State.AnyKey(key.Id) is not null)
+            {
+                throw Taken(key.Id);
+            }
+
+            set.Put(key);
             return key;
         }
     }
@@ -138,12 +140,12 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         }
 
         var spec = input.OptionalText("KeySpec") ?? input.OptionalText("CustomerMasterKeySpec") ?? KeyKinds.Symmetric;
-        var usage = input.OptionalText("KeyUsage")
-            ?? (
-                spec == KeyKinds.Symmetric
-                    ? KeyKinds.EncryptDecrypt
-                    : throw KmsErrors.Invalid("You must specify a KeyUsage value for all KMS keys except for symmetric encryption keys.")
-            );
+        if (input.OptionalText("KeyUsage") is null && spec != KeyKinds.Symmetric)
+        {
+            throw KmsErrors.Invalid("You must specify a KeyUsage value for all KMS keys except for symmetric encryption keys.");
+        }
+
+        var usage = input.OptionalText("KeyUsage") ?? KeyKinds.EncryptDecrypt;
         if (spec == "SM2")
         {
             throw KmsErrors.Unsupported("KeySpec SM2 is not supported in this region.");
@@ -154,10 +156,9 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             throw KmsErrors.Invalid($"KeyUsage {usage} is not compatible with KeySpec {spec}");
         }
 
-        var origin = input.OptionalText("Origin") ?? KeyRecord.FromKms;
         return New(call, spec, usage, input.Flag("MultiRegion")) with
         {
-            Origin = origin,
+            Origin = input.OptionalText("Origin") ?? KeyRecord.FromKms,
             Description = input.OptionalText("Description") ?? "",
             Tags = TagRules.Read(input),
         };

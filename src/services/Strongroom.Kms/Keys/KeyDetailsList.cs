@@ -20,44 +20,39 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
     {
         // People in the console may find the keys that they can use. A program's stolen access key must not be enough for that.
         var visible = new VisibleKeyDetails(call, state, access, uses);
-        if (!visible.OnlyUsable || call.Rights.Origin is not { IsConsole: true } || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)
+        var findsUsableInConsole = visible.OnlyUsable && call.Rights.Origin is { IsConsole: true };
+        if (!findsUsableInConsole || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)
         {
             call.Rights.Require("kms:ListKeys", "*");
         }
 
         var column = call.Input.OptionalText("SortBy");
         var limit = call.Input.Number("Limit") ?? DefaultLimit;
-        if (
-            column is null
-                ? call.Input.ContainsKey("Offset") || call.Input.ContainsKey("Descending")
-                : call.Input.ContainsKey("NextToken") || call.Input.ContainsKey("WithRegions")
-        )
+        string[] forbidden = column is null ? ["Offset", "Descending"] : ["NextToken", "WithRegions"];
+        if (Array.Exists(forbidden, call.Input.ContainsKey))
         {
             throw KmsErrors.Invalid("Offset and Descending need SortBy. NextToken and WithRegions can't be combined with SortBy.");
         }
 
         var search = new KeyDetailsFilter(state, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
-        var few = search.FewMatches(call.Region, call.Caller.AccountId);
+        var fewMatches = search.FewMatches(call.Region, call.Caller.AccountId);
         if (column is not null)
         {
-            var all = few ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.Now);
+            var all = fewMatches ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.Now);
             var matches = all.Where(key => visible.Matches(search, key)).ToArray();
             var page = visible.Sort(matches, column, call.Input.Flag("Descending")).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
             return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
         }
 
-        var keys = few is null ? InOrder(call, MarkerOf(call), visible.SeesAliases, cancel) : Sort(few, MarkerOf(call), visible);
-        var found = keys.Where(one => visible.Matches(search, one.Key)).Take(limit + 1).ToArray();
-        return Task.FromResult(
-            Members.Compact(
-                new JsonObject
-                {
-                    ["Keys"] = Members.Array(found.Take(limit).Select(one => visible.Show(one.Key))),
-                    ["NextToken"] = found.Length > limit ? found[limit - 1].Marker : null,
-                    ["Regions"] = call.Input.Flag("WithRegions") ? Members.TextArray(state.RegionsOf(call.Caller.AccountId)) : null,
-                }
-            )
-        );
+        var keys = fewMatches is null ? InOrder(call, MarkerOf(call), visible.SeesAliases, cancel) : Sort(fewMatches, MarkerOf(call), visible);
+        var entries = keys.Where(entry => visible.Matches(search, entry.Key)).Take(limit + 1).ToArray();
+        var answer = new JsonObject
+        {
+            ["Keys"] = Members.Array(entries.Take(limit).Select(entry => visible.Show(entry.Key))),
+            ["NextToken"] = entries.Length > limit ? entries[limit - 1].Marker : null,
+            ["Regions"] = call.Input.Flag("WithRegions") ? Members.TextArray(state.RegionsOf(call.Caller.AccountId)) : null,
+        };
+        return Task.FromResult(Members.Compact(answer));
     }
 
     private static string MarkerOf(AwsCall call)
@@ -70,7 +65,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
 
     private static IEnumerable<string> After(OrderedNames names, string after, CancellationToken cancel)
     {
-        for (; names.Next(after, Batch) is [.., var last] batch; after = last)
+        for (var batch = names.Next(after, Batch); batch.Length > 0; batch = names.Next(batch[^1], Batch))
         {
             cancel.ThrowIfCancellationRequested();
             foreach (var name in batch)
@@ -83,27 +78,26 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
     // The order is that of InOrder, because "alias/" sorts before "key/".
     private static IEnumerable<(string Marker, KnownKey Key)> Sort(KnownKey[] keys, string after, VisibleKeyDetails visible) =>
         keys.Select(key => (Marker: visible.NameOf(key), Key: key))
-            .Where(one => string.CompareOrdinal(one.Marker, after) > 0)
-            .OrderBy(one => one.Marker, StringComparer.Ordinal);
+            .Where(entry => string.CompareOrdinal(entry.Marker, after) > 0)
+            .OrderBy(entry => entry.Marker, StringComparer.Ordinal);
 
     private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
     {
         var region = call.Region;
         var account = call.Caller.AccountId;
         var isAfterAliases = marker.StartsWith(IdPrefix, StringComparison.Ordinal);
-        foreach (var name in seesAliases && !isAfterAliases ? After(state.AliasesOf(region, account), marker, cancel) : [])
+        var aliasNames = seesAliases && !isAfterAliases ? After(state.AliasesOf(region, account), marker, cancel) : [];
+        foreach (var name in aliasNames)
         {
-            if (
-                state.Alias(region, account, name) is { } alias
-                && state.Key(new KeyName(region, alias.Key)) is { } key
-                && state.AliasesOf(key.Record.Name).Min == name
-            )
+            var key = state.Alias(region, account, name) is { } alias ? state.Key(new(region, alias.Key)) : null;
+            if (key is not null && state.AliasesOf(key.Record.Name).Min == name)
             {
                 yield return (name, key);
             }
         }
 
-        foreach (var id in After(state.KeysOf(region, account), isAfterAliases ? marker[IdPrefix.Length..] : "", cancel))
+        var lastId = isAfterAliases ? marker[IdPrefix.Length..] : "";
+        foreach (var id in After(state.KeysOf(region, account), lastId, cancel))
         {
             if (state.Key(new KeyName(region, id)) is { } key && (!seesAliases || state.AliasesOf(key.Record.Name).IsEmpty))
             {

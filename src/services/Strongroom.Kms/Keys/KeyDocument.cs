@@ -6,19 +6,19 @@ internal static class KeyDocument
     /// <param name="state">The records, which include the key's custom key store if it has one.</param>
     public static JsonObject Of(KeyRecord key, KmsState state)
     {
-        var ready = KeyStates.Of(key, state.IsAvailable(key));
+        var keyState = KeyStates.Of(key, state.IsAvailable(key));
         var document = new JsonObject
         {
             ["AWSAccountId"] = key.Account,
             ["KeyId"] = key.Id,
             ["Arn"] = key.Arn,
             ["CreationDate"] = Members.Seconds(key.Created),
-            ["Enabled"] = ready == KeyState.Enabled,
+            ["Enabled"] = keyState == KeyState.Enabled,
             ["Description"] = key.Description,
             ["KeyUsage"] = key.Usage,
-            ["KeyState"] = ready.ToString(),
-            ["DeletionDate"] = ready == KeyState.PendingDeletion && key.Deletion is { } deletion ? Members.Seconds(deletion) : null,
-            ["PendingDeletionWindowInDays"] = ready == KeyState.PendingReplicaDeletion ? key.DeletionWait : null,
+            ["KeyState"] = keyState.ToString(),
+            ["DeletionDate"] = keyState == KeyState.PendingDeletion && key.Deletion is { } deletion ? Members.Seconds(deletion) : null,
+            ["PendingDeletionWindowInDays"] = keyState == KeyState.PendingReplicaDeletion ? key.DeletionWait : null,
             ["Origin"] = key.Origin,
             ["KeyManager"] = key.Service is null ? "CUSTOMER" : "AWS",
             ["CustomerMasterKeySpec"] = key.Spec,

@@ -26,6 +26,5 @@ internal static class KeyKinds
             _ => "EncryptionAlgorithms",
         };
 
-    /// <summary>Whether keys of a spec have a public key.</summary>
     public static bool IsAsymmetric(string spec) => KmsKeySpec.Find(spec) is not { SecretLength: not null };
 }

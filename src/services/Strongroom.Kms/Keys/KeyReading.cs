@@ -8,10 +8,8 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
 {
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
-        if (
-            ManagedKeys.ServiceOf(call.Input.Text("KeyId")) is { } service
-            && state.Alias(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)) is null
-        )
+        var service = ManagedKeys.ServiceOf(call.Input.Text("KeyId"));
+        if (service is not null && state.Alias(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)) is null)
         {
             call.Rights.Require("kms:DescribeKey", AliasRecord.ArnOf(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)));
             await creation.ManagedAsync(call, service, cancel);
@@ -28,57 +26,52 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
 
         // There is no Resource Access Manager, so no other account shares keys through it.
         var wantsOwn = !call.Input.ContainsKey("ResourceOwners") || call.Input.Texts("ResourceOwners").Contains("SELF");
-        return Task.FromResult(
-            Paging.Of(
-                call,
-                "Keys",
-                100,
-                (after, count) => wantsOwn ? state.KeysOf(region, account).Next(after, count) : [],
-                id => new JsonObject { ["KeyId"] = id, ["KeyArn"] = KeyRecord.ArnOf(region, account, id) }
-            )
-        );
+        return Task.FromResult(Paging.Of(call, "Keys", 100, Next, Show));
+
+        string[] Next(string after, int count) => wantsOwn ? state.KeysOf(region, account).Next(after, count) : [];
+
+        JsonObject Show(string id) => new() { ["KeyId"] = id, ["KeyArn"] = KeyRecord.ArnOf(region, account, id) };
     }
 
     public Task<JsonObject> GetPublicKeyAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
-        return !KeyKinds.IsAsymmetric(key.Spec)
-            ? throw KmsErrors.Unsupported($"{key.Arn} is a {(key.Spec == KeyKinds.Symmetric ? "symmetric" : "HMAC")} key, which has no public key.")
-            : Task.FromResult(
-                new JsonObject
-                {
-                    ["KeyId"] = key.Arn,
-                    ["PublicKey"] = Convert.ToBase64String(key.Current!.PublicKey),
-                    ["CustomerMasterKeySpec"] = key.Spec,
-                    ["KeySpec"] = key.Spec,
-                    ["KeyUsage"] = key.Usage,
-                    [KeyKinds.ListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
-                }
-            );
+        if (!KeyKinds.IsAsymmetric(key.Spec))
+        {
+            throw KmsErrors.Unsupported($"{key.Arn} is a {(key.Spec == KeyKinds.Symmetric ? "symmetric" : "HMAC")} key, which has no public key.");
+        }
+
+        var answer = new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["PublicKey"] = Convert.ToBase64String(key.Current!.PublicKey),
+            ["CustomerMasterKeySpec"] = key.Spec,
+            ["KeySpec"] = key.Spec,
+            ["KeyUsage"] = key.Usage,
+            [KeyKinds.ListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
+        };
+        return Task.FromResult(answer);
     }
 
     public Task<JsonObject> GetLastUsageAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
         var last = uses.Of(state, key.Name);
-        return Task.FromResult(
-            Members.Compact(
-                new JsonObject
+        var answer = new JsonObject
+        {
+            ["KeyId"] = key.Id,
+            ["KeyLastUsage"] = last is null
+                ? []
+                : new JsonObject
                 {
-                    ["KeyId"] = key.Id,
-                    ["KeyLastUsage"] = last is null
-                        ? []
-                        : new JsonObject
-                        {
-                            ["Operation"] = last.Operation,
-                            ["Timestamp"] = Members.Seconds(last.Time),
-                            ["CloudTrailEventId"] = last.Event,
-                            ["KmsRequestId"] = last.Request,
-                        },
-                    ["TrackingStartDate"] = Members.Seconds(key.Created),
-                    ["KeyCreationDate"] = Members.Seconds(key.Created),
-                }
-            )
-        );
+                    ["Operation"] = last.Operation,
+                    ["Timestamp"] = Members.Seconds(last.Time),
+                    ["CloudTrailEventId"] = last.Event,
+                    ["KmsRequestId"] = last.Request,
+                },
+            ["TrackingStartDate"] = Members.Seconds(key.Created),
+            ["KeyCreationDate"] = Members.Seconds(key.Created),
+        };
+        return Task.FromResult(answer);
     }
 }

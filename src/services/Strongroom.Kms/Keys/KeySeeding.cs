@@ -41,10 +41,10 @@ internal sealed class KeySeeding(
         var isNew = State.Key(key.Name) is null;
         if (isNew)
         {
-            await creation.WithIdAsync(key, key.Id, cancel);
+            await creation.WithIdAsync(key, key.Id, cancel); // Throws if the id is not free.
         }
 
-        Array.ForEach(regions, region => Check(key with { Region = region }, isNew));
+        Array.ForEach(regions, region => CheckLimitAndConflicts(key with { Region = region }, isNew));
         foreach (var region in isNew ? [] : regions)
         {
             Update(call, State.Written(new KeyName(region, key.Id))!, key);
@@ -66,7 +66,7 @@ internal sealed class KeySeeding(
         return [];
     }
 
-    private bool Put(AwsCall call, ChangeSet set, KeyRecord[] copies, AliasRecord[] aliases, bool isNew)
+    private void Put(AwsCall call, ChangeSet set, KeyRecord[] copies, AliasRecord[] aliases, bool isNew)
     {
         foreach (var key in copies)
         {
@@ -90,7 +90,6 @@ internal sealed class KeySeeding(
         }
 
         Array.ForEach(aliases, set.Put);
-        return true;
     }
 
     // Returns the key with the seed's policy and tags, if the caller may change them. It writes nothing, so the check calls it too.
@@ -115,7 +114,8 @@ internal sealed class KeySeeding(
         void Require(string operation)
         {
             call.Rights.Context["aws:RequestedRegion"] = [old.Region];
-            AuthoriseChange(call, operation, old.Service is null ? State.Key(old.Name)! : throw KmsErrors.Managed(old.Arn));
+            ManagedKeys.RequireCustomerKey(old);
+            AuthoriseChange(call, operation, State.Key(old.Name)!);
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class KeySeeding(
             var operation = old is null ? "CreateAlias" : "UpdateAlias";
             call.Rights.Context["aws:RequestedRegion"] = [alias.Region];
             call.Rights.Require($"kms:{operation}", alias.Arn);
-            foreach (var target in new[] { alias, old ?? alias }.Select(one => State.Key(new KeyName(one.Region, one.Key))).OfType<KnownKey>())
+            foreach (var target in new[] { alias, old ?? alias }.Select(entry => State.Key(new KeyName(entry.Region, entry.Key))).OfType<KnownKey>())
             {
                 AuthoriseChange(call, operation, target);
             }
@@ -153,7 +153,7 @@ internal sealed class KeySeeding(
         access.Authorise(call, operation, key, context: null);
     }
 
-    private void Check(KeyRecord key, bool isNew)
+    private void CheckLimitAndConflicts(KeyRecord key, bool isNew)
     {
         if (isNew && State.KeysOf(key.Region, key.Account).Count >= KeyCreation.MaxKeys)
         {
@@ -162,10 +162,9 @@ internal sealed class KeySeeding(
 
         // The order decides which material encrypts. Rotations add materials at the end.
         var old = isNew ? key : State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
-        if (
-            (old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage)
-            || !key.Materials.Select(one => one.Id).SequenceEqual(old.Materials.Take(key.Materials.Length).Select(one => one.Id))
-        )
+        var oldIds = old.Materials.Take(key.Materials.Length).Select(material => material.Id);
+        var hasSameMaterials = key.Materials.Select(material => material.Id).SequenceEqual(oldIds);
+        if ((old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage) || !hasSameMaterials)
         {
             throw KmsErrors.Invalid("The KMS has this id with another account, spec, usage or material. Use another id, or a new deployment.");
         }
@@ -181,6 +180,6 @@ internal sealed class KeySeeding(
             materials.Add(material);
         }
 
-        return [.. materials.Select((one, at) => one with { Rotated = at > 0 ? key.Created : null })];
+        return [.. materials.Select((entry, index) => entry with { Rotated = index > 0 ? key.Created : null })];
     }
 }

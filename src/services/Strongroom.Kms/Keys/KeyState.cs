@@ -35,7 +35,6 @@ internal enum KeyNeed
     Usable,
 }
 
-/// <summary>Determines and checks the state of keys.</summary>
 internal static class KeyStates
 {
     /// <param name="isAvailable">Whether the key store that has the key is connected.</param>
@@ -70,15 +69,13 @@ internal static class KeyStates
         var state = Of(key, isAvailable);
         if (need >= KeyNeed.NotEnding && state is KeyState.Creating or KeyState.PendingDeletion or KeyState.PendingReplicaDeletion)
         {
-            throw KmsErrors.State(
-                key.Arn,
-                state switch
-                {
-                    KeyState.Creating => "creating",
-                    KeyState.PendingDeletion => "pending deletion",
-                    _ => "pending replica deletion",
-                }
-            );
+            var words = state switch
+            {
+                KeyState.Creating => "creating",
+                KeyState.PendingDeletion => "pending deletion",
+                _ => "pending replica deletion",
+            };
+            throw KmsErrors.State(key.Arn, words);
         }
 
         if (need >= KeyNeed.HasMaterial && state == KeyState.PendingImport)

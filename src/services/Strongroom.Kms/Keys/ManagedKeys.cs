@@ -36,6 +36,14 @@ internal static class ManagedKeys
         "xray",
     ];
 
+    public static void RequireCustomerKey(KeyRecord key)
+    {
+        if (key.Service is not null)
+        {
+            throw KmsErrors.Managed(key.Arn);
+        }
+    }
+
     public static string AliasOf(string service) => Prefix + service;
 
     public static string Describe(string service) => $"Default key that protects my {service} data when no other key is defined";
@@ -70,7 +78,7 @@ internal static class ManagedKeys
     public static string? ServiceOf(string name)
     {
         var at = name.LastIndexOf(Prefix, StringComparison.Ordinal);
-        var service = at >= 0 ? name[(at + Prefix.Length)..] : null;
-        return service is not null && Services.Contains(service) ? service : null;
+        var service = at >= 0 ? name[(at + Prefix.Length)..] : "";
+        return Services.Contains(service) ? service : null;
     }
 }

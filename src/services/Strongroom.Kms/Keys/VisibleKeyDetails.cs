@@ -1,6 +1,7 @@
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Keys;
 
@@ -18,15 +19,13 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
 
     public bool OnlyUsable { get; } = call.Input.Flag(nameof(OnlyUsable));
 
-    public bool Matches(KeyDetailsFilter search, KnownKey key) =>
-        (!call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key)))
-        && (
-            search.IsIn(key.Record.Id)
-            || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
-            || (search.IsIn(key.Record.Description) && May("DescribeKey", key))
-            || (search.IsInTags(key.Record) && May("ListResourceTags", key))
-        )
-        && (!OnlyUsable || (StateOf(key) == KeyState.Enabled && UsesOf(key).Any()));
+    public bool Matches(KeyDetailsFilter search, KnownKey key)
+    {
+        var hasState = !call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key));
+        return hasState && HasText(search, key) && (!OnlyUsable || IsUsable());
+
+        bool IsUsable() => StateOf(key) == KeyState.Enabled && UsesOf(key).Any();
+    }
 
     /// <summary>Returns the first alias, or else key/ID. So keys with an alias are sorted first.</summary>
     public string NameOf(KnownKey key) => (SeesAliases ? state.AliasesOf(key.Record.Name).Min : null) ?? "key/" + key.Record.Id;
@@ -35,14 +34,14 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     {
         return column switch
         {
-            "State" => By(key => May("DescribeKey", key) ? StateOf(key).ToString() : null, StringComparer.Ordinal),
-            "Type" => By(key => May("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
-            "LastUsed" => By(key => uses.Of(state, key.Record.Name) is { } use && May("GetKeyLastUsage", key) ? use.Time : default),
-            "Rotation" => By(key => key.Record.RotationDays is { } days && May("GetKeyRotationStatus", key) ? days : 0),
-            _ => By(NameOf, StringComparer.OrdinalIgnoreCase),
+            "State" => SortBy(key => May("DescribeKey", key) ? StateOf(key).ToString() : null, StringComparer.Ordinal),
+            "Type" => SortBy(key => May("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
+            "LastUsed" => SortBy(key => uses.Of(state, key.Record.Name) is { } use && May("GetKeyLastUsage", key) ? use.Time : default),
+            "Rotation" => SortBy(key => key.Record.RotationDays is { } days && May("GetKeyRotationStatus", key) ? days : 0),
+            _ => SortBy(NameOf, StringComparer.OrdinalIgnoreCase),
         };
 
-        IEnumerable<KnownKey> By<T>(Func<KnownKey, T> value, IComparer<T>? order = null) =>
+        IEnumerable<KnownKey> SortBy<T>(Func<KnownKey, T> value, IComparer<T>? order = null) =>
             (isDescending ? keys.OrderByDescending(value, order) : keys.OrderBy(value, order)).ThenBy(NameOf, StringComparer.Ordinal);
     }
 
@@ -53,21 +52,26 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
                 ["KeyId"] = key.Record.Id,
                 ["Aliases"] = SeesAliases ? Members.TextArray(state.AliasesOf(key.Record.Name)) : null,
                 ["KeyMetadata"] = May("DescribeKey", key) ? KeyDocument.Of(key.Record, state) : null,
-                ["Tags"] = May("ListResourceTags", key)
-                    ? Members.Array(key.Record.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value }))
-                    : null,
+                ["Tags"] = May("ListResourceTags", key) ? Members.Array(key.Record.Tags.Select(TagRules.Show)) : null,
                 ["RotationDays"] = May("GetKeyRotationStatus", key) ? key.Record.RotationDays ?? 0 : null,
                 ["LastRotationDate"] =
                     key.Record.Materials.Max(material => material.Rotated) is { } rotated && May("ListKeyRotations", key) ? Members.Seconds(rotated) : null,
-                ["KeyLastUsage"] = May("GetKeyLastUsage", key)
-                    ? Members.Compact(new JsonObject { ["Timestamp"] = uses.Of(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null })
-                    : null,
+                ["KeyLastUsage"] = May("GetKeyLastUsage", key) ? ShowLastUse(key) : null,
 
                 // The answers to these operations would reveal the spec too.
                 ["Operations"] = OnlyUsable ? Members.TextArray(UsesOf(key)) : null,
                 ["KeySpec"] = OnlyUsable ? key.Record.Spec : null,
             }
         );
+
+    private JsonObject ShowLastUse(KnownKey key) =>
+        Members.Compact(new JsonObject { ["Timestamp"] = uses.Of(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null });
+
+    private bool HasText(KeyDetailsFilter search, KnownKey key) =>
+        search.IsIn(key.Record.Id)
+        || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
+        || (search.IsIn(key.Record.Description) && May("DescribeKey", key))
+        || (search.IsInTags(key.Record) && May("ListResourceTags", key));
 
     private KeyState StateOf(KnownKey key) => KeyStates.Of(key.Record, state.IsAvailable(key.Record));
 

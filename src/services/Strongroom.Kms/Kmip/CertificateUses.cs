@@ -5,7 +5,7 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>Stores when each client's certificate was last used, so that operators see whether a renewal has reached the client.</summary>
 internal sealed class CertificateUses(RecordStore records)
 {
-    private static readonly TimeSpan Every = TimeSpan.FromHours(1);
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     // By fingerprint. It keeps a store that can't be written from delaying every request.
@@ -14,7 +14,7 @@ internal sealed class CertificateUses(RecordStore records)
     public async Task NoteAsync(KmipCall call)
     {
         var fingerprint = call.Request.Peer.Fingerprint;
-        bool IsRecent(DateTimeOffset? time) => (call.Now - time)?.Duration() < Every;
+        bool IsRecent(DateTimeOffset? time) => (call.Now - time)?.Duration() < WriteInterval;
         if (IsRecent(call.Client.Certificate(fingerprint)!.LastUsed) || IsRecent(_attempts.GetValueOrDefault(fingerprint)))
         {
             return;
@@ -24,30 +24,22 @@ internal sealed class CertificateUses(RecordStore records)
         using var limit = new CancellationTokenSource(MaxWait);
         try
         {
-            await records.ChangeUnderLockAsync(
-                ClientManagement.LockName,
-                set =>
-                {
-                    if (set.KmipClient(call.Client.Path) is { } client)
-                    {
-                        set.Put(
-                            client with
-                            {
-                                Certificates = Array.ConvertAll(client.Certificates, one =>
-                                    one.Fingerprint == fingerprint ? one with { LastUsed = call.Now } : one
-                                ),
-                            }
-                        );
-                    }
-
-                    return true;
-                },
-                limit.Token
-            );
+            await records.ChangeUnderLockAsync(ClientManagement.LockName, set => PutUse(set, call), limit.Token);
         }
         catch (Exception unwritten) when (unwritten is AwsException or OperationCanceledException)
         {
             // A full store must not keep a database from starting.
+        }
+    }
+
+    private static void PutUse(ChangeSet set, KmipCall call)
+    {
+        if (set.KmipClient(call.Client.Path) is { } client)
+        {
+            var certificates = Array.ConvertAll(client.Certificates, certificate =>
+                certificate.Fingerprint == call.Request.Peer.Fingerprint ? certificate with { LastUsed = call.Now } : certificate
+            );
+            set.Put(client with { Certificates = certificates });
         }
     }
 }

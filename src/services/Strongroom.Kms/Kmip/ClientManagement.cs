@@ -16,23 +16,23 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var account = call.Caller.AccountId;
-        var name = call.Input.Text("UserName");
-        var found = call.Rights.FindUser(account, name);
-        var scope = KmipScope.Of(call, call.Input.OptionalText("Scope") ?? found?.Name ?? name);
+        var userName = call.Input.Text("UserName");
+        var foundUser = call.Rights.FindUser(account, userName);
+        var scope = KmipScope.Of(call, call.Input.OptionalText("Scope") ?? foundUser?.Name ?? userName);
         KmipAccess.RequireOperator(call, scope);
         await records.LookAsync();
         var keyName = ChooseKey(call, scope);
         var key = access.RequireForKmipScope(call, scope, keyName).Record;
-        var user = found ?? throw KmsErrors.NotFound($"The account {account} has no user {name}.");
+        var user = foundUser ?? throw KmsErrors.NotFound($"The account {account} has no user {userName}.");
         RequireCredential(call, user.Arn);
         var wanted = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
         RequireKeyOf(scope, key.Id);
         var certificate = ReadCertificate(call);
 
         // A repeated call changes nothing, so it needs no approval.
-        if (records.State.Kmip.Client(wanted.Path) is { } present && IsRepeat(present))
+        if (records.State.Kmip.Client(wanted.Path) is { } existing && IsRepeat(existing))
         {
-            return Show(call, present);
+            return Show(call, existing);
         }
 
         var operation = KmipOperationTexts.CreateClient(wanted, call.Input.Blob("Certificate")!);
@@ -40,7 +40,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
         KmipClient Create(ChangeSet set)
         {
-            KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn), KeyNeed.NotEnding);
+            set.RequireKey(key, KeyNeed.NotEnding);
             access.RequireForKmipScope(call, scope, keyName);
             RequireKeyOf(scope, key.Id);
             if (set.KmipClient(wanted.Path) is { } old)
@@ -62,7 +62,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 );
             }
 
-            return Add(set, wanted, certificate);
+            return AddCertificate(set, wanted, certificate);
         }
 
         bool IsRepeat(KmipClient old) => old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
@@ -71,15 +71,15 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     public async Task<JsonObject> RenewAsync(AwsCall call, CancellationToken cancel)
     {
         await records.LookAsync();
-        var present = Find(call, records.State.Kmip.Client);
+        var existing = Find(call, records.State.Kmip.Client);
         var certificate = ReadCertificate(call);
-        RequireCredential(call, present.UserArn);
-        if (present.HasUser(call) && present.Certificate(certificate.Fingerprint) is not null)
+        RequireCredential(call, existing.UserArn);
+        if (existing.HasUser(call) && existing.Certificate(certificate.Fingerprint) is not null)
         {
-            return Show(call, present);
+            return Show(call, existing);
         }
 
-        var operation = KmipOperationTexts.RenewClient(present, call.Input.Blob("Certificate")!);
+        var operation = KmipOperationTexts.RenewClient(existing, call.Input.Blob("Certificate")!);
         return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
 
         // The client may have changed since the checks above.
@@ -87,7 +87,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         {
             var old = Find(call, set.KmipClient);
             RequireCredential(call, old.UserArn);
-            if ((old.UserId, old.Scope) != (present.UserId, present.Scope))
+            if ((old.UserId, old.Scope) != (existing.UserId, existing.Scope))
             {
                 throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
             }
@@ -104,50 +104,47 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
             if (old.Certificates.Length < MaxCertificates)
             {
-                return Add(set, old, certificate);
+                return AddCertificate(set, old, certificate);
             }
 
-            var expired = Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow())
+            var expired = Array.Find(old.Certificates, stored => stored.NotAfter < time.GetUtcNow())
                 ?? throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
-            return Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
+            return AddCertificate(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
         }
     }
 
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
         var fingerprint = call.Input.OptionalText("Fingerprint");
-        return records.ChangeUnderLockAsync(
-            LockName,
-            set =>
-            {
-                var old = Find(call, set.KmipClient);
-                var left = Array.FindAll(old.Certificates, one => fingerprint is not null && one.Fingerprint != fingerprint);
-                if (left is [])
-                {
-                    set.Delete(old.Path);
-                }
-                else if (left.Length == old.Certificates.Length)
-                {
-                    throw KmsErrors.NotFound($"The KMIP client {old.Name} has no certificate {fingerprint}.");
-                }
-                else
-                {
-                    set.Put(old with { Certificates = left });
-                }
+        return records.ChangeUnderLockAsync(LockName, Revoke, cancel);
 
-                return new JsonObject();
-            },
-            cancel
-        );
+        JsonObject Revoke(ChangeSet set)
+        {
+            var old = Find(call, set.KmipClient);
+            var remaining = fingerprint is null ? [] : Array.FindAll(old.Certificates, other => other.Fingerprint != fingerprint);
+            if (remaining is [])
+            {
+                set.Delete(old.Path);
+                return [];
+            }
+
+            if (remaining.Length == old.Certificates.Length)
+            {
+                throw KmsErrors.NotFound($"The KMIP client {old.Name} has no certificate {fingerprint}.");
+            }
+
+            set.Put(old with { Certificates = remaining });
+            return [];
+        }
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         KmipAccess.RequireOperator(call, null);
-        var own = records.State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region));
-        return Task.FromResult(
-            Paging.Of(call, "Clients", 100, own.OrderBy(client => client.Name, StringComparer.Ordinal), client => client.Name, client => Show(call, client))
-        );
+        var clients = records
+            .State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region))
+            .OrderBy(client => client.Name, StringComparer.Ordinal);
+        return Task.FromResult(Paging.Of(call, "Clients", 100, clients, client => client.Name, client => Show(call, client)));
     }
 
     /// <summary>Returns the request's client, if the caller has the operation's permission for its scope.</summary>
@@ -161,7 +158,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     // A certificate acts as the user, like an access key. Otherwise kms:* would be enough to read all objects.
     private static void RequireCredential(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
 
-    private static KmipClient Add(ChangeSet set, KmipClient client, KmipCertificate certificate)
+    private static KmipClient AddCertificate(ChangeSet set, KmipClient client, KmipCertificate certificate)
     {
         if (set.State.Kmip.ClientWith(certificate.Fingerprint) is not null)
         {
@@ -181,33 +178,30 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             ["UserExists"] = client.HasUser(call),
             ["Scope"] = client.Scope,
             ["KeyId"] = KeyRecord.ArnOf(client.Region, client.Account, client.Key),
-            ["Certificates"] = Members.Array(
-                client.Certificates.Select(one =>
-                    Members.Compact(
-                        new()
-                        {
-                            ["Fingerprint"] = one.Fingerprint,
-                            ["NotAfter"] = Members.Seconds(one.NotAfter),
-                            ["LastUsedDate"] = one.LastUsed is { } used ? Members.Seconds(used) : null,
-                        }
-                    )
-                )
-            ),
+            ["Certificates"] = Members.Array(client.Certificates.Select(ShowCertificate).Select(Members.Compact)),
+        };
+
+    private static JsonObject ShowCertificate(KmipCertificate certificate) =>
+        new()
+        {
+            ["Fingerprint"] = certificate.Fingerprint,
+            ["NotAfter"] = Members.Seconds(certificate.NotAfter),
+            ["LastUsedDate"] = certificate.LastUsed is { } used ? Members.Seconds(used) : null,
         };
 
     private string ChooseKey(AwsCall call, KmipScope scope)
     {
-        var named = call.Input.Text("KeyId");
-        return call.Input.Flag("PreferKeyOfScope") && records.State.Kmip.KeysOf(scope) is [var own, ..] && access.Find(call, named)?.Record.Id != own
-            ? own
-            : named;
+        var requested = call.Input.Text("KeyId");
+        var keyOfScope = call.Input.Flag("PreferKeyOfScope") ? records.State.Kmip.KeysOf(scope).FirstOrDefault() : null;
+        return keyOfScope is not null && access.Find(call, requested)?.Record.Id != keyOfScope ? keyOfScope : requested;
     }
 
     private void RequireKeyOf(KmipScope scope, string key)
     {
-        if (records.State.Kmip.KeysOf(scope) is [var own, ..] all && !all.Contains(key))
+        var keys = records.State.Kmip.KeysOf(scope);
+        if (keys.Length > 0 && !keys.Contains(key))
         {
-            throw KmsErrors.Invalid($"The scope {scope.Name} has the KMS key {own}. Use that key, or first run `strongroom kmip move-scope`.");
+            throw KmsErrors.Invalid($"The scope {scope.Name} has the KMS key {keys[0]}. Use that key, or first run `strongroom kmip scope move`.");
         }
     }
 
@@ -223,7 +217,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 throw KmsErrors.Invalid("The certificate has expired.");
             }
 
-            return rsa?.KeySize >= 2048 || ec?.KeySize >= 256
+            var isStrong = rsa?.KeySize >= 2048 || ec?.KeySize >= 256;
+            return isStrong
                 ? new KmipCertificate(KmipPeer.FingerprintOf(certificate.RawData), certificate.NotAfter.ToUniversalTime())
                 : throw KmsErrors.Invalid("The certificate needs an RSA key of at least 2048 bits, or an EC key of at least 256 bits.");
         }

@@ -13,20 +13,17 @@ internal static class KmipAccess
     {
         if (client?.Certificate(fingerprint) is not { } certificate)
         {
-            return $"the certificate {fingerprint} was revoked or belongs to no client. Run: strongroom kmip list-clients";
+            return $"the certificate {fingerprint} was revoked or belongs to no client. Run: strongroom kmip client list";
         }
 
-        if (certificate.NotAfter < now)
-        {
-            return $"the certificate of the client {client.Name} has expired. Run: strongroom kmip renew-client";
-        }
-
-        return null;
+        return certificate.NotAfter < now ? $"the certificate of the client {client.Name} has expired. Run: strongroom kmip client renew" : null;
     }
 
     public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, MissingObjects missing, DateTimeOffset now)
     {
-        if ((Refuse(client, request.Peer.Fingerprint, now) ?? (client!.HasUser(call) ? null : $"the user {client.UserName} was deleted")) is { } cause)
+        var cause = Refuse(client, request.Peer.Fingerprint, now);
+        cause ??= client!.HasUser(call) ? null : $"the user {client.UserName} was deleted";
+        if (cause is not null)
         {
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, $"The client is refused: {cause}");
         }
@@ -74,39 +71,37 @@ internal static class KmipAccess
         call.Rights.ForOtherResource().Require($"kms:{operation ?? call.Operation}", scope?.Arn ?? "*");
 
     /// <summary>Returns an object, if the caller may use it for an operation.</summary>
-    public static KmipObject Require(KmipCall call, Operation operation, string id, KmipObject? found)
+    public static KmipObject Require(KmipCall call, Operation operation, string id, KmipObject? stored)
     {
-        found = found?.Scope == call.Client.Place ? found : null;
-        if (found is not null)
+        stored = stored?.Scope == call.Client.Place ? stored : null;
+        if (stored is not null)
         {
-            call.Call.IsAbout(found.Arn);
+            call.Call.IsAbout(stored.Arn);
         }
 
         call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
-        if (found is null)
+        if (stored is null)
         {
             throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.");
         }
 
-        if (found.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke)
+        if (stored.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke)
         {
-            return found;
+            return stored;
         }
 
         throw Refusals.Of(
             Reason.ObjectDestroyed,
-            $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {found.Id} --scope {found.Scope.Name}"
+            $"The object was destroyed. An operator can undo this: strongroom kmip object restore {stored.Id} --scope {stored.Scope.Name}"
         );
     }
 
     /// <summary>Checks again in a transaction. Returns the newest version of the request's object.</summary>
     public static KmipObject? Confirm(KmipCall call, ChangeSet set)
     {
-        if (
-            set.KmipClient(call.Client.Path) is not { } client
-            || client with { Certificates = call.Client.Certificates, Key = call.Client.Key } != call.Client
-            || client.Certificate(call.Request.Peer.Fingerprint) is null
-        )
+        var client = set.KmipClient(call.Client.Path);
+        var isSameClient = client is not null && client with { Certificates = call.Client.Certificates, Key = call.Client.Key } == call.Client;
+        if (!isSameClient || client!.Certificate(call.Request.Peer.Fingerprint) is null)
         {
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.");
         }

@@ -16,38 +16,35 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
         var index = records.State.Kmip;
         var peer = request.Peer;
         var client = index.ClientWith(peer.Fingerprint);
-        var call = users.Begin(
-            client is null
-                ? new Caller(NoAccount, $"arn:aws:iam::{NoAccount}:user/revoked", "revoked")
-                : new Caller(client.Account, client.UserArn, client.UserId),
-            Operations.EventName(request.Operation),
-            new JsonObject
-            {
-                ["clientName"] = client?.Name ?? "",
-                ["certificate"] = peer.Fingerprint,
-                ["protocolVersion"] = Versions.Show(request.Version),
-            },
-            new CallOrigin(peer.Address, IsSecure: true, client?.Region ?? "")
-        );
+        var caller = client is null
+            ? new Caller(NoAccount, $"arn:aws:iam::{NoAccount}:user/revoked", "revoked")
+            : new Caller(client.Account, client.UserArn, client.UserId);
+        var input = new JsonObject
+        {
+            ["clientName"] = client?.Name ?? "",
+            ["certificate"] = peer.Fingerprint,
+            ["protocolVersion"] = Versions.Show(request.Version),
+        };
+        var origin = new CallOrigin(peer.Address, IsSecure: true, client?.Region ?? "");
+        var call = users.Begin(caller, Operations.EventName(request.Operation), input, origin);
         Ttlv? payload = null;
-        await kms.AnswerAsync(
-            call,
-            async (_, _) =>
-            {
-                // If Locate missed a key that another server has just stored, the client would create a second one.
-                await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
-                var newest = index.ClientWith(peer.Fingerprint) is { } known && (known.Path, known.UserId) == (client?.Path, client?.UserId) ? known : null;
-                payload = await Refusals.GuardAsync(async () =>
-                {
-                    var authorised = KmipAccess.Authorise(call, request, newest, index, missing, time.GetUtcNow());
-                    var response = await operations.RunAsync(authorised, cancel);
-                    await _uses.NoteAsync(authorised);
-                    return response;
-                });
-                return [];
-            },
-            cancel
-        );
+        await kms.AnswerAsync(call, (_, _) => RunAsync(), cancel);
         return payload!;
+
+        async Task<JsonObject> RunAsync()
+        {
+            // If Locate missed a key that another server has just stored, the client would create a second one.
+            await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
+            var current = index.ClientWith(peer.Fingerprint);
+            var newest = (current?.Path, current?.UserId) == (client?.Path, client?.UserId) ? current : null;
+            payload = await Refusals.GuardAsync(async () =>
+            {
+                var authorised = KmipAccess.Authorise(call, request, newest, index, missing, time.GetUtcNow());
+                var response = await operations.RunAsync(authorised, cancel);
+                await _uses.NoteAsync(authorised);
+                return response;
+            });
+            return [];
+        }
     }
 }

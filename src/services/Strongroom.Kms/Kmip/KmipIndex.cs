@@ -45,8 +45,12 @@ internal sealed class KmipIndex
     public KmipObject? Object(string id) => _objects.GetValueOrDefault(id);
 
     /// <summary>Returns the object that the clients of a scope know by an identifier.</summary>
-    public KmipObject? Object(KmipScope scope, string identifier) =>
-        Object(identifier) is { } found && found.Scope == scope && !KmipScope.IsSubstitute(identifier) ? found : Object(scope.SubstituteFor(identifier));
+    public KmipObject? Object(KmipScope scope, string identifier)
+    {
+        var found = Object(identifier);
+        var isDirectMatch = found is not null && found.Scope == scope && !KmipScope.IsSubstitute(identifier);
+        return isDirectMatch ? found : Object(scope.SubstituteFor(identifier));
+    }
 
     /// <summary>Counts the objects of a scope under each KMS key. No count is 0.</summary>
     public ImmutableDictionary<(string Key, bool IsDestroyed), int> CountsIn(KmipScope scope) => _counts.GetValueOrDefault(scope, []);
@@ -56,7 +60,7 @@ internal sealed class KmipIndex
 
     /// <summary>Returns the KMS key of a scope. It has several during a move, or if an earlier release gave its clients different ones.</summary>
     public string[] KeysOf(KmipScope scope) =>
-        [.. ClientsOf(scope).Select(client => client.Key).Union(CountsIn(scope).Keys.Select(one => one.Key).Order(StringComparer.Ordinal))];
+        [.. ClientsOf(scope).Select(client => client.Key).Union(CountsIn(scope).Keys.Select(kind => kind.Key).Order(StringComparer.Ordinal))];
 
     /// <summary>Returns at least the objects of a scope that have all these texts, the newest first.</summary>
     public IEnumerable<KmipObject> Candidates(KmipScope scope, IEnumerable<string> texts)
@@ -64,50 +68,56 @@ internal sealed class KmipIndex
         lock (Applying)
         {
             return _texts.Find(scope, texts.Take(MaxTexts)) is { } ids
-                ? Array.ConvertAll(ids, id => _objects[id]).Where(one => one.Scope == scope).OrderBy(one => one.Position, StringComparer.Ordinal)
+                ? Array.ConvertAll(ids, id => _objects[id]).Where(stored => stored.Scope == scope).OrderBy(stored => stored.Position, StringComparer.Ordinal)
                 : In(scope);
         }
     }
 
     public IEnumerable<KmipObject> In(KmipScope scope, string? after = null) =>
-        After(scope.Account, scope.Region, after ?? scope.Name + "/").TakeWhile(one => one.Scope == scope);
+        After(scope.Account, scope.Region, after ?? scope.Name + "/").TakeWhile(stored => stored.Scope == scope);
 
     /// <summary>Returns the objects with a name, including destroyed ones.</summary>
     public KmipObject[] Named(KmipScope scope, string name)
     {
         lock (Applying)
         {
-            return [.. _named.GetValueOrDefault((scope, name), []).Select(id => _objects[id]).OrderByDescending(one => one.Created)];
+            return [.. _named.GetValueOrDefault((scope, name), []).Select(id => _objects[id]).OrderByDescending(stored => stored.Created)];
         }
     }
 
     /// <summary>Returns the other objects that keep an object from having a name.</summary>
-    public IEnumerable<KmipObject> RivalsOf(KmipObject one, string name) =>
-        Named(one.Scope, name).Where(other => other.Deletion is null && other.Id != one.Id && !one.IsOtherHalfOf(other));
+    public IEnumerable<KmipObject> RivalsOf(KmipObject stored, string name) =>
+        Named(stored.Scope, name).Where(other => other.Deletion is null && other.Id != stored.Id && !stored.IsOtherHalfOf(other));
 
     /// <summary>Returns the names of a returning object that others have now.</summary>
     /// <param name="mayLose">If false, such a name is refused, because clients would get another key for it.</param>
     public string[] TakenNames(KmipObject old, bool mayLose)
     {
         var taken = Array.FindAll(old.Names, name => RivalsOf(old, name).Any());
-        return mayLose || taken is []
-            ? taken
-            : throw new AwsException(
-                "AlreadyExistsException",
-                $"Nothing was restored: {old.Id} had the name {string.Concat(taken[0].Where(letter => !char.IsControl(letter)))}, which {RivalsOf(old, taken[0]).First().Id} has now. "
-                    + "Give that object another name with `strongroom kmip rename`, or restore with --without-taken-names."
-            );
+        if (mayLose || taken is [])
+        {
+            return taken;
+        }
+
+        var printable = string.Concat(taken[0].Where(letter => !char.IsControl(letter)));
+        throw new AwsException(
+            "AlreadyExistsException",
+            $"Nothing was restored: {old.Id} had the name {printable}, which {RivalsOf(old, taken[0]).First().Id} has now. "
+                + "Give that object another name with `strongroom kmip object rename`, or restore with --without-taken-names."
+        );
     }
 
     /// <summary>Returns the objects that follow a <see cref="KmipObject.Position"/>.</summary>
     public IEnumerable<KmipObject> After(string account, string region, string position)
     {
-        for (; _positions.GetValueOrDefault((account, region))?.Next(position, Page) is [.., var last] page; position = last)
+        while (_positions.GetValueOrDefault((account, region))?.Next(position, Page) is [.., var last] page)
         {
-            foreach (var one in page.Select(At).OfType<KmipObject>())
+            foreach (var stored in page.Select(At).OfType<KmipObject>())
             {
-                yield return one;
+                yield return stored;
             }
+
+            position = last;
         }
     }
 
@@ -116,17 +126,13 @@ internal sealed class KmipIndex
     /// <summary>Names a client or object that needs a KMS key. Null if there is none.</summary>
     public string? NeedOf(KeyName key)
     {
-        if (Clients.FirstOrDefault(client => new KeyName(client.Region, client.Key) == key) is { } found)
+        if (Clients.FirstOrDefault(other => new KeyName(other.Region, other.Key) == key) is { } client)
         {
-            return $"the KMIP client {found.Name}";
+            return $"the KMIP client {client.Name}";
         }
 
-        if (Objects.FirstOrDefault(one => new KeyName(one.Scope.Region, one.Key) == key) is { } kept)
-        {
-            return $"the KMIP object {kept.Id} of the scope {kept.Scope.Name}";
-        }
-
-        return null;
+        var stored = Objects.FirstOrDefault(other => new KeyName(other.Scope.Region, other.Key) == key);
+        return stored is null ? null : $"the KMIP object {stored.Id} of the scope {stored.Scope.Name}";
     }
 
     /// <param name="client">Null removes the client.</param>
@@ -148,15 +154,15 @@ internal sealed class KmipIndex
         }
 
         _clients[path] = client;
-        foreach (var (fingerprint, _, _) in client.Certificates)
+        foreach (var certificate in client.Certificates)
         {
-            _certificates[fingerprint] = client;
+            _certificates[certificate.Fingerprint] = client;
         }
     }
 
     public void Put(KmipObject added)
     {
-        Count(added, 1);
+        ChangeCount(added, 1);
         var old = Object(added.Id);
         if (old is not null)
         {
@@ -182,17 +188,17 @@ internal sealed class KmipIndex
         }
     }
 
-    private void Count(KmipObject one, int change)
+    private void ChangeCount(KmipObject stored, int change)
     {
-        var counts = CountsIn(one.Scope);
-        var kind = (one.Key, one.Deletion is not null);
+        var counts = CountsIn(stored.Scope);
+        var kind = (stored.Key, stored.Deletion is not null);
         var count = counts.GetValueOrDefault(kind) + change;
-        _counts[one.Scope] = count > 0 ? counts.SetItem(kind, count) : counts.Remove(kind);
+        _counts[stored.Scope] = count > 0 ? counts.SetItem(kind, count) : counts.Remove(kind);
     }
 
     private void Forget(KmipObject old)
     {
-        Count(old, -1);
+        ChangeCount(old, -1);
         _texts.Remove(old);
         foreach (var name in old.Names)
         {

@@ -43,10 +43,11 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     /// <summary>The halves of a pair can share a name.</summary>
     public bool IsOtherHalfOf(KmipObject other)
     {
-        var own = AttributeSet.Read(Attributes);
-        var types = (own.Type, AttributeSet.Read(other.Attributes).Type);
+        var attributes = AttributeSet.Read(Attributes);
+        var types = (attributes.Type, AttributeSet.Read(other.Attributes).Type);
+        var links = attributes.Values(KmipTag.Link).Select(link => link.Find(KmipTag.LinkedObjectIdentifier, null));
         return types is (ObjectType.PublicKey, ObjectType.PrivateKey) or (ObjectType.PrivateKey, ObjectType.PublicKey)
-            && (Created == other.Created || own.Values(KmipTag.Link).Any(link => link.Find(KmipTag.LinkedObjectIdentifier, null)?.Text == other.Identifier));
+            && (Created == other.Created || links.Any(link => link?.Text == other.Identifier));
     }
 
     public KmipObject Without(string[] names)
@@ -56,19 +57,20 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
         return this with { Attributes = attributes.Write(), Names = attributes.Names };
     }
 
-    public KmipObject With(AttributeSet attributes, DateTimeOffset now) =>
-        this with
+    public KmipObject With(AttributeSet attributes, DateTimeOffset now)
+    {
+        var needsNewerFormat =
+            KmipScope.IsSubstitute(Id)
+            || attributes.Type is ObjectType.Certificate or ObjectType.SplitKey
+            || attributes.Values(KmipTag.CryptographicParameters).Any(parameters => parameters.All(KmipTag.SaltLength) is not []);
+        return this with
         {
             Attributes = attributes.Write(),
             Names = attributes.Names,
-            Format =
-                KmipScope.IsSubstitute(Id)
-                || attributes.Type is ObjectType.Certificate or ObjectType.SplitKey
-                || attributes.Values(KmipTag.CryptographicParameters).Any(one => one.All(KmipTag.SaltLength) is not [])
-                    ? NewerFormat
-                    : Format,
+            Format = needsNewerFormat ? NewerFormat : Format,
             Deletion = attributes[KmipTag.DestroyDate] is null ? null : Deletion ?? now + WaitingPeriod,
         };
+    }
 }
 
 /// <summary>A set of objects that some clients share, such as the nodes of one database.</summary>

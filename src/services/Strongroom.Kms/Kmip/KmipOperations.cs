@@ -30,10 +30,8 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             Operation.Get => await GetAsync(call, cancel),
             Operation.GetAttributes => new ShownAttributes(call.Target!.Attributes, now).Get(call.Payload, version).Prepend(call.Id),
             Operation.GetAttributeList => new ShownAttributes(call.Target!.Attributes, now).List(version).Prepend(call.Id),
-            Operation.AddAttribute or Operation.ModifyAttribute or Operation.SetAttribute or Operation.DeleteAttribute => await ChangeAttributeAsync(
-                call,
-                cancel
-            ),
+            Operation.AddAttribute or Operation.ModifyAttribute => await ChangeAttributeAsync(call, cancel),
+            Operation.SetAttribute or Operation.DeleteAttribute => await ChangeAttributeAsync(call, cancel),
             Operation.Activate => await ChangeAsync(call, attributes => attributes.Activate(now), cancel),
             Operation.Revoke => await ChangeAsync(call, attributes => attributes.Revoke(call.Payload, now), cancel),
             Operation.Destroy => await ChangeAsync(call, attributes => attributes.Destroy(now), cancel),
@@ -62,20 +60,20 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         var scope = call.Client.Place;
         call.Call.Input["filter"] = filter.Summary;
         var named = FindNamed(scope, filter);
-        var found = (named ?? index.Candidates(scope, filter.Texts))
-            .Where(one => call.Request.Batch.CountSearched(cancel) && filter.Matches(one.Attributes, one.Deletion is not null, call.Now))
+        var ids = (named ?? index.Candidates(scope, filter.Texts))
+            .Where(stored => call.Request.Batch.CountSearched(cancel) && filter.Matches(stored.Attributes, stored.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
             .Take((call.Request.Room / MinSizeOfId) + 1)
-            .Select(one => Ttlv.Of(KmipTag.UniqueIdentifier, one.Identifier))
+            .Select(stored => Ttlv.Of(KmipTag.UniqueIdentifier, stored.Identifier))
             .ToArray();
-        if (named is null || found is [])
+        if (named is null || ids is [])
         {
             missing.RequireNone(scope);
         }
 
-        call.Call.Input["matches"] = $"{found.Length}";
-        return found;
+        call.Call.Input["matches"] = $"{ids.Length}";
+        return ids;
     }
 
     // Returns null if the filter has neither an identifier nor a unique name.
@@ -136,17 +134,15 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
     private async Task<Ttlv[]> ChangeAttributeAsync(KmipCall call, CancellationToken cancel)
     {
         Ttlv[] fields = [];
-        await writes.ChangeAsync(
-            call,
-            attributes =>
-            {
-                var changed = attributes.Change(call.Request, call.Now);
-                call.Call.Input["attributeName"] = changed.Name;
-                fields = Respond(call, [call.Id, call.Request.Version < 20 ? changed.Write(call.Request.Version) : null]).Items;
-            },
-            cancel
-        );
+        await writes.ChangeAsync(call, Change, cancel);
         return fields;
+
+        void Change(AttributeSet attributes)
+        {
+            var changed = attributes.Change(call.Request, call.Now);
+            call.Call.Input["attributeName"] = changed.Name;
+            fields = Respond(call, [call.Id, call.Request.Version < 20 ? changed.Write(call.Request.Version) : null]).Items;
+        }
     }
 
     private async Task<Ttlv[]> ChangeAsync(KmipCall call, Action<AttributeSet> change, CancellationToken cancel)

@@ -20,7 +20,7 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
     public static bool Covers(string path) => path.StartsWith(Folder, StringComparison.Ordinal);
 
     /// <summary>Says which object of a scope is missing, and what to do. Null if none is.</summary>
-    public string? CauseIn(KmipScope scope) => In(scope).Select(Describe).FirstOrDefault();
+    public string? CauseIn(KmipScope scope) => IdsIn(scope).Select(Describe).FirstOrDefault();
 
     /// <summary>Like <see cref="Cause"/>, for the objects that may need a KMS key. Only the damaged record names the key, so each possible one counts.</summary>
     public string? CauseFor(KeyRecord key)
@@ -30,20 +30,22 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
             return null;
         }
 
-        return Ids.Where(id => scopes.ScopeOf(id) is not { } own || (own.Account, own.Region) == (key.Account, key.Region)).Select(Describe).FirstOrDefault();
+        return Ids.Where(id => scopes.ScopeOf(id) is not { } scope || (scope.Account, scope.Region) == (key.Account, key.Region))
+            .Select(Describe)
+            .FirstOrDefault();
     }
 
-    public void RequireNone(KmipScope scope) => Refuse(In(scope).FirstOrDefault());
+    public void RequireNone(KmipScope scope) => RefuseIfMissing(IdsIn(scope).FirstOrDefault());
 
     public void RequireNot(KmipScope scope, string identifier) =>
-        Refuse(In(scope).FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
+        RefuseIfMissing(IdsIn(scope).FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
 
-    private IEnumerable<string> In(KmipScope scope) => Ids.Where(id => (scopes.ScopeOf(id) ?? scope) == scope);
+    private IEnumerable<string> IdsIn(KmipScope scope) => Ids.Where(id => (scopes.ScopeOf(id) ?? scope) == scope);
 
     private static string Describe(string id) =>
         $"the damaged record {Folder}{id} is set aside. Run `strongroom kms restore-records`, or `strongroom kms set-aside --give-up`";
 
-    private static void Refuse(string? id)
+    private static void RefuseIfMissing(string? id)
     {
         if (id is not null)
         {

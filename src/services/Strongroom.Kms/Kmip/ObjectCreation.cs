@@ -22,8 +22,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         var isGenerated = call.Request.Operation == Operation.Create;
         var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(ObjectContent.In(call.Payload, type), attributes);
         attributes.Begin(id, isGenerated, call.Now);
-        var made = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
-        await writes.WriteAsync(call, _ => [made], cancel);
+        var created = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
+        await writes.WriteAsync(call, _ => [created], cancel);
         return [isGenerated ? Ttlv.Of(KmipTag.ObjectType, type) : null, Ttlv.Of(UniqueIdentifier, id)];
     }
 
@@ -36,12 +36,10 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             throw Refusals.Invalid($"An identifier has 1 to {MaxIdentifierLength} characters, and no control characters.");
         }
 
-        var given = Array.ConvertAll<Ttlv, KmipAttribute>(
-            [.. payload.All(KmipTag.ObjectType), .. payload.All(KmipTag.Attribute), .. payload.Find(Attributes, ItemType.Structure)?.Items ?? []],
-            KmipAttribute.Read
-        );
+        var nested = payload.Find(Attributes, ItemType.Structure)?.Items ?? [];
+        var given = ReadAll([.. payload.All(KmipTag.ObjectType), .. payload.All(KmipTag.Attribute), .. nested]);
         var attributes = new AttributeSet();
-        attributes.Include(given.Where(one => !one.IsOfServer));
+        attributes.Include(given.Where(attribute => !attribute.IsOfServer));
         var isFree = index.Object(identifier) is null && !missing.Ids.Contains(identifier);
         var id = isFree && FitsIntoPath(identifier) ? identifier : call.Client.Place.SubstituteFor(identifier);
         var content = ObjectContent.In(payload, attributes.Require(KmipTag.ObjectType).Choice<ObjectType>());
@@ -57,8 +55,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         content = ObjectContent.Read(content, attributes);
         attributes.Begin(identifier, isGenerated: false, call.Now);
         attributes.Continue(given);
-        var made = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
-        await writes.WriteAsync(call, _ => [made], cancel);
+        var created = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
+        await writes.WriteAsync(call, _ => [created], cancel);
         return [Ttlv.Of(UniqueIdentifier, identifier)];
     }
 
@@ -78,8 +76,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         ofPrivate.LinkTo(LinkType.PublicKey, publicId);
         ofPublic.LinkTo(LinkType.PrivateKey, privateId);
         var pair = await encryption.GeneratePairAsync(call, privateId, spec, cancel);
-        KmipObject[] made = [await SealAsync(privateId, ofPrivate, pair.Private), await SealAsync(publicId, ofPublic, pair.Public)];
-        await writes.WriteAsync(call, _ => made, cancel);
+        KmipObject[] created = [await SealAsync(privateId, ofPrivate, pair.Private), await SealAsync(publicId, ofPublic, pair.Public)];
+        await writes.WriteAsync(call, _ => created, cancel);
         return [Ttlv.Of(PrivateKeyUniqueIdentifier, privateId), Ttlv.Of(PublicKeyUniqueIdentifier, publicId)];
 
         async Task<KmipObject> SealAsync(string id, AttributeSet attributes, ReadOnlyMemory<byte> key)
@@ -94,25 +92,28 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         var id = NewId();
         var given = await ReadAsync(call, [TemplateAttribute, Attributes], cancel);
         var planned = Inherit(call.ReadAttributes());
-        var made = await encryption.SealAsync(call, id, await GenerateAsync(call, id, planned, cancel), cancel);
-        await writes.WriteAsync(
-            call,
-            old =>
-            {
-                var attributes = Inherit(AttributeSet.Read(old!.Attributes));
-                attributes.Set(planned[Digest]!);
-                attributes.LinkTo(LinkType.Replaced, old.Identifier);
-                attributes.Begin(id, isGenerated: true, call.Now);
-                return [made.With(attributes, call.Now), ObjectWrites.Change(old, Replace, call.Now)];
-            },
-            cancel
-        );
+        var created = await encryption.SealAsync(call, id, await GenerateAsync(call, id, planned, cancel), cancel);
+        await writes.WriteAsync(call, old => Rotate(old!), cancel);
         return [Ttlv.Of(UniqueIdentifier, id)];
 
-        AttributeSet Inherit(AttributeSet old) =>
-            old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType, null)?.Number == (int)LinkType.Replacement) is { } earlier
-                ? throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {earlier.Find(LinkedObjectIdentifier, null)?.Text}.")
-                : Merge(old.Inherit(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
+        KmipObject[] Rotate(KmipObject old)
+        {
+            var attributes = Inherit(AttributeSet.Read(old.Attributes));
+            attributes.Set(planned[Digest]!);
+            attributes.LinkTo(LinkType.Replaced, old.Identifier);
+            attributes.Begin(id, isGenerated: true, call.Now);
+            return [created.With(attributes, call.Now), ObjectWrites.Change(old, Replace, call.Now)];
+        }
+
+        AttributeSet Inherit(AttributeSet old)
+        {
+            if (old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType, null)?.Number == (int)LinkType.Replacement) is { } earlier)
+            {
+                throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {earlier.Find(LinkedObjectIdentifier, null)?.Text}.");
+            }
+
+            return Merge(old.Inherit(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
+        }
 
         void Replace(AttributeSet old)
         {
@@ -127,6 +128,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         && !KmipScope.IsSubstitute(identifier);
 
     private static string NewId() => Guid.NewGuid().ToString();
+
+    private static KmipAttribute[] ReadAll(Ttlv[] items) => Array.ConvertAll(items, KmipAttribute.Read);
 
     private static AttributeSet Merge(AttributeSet attributes, ObjectType type, List<KmipAttribute[]> lists)
     {
@@ -149,27 +152,21 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         var given = call.Payload.Find(fields[0], ItemType.Structure)?.Only(Name, KmipTag.Attribute);
         foreach (var named in given?.All(Name) ?? [])
         {
-            var name =
-                lists.Count < MaxTemplates
-                    ? named.Require(NameValue, ItemType.TextString).Text
-                    : throw Refusals.Invalid($"A request can name at most {MaxTemplates} templates.");
-            var found = Array.Find(index.Named(call.Client.Place, name), one =>
-                one.Deletion is null && AttributeSet.Read(one.Attributes).Type == ObjectType.Template
+            if (lists.Count >= MaxTemplates)
+            {
+                throw Refusals.Invalid($"A request can name at most {MaxTemplates} templates.");
+            }
+
+            var name = named.Require(NameValue, ItemType.TextString).Text;
+            var found = Array.Find(index.Named(call.Client.Place, name), stored =>
+                stored.Deletion is null && AttributeSet.Read(stored.Attributes).Type == ObjectType.Template
             );
-            var template = await encryption.OpenAsync(
-                call,
-                KmipAccess.Require(call, Operation.Get, found?.Identifier ?? Refusals.Shorten(name), found),
-                cancel
-            );
-            lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag != Name)]);
+            var allowed = KmipAccess.Require(call, Operation.Get, found?.Identifier ?? Refusals.Shorten(name), found);
+            var template = await encryption.OpenAsync(call, allowed, cancel);
+            lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(attribute => attribute.Value.Tag != Name)]);
         }
 
-        lists.Add(
-            Array.ConvertAll<Ttlv, KmipAttribute>(
-                [.. given?.All(KmipTag.Attribute) ?? [], .. call.Payload.Find(fields[1], ItemType.Structure)?.Items ?? []],
-                KmipAttribute.Read
-            )
-        );
+        lists.Add(ReadAll([.. given?.All(KmipTag.Attribute) ?? [], .. call.Payload.Find(fields[1], ItemType.Structure)?.Items ?? []]));
         return lists;
     }
 }

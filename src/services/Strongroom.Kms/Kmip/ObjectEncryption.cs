@@ -16,17 +16,15 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     // A data key encrypts only one message.
     private static readonly byte[] Nonce = new byte[Aead.NonceSize];
 
-    public static EncryptionContext ContextOf(KmipScope scope, string id) =>
-        EncryptionContext.Read(
-            new JsonObject
-            {
-                ["EncryptionContext"] = new JsonObject { ["kmip:scope"] = scope.Name, ["kmip:object"] = id },
-            }
-        );
+    public static EncryptionContext ContextOf(KmipScope scope, string id)
+    {
+        var entries = new JsonObject { ["kmip:scope"] = scope.Name, ["kmip:object"] = id };
+        return EncryptionContext.Read(new JsonObject { ["EncryptionContext"] = entries });
+    }
 
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {
-        var (key, context) = Require(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
+        var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
         return call.Request.Batch.Own((await symmetric.DrawAsync(key, context, length, reveal: true, cancel)).Plaintext);
     }
 
@@ -38,15 +36,15 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         CancellationToken cancel
     )
     {
-        var (key, context) = Require(call.Call, call.Client.Place, "GenerateDataKeyPair", call.Client.Key, id);
+        var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKeyPair", call.Client.Key, id);
         if (key.Key.Store is not null)
         {
             // Only the KMS's own HSMs generate pairs, and only under one of their keys. This key is used once and never stored.
             key = new(key.Call, key.Key with { Id = id }, await fleet.MakeAsync(key.Call.RequestId, id, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt, cancel));
         }
 
-        var made = await fleet.DrawPairAsync(key, context, spec, reveal: true, cancel);
-        return (call.Request.Batch.Own(made.Plaintext), made.PublicKey);
+        var pair = await fleet.DrawPairAsync(key, context, spec, reveal: true, cancel);
+        return (call.Request.Batch.Own(pair.Plaintext), pair.PublicKey);
     }
 
     /// <summary>Returns the record of a new object, without attributes.</summary>
@@ -71,20 +69,11 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         ResealAsync(call, stored, stored with { Key = key }, cancel);
 
     /// <summary>Returns the object as the record <see cref="KmipScope.SubstituteFor"/>. Its clients keep their identifier.</summary>
-    public Task<KmipObject> SubstituteAsync(AwsCall call, KmipObject stored, CancellationToken cancel) =>
-        ResealAsync(
-            call with
-            {
-                Region = stored.Scope.Region,
-            },
-            stored,
-            stored with
-            {
-                Id = stored.Scope.SubstituteFor(stored.Identifier),
-                Format = KmipObject.NewerFormat,
-            },
-            cancel
-        );
+    public Task<KmipObject> SubstituteAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
+    {
+        var substitute = stored with { Id = stored.Scope.SubstituteFor(stored.Identifier), Format = KmipObject.NewerFormat };
+        return ResealAsync(call with { Region = stored.Scope.Region }, stored, substitute, cancel);
+    }
 
     private async Task<KmipObject> ResealAsync(AwsCall call, KmipObject stored, KmipObject wanted, CancellationToken cancel)
     {
@@ -101,12 +90,13 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     {
         using var secrets = new KmipBatch();
         var content = Ttlv.Of(KmipTag.OpaqueObject, Ttlv.Of(KmipTag.UniqueIdentifier, id));
-        await OpenAsync(call, await SealAsync(call, new(scope, id, default, key, [], []), content, secrets, cancel), secrets, cancel);
+        var encrypted = await SealAsync(call, new(scope, id, default, key, [], []), content, secrets, cancel);
+        await OpenAsync(call, encrypted, secrets, cancel);
     }
 
     private async Task<KmipObject> SealAsync(AwsCall call, KmipObject stored, Ttlv content, KmipBatch secrets, CancellationToken cancel)
     {
-        var (key, context) = Require(call, stored.Scope, "GenerateDataKey", stored.Key, stored.Id);
+        var (key, context) = RequireKey(call, stored.Scope, "GenerateDataKey", stored.Key, stored.Id);
         var (encrypted, dataKey) = await symmetric.DrawAsync(key, context, Aead.KeySize, reveal: true, cancel);
         var output = new byte[TtlvCodec.SizeOf(content) + Aead.TagSize];
         Aead.Seal(secrets.Own(dataKey).Span, Nonce, context, secrets.Own(TtlvCodec.WriteSecret(content)).Span, output);
@@ -122,9 +112,9 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
 
     private async Task<Ttlv> OpenAsync(AwsCall call, KmipObject stored, KmipBatch secrets, CancellationToken cancel)
     {
-        var (key, context) = Require(call, stored.Scope, "Decrypt", stored.Key, stored.Id);
+        var (key, context) = RequireKey(call, stored.Scope, "Decrypt", stored.Key, stored.Id);
         var needed = CiphertextName.Read(stored.DataKey)?.Material;
-        var material = Array.Find(key.Key.Materials, one => one.Id == needed) ?? throw KmsErrors.Internal($"{key.Key.Arn} lacks the key material {needed}");
+        var material = Array.Find(key.Key.Materials, other => other.Id == needed) ?? throw KmsErrors.Internal($"{key.Key.Arn} lacks the key material {needed}");
         var dataKey = secrets.Own(await symmetric.DecryptAsync(key with { Material = material }, context, stored.DataKey, cancel));
         var content = secrets.NewSecret(stored.Content.Length - Aead.TagSize);
         return Aead.TryOpen(dataKey.Span, Nonce, context, stored.Content, content)
@@ -132,12 +122,12 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
             : throw KmsErrors.Internal($"the object {stored.Id} is damaged");
     }
 
-    private (KeyFleet.Sealed Key, byte[] Context) Require(AwsCall call, KmipScope scope, string operation, string keyId, string id)
+    private (KeyFleet.Sealed Key, byte[] Context) RequireKey(AwsCall call, KmipScope scope, string operation, string keyId, string id)
     {
         var context = ContextOf(scope, id);
         var use = call with { Operation = operation, Rights = call.Rights.ForOtherResource() };
         var key = access.RequireForKmip(use, keyId, context);
-        uses.Note(use, key);
+        uses.Add(use, key);
         return (UseRequest.Current(use, key), context.Canonical);
     }
 }

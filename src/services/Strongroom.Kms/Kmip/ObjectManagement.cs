@@ -25,15 +25,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             Ttlv.Of(KmipTag.CryptographicAlgorithm, Algorithm.Aes),
             Ttlv.Of(KmipTag.CryptographicLength, 256),
         ];
-        var attributes = Ttlv.Of(
-            KmipTag.Attributes,
-            [
-                .. kind,
-                Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey),
-                Ttlv.Of(KmipTag.ActivationDate, now),
-                NameOf(name),
-            ]
-        );
+        var usage = Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey);
+        var attributes = Ttlv.Of(KmipTag.Attributes, [.. kind, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameOf(name)]);
         using var batch = new KmipBatch();
         using var peer = new KmipPeer(client.Certificates[^1].Fingerprint, "");
         var request = new KmipRequest(Operation.Create, Versions.All[0], Ttlv.Of(KmipTag.RequestPayload, kind[0], attributes), peer, batch, int.MaxValue);
@@ -49,7 +42,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             }
         }
 
-        return Array.Find(index.Named(client.Place, name), one => one.Deletion is null) is { } key && IsWanted(AttributeSet.Read(key.Attributes))
+        var key = Array.Find(index.Named(client.Place, name), stored => stored.Deletion is null);
+        return key is not null && IsWanted(AttributeSet.Read(key.Attributes))
             ? Show(key)
             : throw new AwsException("AlreadyExistsException", $"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
 
@@ -66,33 +60,30 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             [
                 .. index
                     .After(call.Caller.AccountId, call.Region, after.Length == 0 && scope is not null ? scope + "/" : after)
-                    .TakeWhile(one => scope is null || one.Scope.Name == scope)
-                    .Where(one => !onlyDestroyed || one.Deletion is not null)
+                    .TakeWhile(stored => scope is null || stored.Scope.Name == scope)
+                    .Where(stored => !onlyDestroyed || stored.Deletion is not null)
                     .Take(count)
-                    .Select(one => one.Position),
+                    .Select(stored => stored.Position),
             ];
-        return Task.FromResult(Paging.Of(call, "Objects", 100, Next, position => index.At(position) is { } one ? Show(one) : null));
+        return Task.FromResult(Paging.Of(call, "Objects", 100, Next, position => index.At(position) is { } stored ? Show(stored) : null));
     }
 
-    /// <summary>Replaces all names of an object.</summary>
-    public async Task<JsonObject> RenameAsync(AwsCall call, CancellationToken cancel) =>
-        Show(
-            await ChangeAsync(
-                call,
-                (old, attributes) =>
-                {
-                    var names = call.Input.Texts("Names");
-                    foreach (var added in names.Except(old.Names))
-                    {
-                        RequireNoDestroyedOwner(old.Scope, added);
-                    }
+    public async Task<JsonObject> RenameAsync(AwsCall call, CancellationToken cancel)
+    {
+        return Show(await ChangeAsync(call, Rename, cancel));
 
-                    attributes.RemoveNames([.. attributes.Names.Except(names)]);
-                    attributes.Include([.. names.Except(attributes.Names).Select(NameOf).Select(KmipAttribute.Read)]);
-                },
-                cancel
-            )
-        );
+        void Rename(KmipObject old, AttributeSet attributes)
+        {
+            var names = call.Input.Texts("Names");
+            foreach (var added in names.Except(old.Names))
+            {
+                RequireNoDestroyedOwner(old.Scope, added);
+            }
+
+            attributes.RemoveNames([.. attributes.Names.Except(names)]);
+            attributes.Include([.. names.Except(attributes.Names).Select(NameOf).Select(KmipAttribute.Read)]);
+        }
+    }
 
     public async Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
@@ -101,29 +92,24 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         return Show(await ChangeAsync(call, (_, attributes) => attributes.Revoke(request, time.GetUtcNow()), cancel));
     }
 
-    public async Task<JsonObject> DestroyAsync(AwsCall call, CancellationToken cancel) =>
-        Show(
-            await ChangeAsync(
-                call,
-                (old, attributes) =>
-                {
-                    if (call.Input.Flag("Force"))
-                    {
-                        KmipAccess.RequireOperator(call, old.Scope, "RevokeKmipObject");
-                    }
-                    else if (old.Deletion is null && index.ClientsOf(old.Scope).FirstOrDefault() is { } user)
-                    {
-                        throw new AwsException(
-                            "KMSInvalidStateException",
-                            $"The KMIP client {user.Name} may need the object. If no data needs it, add --force."
-                        );
-                    }
+    public async Task<JsonObject> DestroyAsync(AwsCall call, CancellationToken cancel)
+    {
+        return Show(await ChangeAsync(call, Destroy, cancel));
 
-                    attributes.SetDefault(Ttlv.Of(KmipTag.DestroyDate, time.GetUtcNow()));
-                },
-                cancel
-            )
-        );
+        void Destroy(KmipObject old, AttributeSet attributes)
+        {
+            if (call.Input.Flag("Force"))
+            {
+                KmipAccess.RequireOperator(call, old.Scope, "RevokeKmipObject");
+            }
+            else if (old.Deletion is null && index.ClientsOf(old.Scope).FirstOrDefault() is { } user)
+            {
+                throw new AwsException("KMSInvalidStateException", $"The KMIP client {user.Name} may need the object. If no data needs it, add --force.");
+            }
+
+            attributes.SetDefault(Ttlv.Of(KmipTag.DestroyDate, time.GetUtcNow()));
+        }
+    }
 
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
@@ -163,7 +149,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     private void RequireNoDestroyedOwner(KmipScope scope, string name)
     {
-        if (index.Named(scope, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, one => one.Deletion is not null))
+        if (index.Named(scope, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, stored => stored.Deletion is not null))
         {
             throw new AwsException(
                 "AlreadyExistsException",
@@ -176,21 +162,25 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     private KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)
     {
         var id = call.Input.Text("ObjectId");
-        var named = call.Input.OptionalText("Scope");
-        var found = byId((named is null ? null : index.Object(KmipScope.Of(call, named), id)?.Id) ?? id);
-        var own = found is not null && found.Scope == KmipScope.Of(call, named ?? found.Scope.Name) ? found : null;
-        KmipAccess.RequireOperator(call, own?.Scope);
-        if (own is null)
+        var scopeName = call.Input.OptionalText("Scope");
+        var recordId = scopeName is null ? id : index.Object(KmipScope.Of(call, scopeName), id)?.Id ?? id;
+        var found = byId(recordId);
+        var isInCallersScope = found is not null && found.Scope == KmipScope.Of(call, scopeName ?? found.Scope.Name);
+        var stored = isInCallersScope ? found : null;
+        KmipAccess.RequireOperator(call, stored?.Scope);
+        if (stored is null)
         {
-            throw KmsErrors.NotFound($"There is no KMIP object {id} in {(named is null ? call.Region : $"the scope {named}")}.");
+            throw KmsErrors.NotFound($"There is no KMIP object {id} in {(scopeName is null ? call.Region : $"the scope {scopeName}")}.");
         }
 
-        if (named is null && index.Scopes.Any(other => other != own.Scope && other == KmipScope.Of(call, other.Name) && index.Object(other, id) is not null))
+        if (scopeName is null && index.Scopes.Any(other => other != stored.Scope && HasIdentifier(other)))
         {
             throw KmsErrors.Invalid($"Several scopes have an object with the identifier {id}. Name the scope with --scope.");
         }
 
-        return own;
+        return stored;
+
+        bool HasIdentifier(KmipScope scope) => scope == KmipScope.Of(call, scope.Name) && index.Object(scope, id) is not null;
     }
 
     private async Task<KmipObject> ChangeAsync(AwsCall call, Action<KmipObject, AttributeSet> change, CancellationToken cancel)
@@ -208,26 +198,25 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
     }
 
-    private JsonObject Show(KmipObject one)
+    private JsonObject Show(KmipObject stored)
     {
-        var attributes = AttributeSet.Read(one.Attributes);
-        return Members.Compact(
-            new JsonObject
-            {
-                ["ObjectId"] = one.Id,
-                ["UniqueIdentifier"] = one.Identifier,
-                ["ForbidsGet"] = attributes.ForbidsGet(),
-                ["Scope"] = one.Scope.Name,
-                ["Names"] = Members.TextArray(one.Names),
-                ["ObjectType"] = attributes.Type.ToString(),
-                ["Algorithm"] = (attributes[KmipTag.CryptographicAlgorithm], attributes[KmipTag.CryptographicLength]) is ({ } algorithm, { } length)
-                    ? $"{unchecked((Algorithm)algorithm.Number)}-{length.Number}".ToUpperInvariant()
-                    : null,
-                ["State"] = attributes.StateAt(time.GetUtcNow()).ToString(),
-                ["KeyId"] = KeyRecord.ArnOf(one.Scope.Region, one.Scope.Account, one.Key),
-                ["CreationDate"] = Members.Seconds(one.Created),
-                ["DeletionDate"] = one.Deletion is { } deletion ? Members.Seconds(deletion) : null,
-            }
-        );
+        var attributes = AttributeSet.Read(stored.Attributes);
+        var shown = new JsonObject
+        {
+            ["ObjectId"] = stored.Id,
+            ["UniqueIdentifier"] = stored.Identifier,
+            ["ForbidsGet"] = attributes.ForbidsGet(),
+            ["Scope"] = stored.Scope.Name,
+            ["Names"] = Members.TextArray(stored.Names),
+            ["ObjectType"] = attributes.Type.ToString(),
+            ["Algorithm"] = (attributes[KmipTag.CryptographicAlgorithm], attributes[KmipTag.CryptographicLength]) is ({ } algorithm, { } length)
+                ? $"{unchecked((Algorithm)algorithm.Number)}-{length.Number}".ToUpperInvariant()
+                : null,
+            ["State"] = attributes.StateAt(time.GetUtcNow()).ToString(),
+            ["KeyId"] = KeyRecord.ArnOf(stored.Scope.Region, stored.Scope.Account, stored.Key),
+            ["CreationDate"] = Members.Seconds(stored.Created),
+            ["DeletionDate"] = stored.Deletion is { } deletion ? Members.Seconds(deletion) : null,
+        };
+        return Members.Compact(shown);
     }
 }

@@ -18,13 +18,13 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
     {
         KmipObject[] Write(ChangeSet set)
         {
-            var all = write(KmipAccess.Confirm(call, set));
-            foreach (var made in all.Where(one => one.Id != call.Target?.Id))
+            var objects = write(KmipAccess.Confirm(call, set));
+            foreach (var created in objects.Where(stored => stored.Id != call.Target?.Id))
             {
-                RequireNew(set, made, set.KmipClient(call.Client.Path)!.Key);
+                RequireNew(set, created, set.KmipClient(call.Client.Path)!.Key);
             }
 
-            return all;
+            return objects;
         }
 
         foreach (var written in await WriteAsync(call.Client.Place, Write, cancel))
@@ -37,21 +37,19 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
     {
         // A waiting period may begin.
         passed.Look();
-        return await records.ChangeUnderLockAsync(
-            scope.Arn,
-            set =>
-            {
-                var written = write(set);
-                foreach (var one in written)
-                {
-                    Check(set, one, written);
-                    set.Put(one);
-                }
+        return await records.ChangeUnderLockAsync(scope.Arn, CheckAndPut, cancel);
 
-                return written;
-            },
-            cancel
-        );
+        KmipObject[] CheckAndPut(ChangeSet set)
+        {
+            var written = write(set);
+            foreach (var changed in written)
+            {
+                Check(set, changed, written);
+                set.Put(changed);
+            }
+
+            return written;
+        }
     }
 
     public static KmipObject Change(KmipObject old, Action<AttributeSet> change, DateTimeOffset now)
@@ -62,15 +60,15 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         return old.With(attributes, now);
     }
 
-    private void RequireNew(ChangeSet set, KmipObject made, string keyOfScope)
+    private void RequireNew(ChangeSet set, KmipObject created, string keyOfScope)
     {
-        missing.RequireNot(made.Scope, made.Identifier);
-        if (set.KmipObject(made.Id) is { } other && other.Scope != made.Scope)
+        missing.RequireNot(created.Scope, created.Identifier);
+        if (set.KmipObject(created.Id) is { } other && other.Scope != created.Scope)
         {
             throw Refusals.Of(Reason.GeneralFailure, "Another import of this identifier ran at the same time. Repeat the request.");
         }
 
-        if ((set.KmipObject(made.Id) ?? set.State.Kmip.Object(made.Scope, made.Identifier)) is not null)
+        if ((set.KmipObject(created.Id) ?? set.State.Kmip.Object(created.Scope, created.Identifier)) is not null)
         {
             throw Refusals.Of(
                 Reason.ObjectAlreadyExists,
@@ -78,40 +76,43 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
             );
         }
 
-        if (made.Key != keyOfScope)
+        if (created.Key != keyOfScope)
         {
             throw Refusals.Of(Reason.GeneralFailure, "The scope has just moved to another KMS key. Repeat the request.");
         }
     }
 
     // Objects that are written together can share a name, like the halves of a pair.
-    private void Check(ChangeSet set, KmipObject one, KmipObject[] written)
+    private void Check(ChangeSet set, KmipObject changed, KmipObject[] written)
     {
         var index = set.State.Kmip;
-        var old = set.KmipObject(one.Id);
-        if (one.Format > (old?.Format ?? RecordJson.Format))
+        var old = set.KmipObject(changed.Id);
+        if (changed.Format > (old?.Format ?? RecordJson.Format))
         {
             records.RequireUpgradedServers();
         }
 
-        if (old?.Key != one.Key)
+        if (old?.Key != changed.Key)
         {
-            KeyStates.Require(set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NoKey(one.Key), KeyNeed.NotEnding);
+            KeyStates.Require(set.Key(new KeyName(changed.Scope.Region, changed.Key)) ?? throw KmsErrors.NoKey(changed.Key), KeyNeed.NotEnding);
         }
 
-        if (old is null && index.CountsIn(one.Scope).Values.Sum() >= MaxObjectsOfScope)
+        if (old is null && index.CountsIn(changed.Scope).Values.Sum() >= MaxObjectsOfScope)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"A scope can have at most {MaxObjectsOfScope} objects, including destroyed ones.");
         }
 
-        foreach (var name in one.Deletion is null ? one.Names.Except(old is { Deletion: null } ? old.Names : []).Where(KmipIndex.IsUnique) : [])
+        var earlierNames = old is { Deletion: null } ? old.Names : [];
+        var newNames = changed.Deletion is null ? changed.Names.Except(earlierNames).Where(KmipIndex.IsUnique) : [];
+        foreach (var name in newNames)
         {
-            if (index.RivalsOf(one, name).FirstOrDefault(other => !Array.Exists(written, own => own.Id == other.Id)) is { } owner)
+            var owner = index.RivalsOf(changed, name).FirstOrDefault(other => Array.TrueForAll(written, sibling => sibling.Id != other.Id));
+            if (owner is not null)
             {
                 throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
             }
 
-            missing.RequireNone(one.Scope);
+            missing.RequireNone(changed.Scope);
         }
     }
 }

@@ -44,16 +44,13 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
         try
         {
             var additions = index.Additions;
-            (string Id, KmipScope? Scope)[] all =
-            [
-                .. index.Objects.Select(one => (one.Id, (KmipScope?)one.Scope)),
-                .. missing().Select(id => (id, ScopeOf(id))),
-            ];
-            _roundsToSkip = all.Length / ObjectsOfRound;
+            var stored = index.Objects.Select(entry => (entry.Id, Scope: (KmipScope?)entry.Scope));
+            var objects = stored.Concat(missing().Select(id => (Id: id, Scope: ScopeOf(id)))).ToArray();
+            _roundsToSkip = objects.Length / ObjectsOfRound;
             var lines =
-                from one in all
-                where one.Scope is not null
-                group one.Id by one.Scope into ids
+                from entry in objects
+                where entry.Scope is not null
+                group entry.Id by entry.Scope into ids
                 select string.Join('\t', [ids.Key.Account, ids.Key.Region, ids.Key.Name, .. ids]);
             var text = string.Join('\n', lines);
             DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{HashOf(text)}\n{text}"), UnixFileMode.UserRead | UnixFileMode.UserWrite);

@@ -25,8 +25,8 @@ internal sealed class ScopeManagement(
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         KmipAccess.RequireOperator(call, null);
-        var own = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name)).OrderBy(scope => scope.Name, StringComparer.Ordinal);
-        return Task.FromResult(Paging.Of(call, "Scopes", 100, own, scope => scope.Name, Show));
+        var scopes = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name)).OrderBy(scope => scope.Name, StringComparer.Ordinal);
+        return Task.FromResult(Paging.Of(call, "Scopes", 100, scopes, scope => scope.Name, Show));
     }
 
     /// <summary>Moves the clients, so that new objects get the new key, and then some objects. The caller repeats this while the answer has After.</summary>
@@ -40,7 +40,7 @@ internal sealed class ScopeManagement(
         if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
         {
             var newId = Guid.NewGuid().ToString();
-            RequireAccess(call, scope, key, "Decrypt", Index.In(scope).Select(one => (one.Id, (string?)one.Key)).Append((newId, null)));
+            RequireAccess(call, scope, key, "Decrypt", Index.In(scope).Select(stored => (stored.Id, (string?)stored.Key)).Append((newId, null)));
             RequireAccess(call, scope, key, "GenerateDataKey", [(newId, null)]);
             RequireAccess(call, scope, key, "GenerateDataKeyPair", [(newId, null)]);
             await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
@@ -50,21 +50,17 @@ internal sealed class ScopeManagement(
             while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel)) { }
         }
 
-        KmipObject[] page = [.. Index.In(scope, after).Where(one => one.Key != key.Id).Take(ObjectsOfCall)];
-        RequireAccess(call, scope, key, "Decrypt", page.Select(one => (one.Id, (string?)one.Key)));
-        foreach (var some in page.Chunk(ObjectsOfCommit))
+        KmipObject[] page = [.. Index.In(scope, after).Where(stored => stored.Key != key.Id).Take(ObjectsOfCall)];
+        RequireAccess(call, scope, key, "Decrypt", page.Select(stored => (stored.Id, (string?)stored.Key)));
+        foreach (var batch in page.Chunk(ObjectsOfCommit))
         {
             List<KmipObject> moved = [];
-            foreach (var one in some)
+            foreach (var stored in batch)
             {
-                moved.Add(await encryption.MoveAsync(call, one, key.Id, cancel));
+                moved.Add(await encryption.MoveAsync(call, stored, key.Id, cancel));
             }
 
-            await writes.WriteAsync(
-                scope,
-                set => RequireKeys(call, scope).Id != key.Id || ClientsToMove(scope, key).Any() ? throw Changed(scope) : WithNewestAttributes(set, moved),
-                cancel
-            );
+            await writes.WriteAsync(scope, set => ConfirmMove(set, moved), cancel);
         }
 
         var answer = Show(scope);
@@ -74,6 +70,16 @@ internal sealed class ScopeManagement(
         }
 
         return answer;
+
+        KmipObject[] ConfirmMove(ChangeSet set, List<KmipObject> moved)
+        {
+            if (RequireKeys(call, scope).Id != key.Id || ClientsToMove(scope, key).Any())
+            {
+                throw Changed(scope);
+            }
+
+            return WithNewestAttributes(set, moved);
+        }
     }
 
     private static AwsException Changed(KmipScope scope) =>
@@ -81,14 +87,14 @@ internal sealed class ScopeManagement(
 
     private static KmipObject[] WithNewestAttributes(ChangeSet set, List<KmipObject> moved) =>
         [
-            .. from one in moved
-            let newest = set.KmipObject(one.Id)
-            where newest?.Created == one.Created
+            .. from resealed in moved
+            let newest = set.KmipObject(resealed.Id)
+            where newest?.Created == resealed.Created
             select newest with
             {
-                Key = one.Key,
-                DataKey = one.DataKey,
-                Content = one.Content,
+                Key = resealed.Key,
+                DataKey = resealed.DataKey,
+                Content = resealed.Content,
             },
         ];
 
@@ -97,12 +103,16 @@ internal sealed class ScopeManagement(
         $"{position} {Convert.ToHexStringLower(records.ProofOfStart($"move {scope.Arn} to {key.Id} after {position}"), 0, 16)}";
 
     // With any other text, the move begins again.
-    private string? ReadMarker(string? marker, KmipScope scope, KeyRecord key) =>
-        marker?.Split(' ') is [var position, _]
-        && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(marker), Encoding.UTF8.GetBytes(MarkerOf(position, scope, key)))
-        && Index.At(position)?.Key == key.Id
-            ? position
-            : null;
+    private string? ReadMarker(string? marker, KmipScope scope, KeyRecord key)
+    {
+        if (marker?.Split(' ') is not [var position, _])
+        {
+            return null;
+        }
+
+        var isAuthentic = CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(marker), Encoding.UTF8.GetBytes(MarkerOf(position, scope, key)));
+        return isAuthentic && Index.At(position)?.Key == key.Id ? position : null;
+    }
 
     private KeyRecord RequireKeys(AwsCall call, KmipScope scope)
     {
@@ -125,30 +135,31 @@ internal sealed class ScopeManagement(
         foreach (var client in Index.ClientsOf(scope))
         {
             var user = new Caller(client.Account, client.UserArn, client.UserId);
-            var use = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.Of(user) };
+            var asClient = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.Of(user) };
 
             // Only a condition can treat two objects under the same key differently.
             var hasConditions =
-                use.Rights.NeedsValues
+                asClient.Rights.NeedsValues
                 || Index.KeysOf(scope).Append(key.Id).Any(id => records.State.Key(new KeyName(scope.Region, id))?.Policy.NeedsValues == true);
-            foreach (var (id, present) in hasConditions ? objects : objects.DistinctBy(one => one.Key))
+            foreach (var (id, currentKey) in hasConditions ? objects : objects.DistinctBy(entry => entry.Key))
             {
-                var before = Forecast(id, present ?? client.Key);
-                var added = before is null ? [] : Forecast(id, key.Id)?.Except(before).ToArray();
-                if (added is not [])
+                var denials = Forecast(id, currentKey ?? client.Key);
+                var newDenials = denials is null ? [] : Forecast(id, key.Id)?.Except(denials).ToArray();
+                if (newDenials is not [])
                 {
-                    var cause = added is null
+                    var cause = newDenials is null
                         ? $"a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client"
-                        : $"it may use {key.Arn}, but {added[0]}. Add this denial only after the move, or first to the old key too";
+                        : $"it may use {key.Arn}, but {newDenials[0]}. Add this denial only after the move, or first to the old key too";
                     throw KmsErrors.Invalid(
                         $"The client {client.Name} could lose its objects, because {cause}. The scope's keys now: {string.Join(", ", Index.KeysOf(scope))}."
                     );
                 }
             }
 
+            // Returns the denials that depend on conditions, or null if the operation is always denied.
             IEnumerable<string>? Forecast(string id, string keyId) =>
-                records.State.Key(new KeyName(scope.Region, keyId)) is { } known
-                    ? access.ForecastKmip(use, operation, KeyView.Of(records.State, known), ObjectEncryption.ContextOf(scope, id))
+                records.State.Key(new KeyName(scope.Region, keyId)) is { } storedKey
+                    ? access.ForecastKmip(asClient, operation, KeyView.Of(records.State, storedKey), ObjectEncryption.ContextOf(scope, id))
                     : [];
         }
     }

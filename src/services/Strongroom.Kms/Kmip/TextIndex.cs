@@ -11,13 +11,13 @@ internal sealed class TextIndex
 
     private readonly SortedSet<(long Hash, string Id)> _entries = new(
         Comparer<(long Hash, string Id)>.Create(
-            (one, other) => one.Hash == other.Hash ? string.CompareOrdinal(one.Id, other.Id) : one.Hash.CompareTo(other.Hash)
+            (left, right) => left.Hash == right.Hash ? string.CompareOrdinal(left.Id, right.Id) : left.Hash.CompareTo(right.Hash)
         )
     );
 
-    public void Add(KmipObject one) => EntriesOf(one).ForEach(entry => _entries.Add(entry));
+    public void Add(KmipObject stored) => EntriesOf(stored).ForEach(entry => _entries.Add(entry));
 
-    public void Remove(KmipObject one) => EntriesOf(one).ForEach(entry => _entries.Remove(entry));
+    public void Remove(KmipObject stored) => EntriesOf(stored).ForEach(entry => _entries.Remove(entry));
 
     /// <summary>Returns the ids for the rarest text. Null if no text is rare enough.</summary>
     public string[]? Find(KmipScope scope, IEnumerable<string> texts)
@@ -35,6 +35,6 @@ internal sealed class TextIndex
 
     private static long HashOf(KmipScope scope, string text) => HashCode.Combine(scope, text);
 
-    private static List<(long, string)> EntriesOf(KmipObject one) =>
-        [.. LocateFilter.TextsIn(TtlvCodec.Read(one.Attributes)).Select(text => (HashOf(one.Scope, text), one.Id))];
+    private static List<(long, string)> EntriesOf(KmipObject stored) =>
+        [.. LocateFilter.TextsIn(TtlvCodec.Read(stored.Attributes)).Select(text => (HashOf(stored.Scope, text), stored.Id))];
 }

@@ -25,7 +25,7 @@ internal sealed class CopyReconciler(
     /// <summary>Returns the copy if it is up to date. Each other step changes the store or the copy, and can be repeated after a crash.</summary>
     public async Task<LocalRecords?> TakeStepAsync(StoredDeployment stored, RecordHome home, CancellationToken cancel)
     {
-        var local = records.TryReadLocal() ?? Replace(stored);
+        var local = records.TryReadLocal() ?? SetAsideDamagedCopy(stored);
         if (stored.Head is null && local.Revision == 0 && earlier.WaitsFor is not null)
         {
             return earlier.Receive(stored.Identities, home);
@@ -34,7 +34,7 @@ internal sealed class CopyReconciler(
         if (local.Home == RecordHome.File)
         {
             // From now on, commands no longer change the records that are about to be imported.
-            records.Update(now => now with { Home = home });
+            records.Update(current => current with { Home = home });
             return null;
         }
 
@@ -63,9 +63,11 @@ internal sealed class CopyReconciler(
             return null;
         }
 
-        if (IsSameDeployment(local.Committed, stored.Records) && machine?.KeepSecrets(stored.Records, local.Committed) is { } kept && kept != stored.Records)
+        var isSameDeployment = IsSameDeployment(local.Committed, stored.Records);
+        var withSecrets = isSameDeployment ? machine?.KeepSecrets(stored.Records, local.Committed) : null;
+        if (withSecrets is not null && withSecrets != stored.Records)
         {
-            await BringForwardAsync(stored, stored.Records.WritesTo(kept), cancel);
+            await BringForwardAsync(stored, stored.Records.WritesTo(withSecrets), cancel);
             return null;
         }
 
@@ -82,7 +84,7 @@ internal sealed class CopyReconciler(
         }
 
         withdrawals.RecordRevokedRights(local.Committed, stored.Records);
-        var copied = records.Update(now => now.Version == local.Version ? CopyOf(stored, now, home) : now);
+        var copied = records.Update(latest => latest.Version == local.Version ? CopyOf(stored, latest, home) : latest);
         return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;
     }
 
@@ -137,12 +139,20 @@ internal sealed class CopyReconciler(
             return false;
         }
 
-        (fits ? log.QueuedChangeApplied : (Action<string>)log.QueuedChangeRefused)(paths);
+        if (fits)
+        {
+            log.QueuedChangeApplied(paths);
+        }
+        else
+        {
+            log.QueuedChangeRefused(paths);
+        }
+
         return true;
     }
 
     // Before the import, the damaged file is the only copy. So it stays, and its error is reported.
-    private LocalRecords Replace(StoredDeployment stored)
+    private LocalRecords SetAsideDamagedCopy(StoredDeployment stored)
     {
         if (stored.Records.Find(Receipt.Imports, records.Machine) is not null)
         {

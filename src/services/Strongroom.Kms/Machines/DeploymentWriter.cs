@@ -44,10 +44,8 @@ internal sealed class DeploymentWriter(RecordStore store)
         foreach (var portion in portions)
         {
             var isLast = portion == portions[^1];
-            var head =
-                isLast || IsUnasked(expected, writes, meanwhile)
-                    ? LastHead(expected, writes, meanwhile, copied)
-                    : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
+            var getsLastHead = isLast || IsUnasked(expected, writes, meanwhile);
+            var head = getsLastHead ? LastHead(expected, writes, meanwhile, copied) : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
             try
             {
                 if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
@@ -86,14 +84,14 @@ internal sealed class DeploymentWriter(RecordStore store)
 
     private static bool Put(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
     {
-        var now = set.Deployment();
-        if (now.Head != expected || (expected is null && now.Identities != basis.Identities))
+        var current = set.Deployment();
+        if (current.Head != expected || (expected is null && current.Identities != basis.Identities))
         {
             return false;
         }
 
         set.Put(head, writes);
-        if (now.Identities is not null && head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered)
+        if (current.Identities is not null && head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered)
         {
             set.Delete(IdentitiesRecord.Path);
         }
@@ -103,10 +101,7 @@ internal sealed class DeploymentWriter(RecordStore store)
 
     private static List<List<RecordWrite>> Portions(RecordWrite[] writes)
     {
-        List<List<RecordWrite>> portions =
-        [
-            [],
-        ];
+        List<List<RecordWrite>> portions = [new()];
         var bytes = 0;
         foreach (var write in writes)
         {

@@ -15,7 +15,7 @@ internal sealed class EnrolledServers(RecordStore store, DeploymentRecords recor
     /// <summary>Names the enrolled servers that were ready for the import, but have not done their part. Null if there are none.</summary>
     public string? Trouble =>
         _servers.Where(name => Stored.Find(Receipt.AwaitedImports, name) is not null).ToArray() is [_, ..] late
-            ? $"the tokens and secrets of {string.Join(", ", late)} are not imported yet, so no other machine or backup has them. Start each of these servers, or withdraw a lost one with `strongroom kms withdraw`"
+            ? $"the tokens and secrets of {string.Join(", ", late)} are not imported yet, so no other machine or backup has them. Start each of these servers, or withdraw a lost one with `strongroom kms server delete`"
             : null;
 
     private RecordSet Stored => store.State.Deployment.Records;

@@ -15,35 +15,30 @@ internal static class RecordImport
     {
         var own = local.Committed;
         var others = Setting.Write(own.WithIdentities(null).WithOnly(SessionKey.Kind, []), Setting.CommonIdentities, null);
-        var joined = JoinShared(stored, own, isUnused).Apply(RecordSet.Empty.WritesTo(others).Where(write => stored.ContentOf(write.Path) is null));
+        var missingInStore = RecordSet.Empty.WritesTo(others).Where(write => stored.ContentOf(write.Path) is null);
+        var joined = JoinShared(stored, own, isUnused).Apply(missingInStore);
         foreach (var list in (string[])[Setting.EndpointNames, Setting.EndpointOrigins])
         {
-            string?[] both = [Setting.Read(stored, list), Setting.Read(own, list)];
-            joined = both is [{ } first, { } second]
-                ? Setting.Write(joined, list, string.Join(',', $"{first},{second}".Split(',', StringSplitOptions.RemoveEmptyEntries).Distinct()))
-                : joined;
+            if (Setting.Read(stored, list) is { } first && Setting.Read(own, list) is { } second)
+            {
+                var entries = $"{first},{second}".Split(',', StringSplitOptions.RemoveEmptyEntries).Distinct();
+                joined = Setting.Write(joined, list, string.Join(',', entries));
+            }
         }
 
         // The machine's key stays valid until its sessions have expired. Every machine has a copy of the current key, so that one is new.
         var current = stored.Find(SessionKey.Kind, SessionKey.Current);
-        if (
-            own.Find(SessionKey.Kind, SessionKey.Current) is { EndedOthers: true } ending
-            && current is not { EndedOthers: true }
-            && EarlierIdentities.CommonOf(own) is not null
-        )
+        var ownKey = own.Find(SessionKey.Kind, SessionKey.Current);
+        var storeHasEndedSessions = current is { EndedOthers: true };
+        if (ownKey is { EndedOthers: true } && !storeHasEndedSessions && EarlierIdentities.CommonOf(own) is not null)
         {
             // An admin has ended all sessions while the import waited.
-            return joined.WithOnly(SessionKey.Kind, [ending]);
+            return joined.WithOnly(SessionKey.Kind, [ownKey]);
         }
 
-        return
-            own.Find(SessionKey.Kind, SessionKey.Current) is { } key
-            && current is not { EndedOthers: true }
-            && (current is null || EarlierIdentities.CommonOf(own) is not null)
-            ? joined
-                .With(SessionKey.Kind, current ?? SessionKey.New())
-                .With(SessionKey.Kind, new SessionKey(machine, key.Key) { Expires = now + SessionKey.LongestSession })
-            : joined.With(SessionKey.Kind, current ?? SessionKey.New());
+        joined = joined.With(SessionKey.Kind, current ?? SessionKey.New());
+        var keepsOwnKey = ownKey is not null && !storeHasEndedSessions && (current is null || EarlierIdentities.CommonOf(own) is not null);
+        return keepsOwnKey ? joined.With(SessionKey.Kind, new SessionKey(machine, ownKey!.Key) { Expires = now + SessionKey.LongestSession }) : joined;
     }
 
     /// <summary>Returns the store's records with the machine's own changes of the identities and of the CA.</summary>

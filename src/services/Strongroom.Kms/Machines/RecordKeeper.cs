@@ -26,7 +26,8 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
                 return new(CommitOutcome.Away, kms.ReadStatus().Text);
             }
 
-            return new(await sync.CommitAsync(version, writes, cancel) ? CommitOutcome.Committed : CommitOutcome.Outdated);
+            var isCommitted = await sync.CommitAsync(version, writes, cancel);
+            return new(isCommitted ? CommitOutcome.Committed : CommitOutcome.Outdated);
         }
         catch (AwsException refusal) when (refusal.Code == RightsApproval.Refused)
         {
@@ -35,12 +36,13 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
         catch (Exception failed) when (IsFailure(failed))
         {
             var cause = KmsErrors.CauseOf(failed).TrimEnd('.');
-            return writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode }
-                ? new(CommitOutcome.Away, cause)
-                : new(
-                    CommitOutcome.Failed,
-                    $"The KMS has not confirmed the change: {cause}. Check whether it was made when `strongroom status` shows that the KMS serves."
-                );
+            if (writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode })
+            {
+                return new(CommitOutcome.Away, cause);
+            }
+
+            const string Advice = "Check whether it was made when `strongroom status` shows that the KMS serves.";
+            return new(CommitOutcome.Failed, $"The KMS has not confirmed the change: {cause}. {Advice}");
         }
     }
 
@@ -49,19 +51,21 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
         try
         {
             var sync = kms.Sync;
-            if ((needsKms && (sync is not null || !kms.IsAbsent)) || _isWithdrawn || !records.Local.StandsAlone)
+            var needsExistingKms = needsKms && (sync is not null || !kms.IsAbsent);
+            if (needsExistingKms || _isWithdrawn || !records.Local.StandsAlone)
             {
                 await (sync ?? await kms.AwaitSyncAsync(cancel)).FollowAsync(cancel);
             }
         }
         catch (Exception failed) when (IsFailure(failed))
         {
-            throw needsKms
-                ? failed as AwsException ?? KmsErrors.Unavailable(failed.Message)
-                : new AwsException(
-                    AwsException.Unavailable,
-                    $"This server can't read the current users: {KmsErrors.CauseOf(failed).TrimEnd('.')}. You can retry the request."
-                );
+            if (needsKms)
+            {
+                throw failed as AwsException ?? KmsErrors.Unavailable(failed.Message);
+            }
+
+            var cause = KmsErrors.CauseOf(failed).TrimEnd('.');
+            throw new AwsException(AwsException.Unavailable, $"This server can't read the current users: {cause}. You can retry the request.");
         }
     }
 
@@ -98,7 +102,8 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
     // A command may follow `strongroom up` at once, and the KMS must first read all its records.
     private async Task<RecordSync> AwaitStartAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(StartWithin); kms.IsStarting && !poll.IsOver; )
+        var poll = new PollTimer(StartWithin);
+        while (kms.IsStarting && !poll.IsOver)
         {
             await poll.PauseAsync(cancel);
         }

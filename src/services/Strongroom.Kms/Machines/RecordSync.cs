@@ -83,27 +83,21 @@ internal sealed class RecordSync(
     {
         await store.LookAsync();
         await _lock.WaitAsync(cancel);
-        try
+        using var releasedOnExit = new EnteredSemaphore(_lock);
+        var (stored, local, _) = await UpdateAsync(cancel);
+        if (writes is [] || local.Version != version)
         {
-            var (stored, local, _) = await UpdateAsync(cancel);
-            if (writes is [] || local.Version != version)
-            {
-                return writes is [];
-            }
+            return writes is [];
+        }
 
-            var before = stored.Head is null ? local.WithQueue() : stored.Records;
-            servers.RequireReadable(before, writes);
-            Func<Task<bool>> write = stored.Head is null
-                ? () => SendToEarlierAsync(stored, local, writes, cancel)
-                : () => _writer.CommitAsync(stored, writes, cancel);
-            var isCommitted = await rights.WriteApprovedAsync(RightsGain.Describe(before, writes), write, cancel);
-            await UpdateAfterCommitAsync();
-            return isCommitted;
-        }
-        finally
-        {
-            _lock.Release();
-        }
+        var before = stored.Head is null ? local.WithQueue() : stored.Records;
+        servers.RequireReadable(before, writes);
+        Func<Task<bool>> write = stored.Head is null
+            ? () => SendToEarlierAsync(stored, local, writes, cancel)
+            : () => _writer.CommitAsync(stored, writes, cancel);
+        var isCommitted = await rights.WriteApprovedAsync(RightsGain.Describe(before, writes), write, cancel);
+        await UpdateAfterCommitAsync();
+        return isCommitted;
     }
 
     private async Task UpdateAfterCommitAsync()
@@ -121,14 +115,8 @@ internal sealed class RecordSync(
     private async Task SyncAsync(CancellationToken cancel)
     {
         await _lock.WaitAsync(cancel);
-        try
-        {
-            await UpdateAsync(cancel);
-        }
-        finally
-        {
-            _lock.Release();
-        }
+        using var releasedOnExit = new EnteredSemaphore(_lock);
+        await UpdateAsync(cancel);
     }
 
     private async Task<Synced> UpdateAsync(CancellationToken cancel)
@@ -157,34 +145,27 @@ internal sealed class RecordSync(
         }
     }
 
-    private Task PrepareImportAsync(CancellationToken stop) =>
-        RunStepAsync(
-            async cancel =>
-            {
-                if (store.State.Deployment.Head is null)
-                {
-                    await earlier.PrepareAsync(cancel);
-                    _synced = null;
-                    await SendUnsharedAsync(cancel);
-                }
-            },
-            stop
-        );
+    private Task PrepareImportAsync(CancellationToken stop) => RunStepAsync(PrepareUnlessImportedAsync, stop);
+
+    private async Task PrepareUnlessImportedAsync(CancellationToken cancel)
+    {
+        if (store.State.Deployment.Head is null)
+        {
+            await earlier.PrepareAsync(cancel);
+            _synced = null;
+            await SendUnsharedAsync(cancel);
+        }
+    }
 
     // Release 0.1 has acknowledged changes before the other servers had them.
     private async Task SendUnsharedAsync(CancellationToken cancel)
     {
         await _lock.WaitAsync(cancel);
-        try
+        using var releasedOnExit = new EnteredSemaphore(_lock);
+        var (stored, local, _) = await UpdateAsync(cancel);
+        if (stored.Head is null)
         {
-            if (await UpdateAsync(cancel) is ({ Head: null } stored, var local, _))
-            {
-                await SendToEarlierAsync(stored, local, [], cancel);
-            }
-        }
-        finally
-        {
-            _lock.Release();
+            await SendToEarlierAsync(stored, local, [], cancel);
         }
     }
 

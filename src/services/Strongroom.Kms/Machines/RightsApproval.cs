@@ -29,9 +29,9 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
     public async Task<UnusedApprovals.Approval?> RequireAsync(string operation, CancellationToken cancel)
     {
         operation = Requester.Current is { } person ? $"{operation}, requested by {OperationTexts.Escape(person)}" : operation;
-        if (_unused.Take(operation) is { } kept)
+        if (_unused.Take(operation) is { } unused)
         {
-            return kept;
+            return unused;
         }
 
         var length = Encoding.UTF8.GetByteCount(operation);

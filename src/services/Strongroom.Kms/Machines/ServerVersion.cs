@@ -11,7 +11,7 @@ public sealed record ServerVersion(string Server, string Version)
     // Servers before 0.10 fail each call of a user or role that has a longer policy.
     private const int EarlierPolicyLength = 6144;
 
-    public static RecordKind<ServerVersion> Kind { get; } = new("servers", MachineJson.Default.ServerVersion, one => one.Server);
+    public static RecordKind<ServerVersion> Kind { get; } = new("servers", MachineJson.Default.ServerVersion, entry => entry.Server);
 
     /// <summary>Refuses the first use of the identities' format 2, or of a long inline policy, while a server can't read it.</summary>
     /// <param name="others">The other enrolled servers.</param>
@@ -36,23 +36,22 @@ public sealed record ServerVersion(string Server, string Version)
         others.Any(server => System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) && version < release);
 
     private static bool HasLongPolicy(RecordSet records) =>
-        records.Identities() is { } all
-        && all.Users.SelectMany(user => user.Policies)
-            .Concat(all.AllGroups().SelectMany(one => one.Policies))
-            .Concat(all.AllRoles().SelectMany(role => role.Policies))
+        records.Identities() is { } identities
+        && identities
+            .Users.SelectMany(user => user.Policies)
+            .Concat(identities.AllGroups().SelectMany(userGroup => userGroup.Policies))
+            .Concat(identities.AllRoles().SelectMany(role => role.Policies))
             .Any(policy => policy.Document.Length > EarlierPolicyLength && ResourcePolicy.LengthOf(policy.Document) > EarlierPolicyLength);
 
     private static void RequireVersion(RecordSet records, IEnumerable<string> others, Version needed)
     {
-        if (
-            others.Where(server => !System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) || version < needed).ToArray()
-            is [_, ..] older
-        )
+        var older = others.Where(server => !System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) || version < needed).ToArray();
+        if (older.Length > 0)
         {
             throw new AwsException(
                 RightsApproval.Refused,
                 $"Nothing was changed: these KMS servers have not run version {needed} or later yet: {string.Join(", ", older)}. "
-                    + "Upgrade and start each of them, or withdraw a lost one with `strongroom kms withdraw`."
+                    + "Upgrade and start each of them, or withdraw a lost one with `strongroom kms server delete`."
             );
         }
     }

@@ -31,7 +31,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         ];
 
     // The rights whose deletion is not in the store's history.
-    private HashSet<string> Undone => _undone ??= [.. Deleted.Where(one => store.Excludes(one.Head)).Select(one => one.Right)];
+    private HashSet<string> Undone => _undone ??= [.. Deleted.Where(deletion => store.Excludes(deletion.Head)).Select(deletion => deletion.Right)];
 
     /// <summary>Records the rights that a change of the records has revoked. The writes of <see cref="Repeat"/> must be committed by then.</summary>
     public void RecordRevokedRights(RecordSet before, RecordSet after)
@@ -40,7 +40,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         var rightsBefore = changed.SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)));
         var rightsAfter = changed.SelectMany(write => RightsIn(write.Path, write.Content)).ToHashSet();
         var revoked = rightsBefore.Except(rightsAfter).Concat(Undone).ToHashSet();
-        var revokedEarlier = Array.FindAll(Deleted, one => !rightsAfter.Contains(one.Right) && !revoked.Contains(one.Right));
+        var revokedEarlier = Array.FindAll(Deleted, deletion => !rightsAfter.Contains(deletion.Right) && !revoked.Contains(deletion.Right));
         if (revoked.Count == 0 && revokedEarlier.Length == Deleted.Length)
         {
             return;
@@ -48,7 +48,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
 
         _deleted = [.. revokedEarlier.Concat(revoked.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
         _undone = [];
-        var lines = _deleted.Select(one => $"{one.Right} {one.Head}");
+        var lines = _deleted.Select(deletion => $"{deletion.Right} {deletion.Head}");
         try
         {
             DurableFile.Replace(_file, Encoding.ASCII.GetBytes(string.Join('\n', lines)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -71,14 +71,14 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {
             var record = Parse(stored.Content!);
-            var found = PartsOf(stored.Path, record).Where(part => Undone.Contains(part.Right)).Select(part => part.Node).ToList();
-            if (found.Contains(record))
+            var revoked = PartsOf(stored.Path, record).Where(part => Undone.Contains(part.Right)).Select(part => part.Node).ToList();
+            if (revoked.Contains(record))
             {
                 writes.Add(new(stored.Path, null));
             }
-            else if (found.Count > 0)
+            else if (revoked.Count > 0)
             {
-                found.ForEach(entry => entry.Parent!.AsArray().Remove(entry));
+                revoked.ForEach(entry => entry.Parent!.AsArray().Remove(entry));
                 writes.Add(new(stored.Path, Encoding.UTF8.GetBytes(record.ToJsonString())));
             }
         }

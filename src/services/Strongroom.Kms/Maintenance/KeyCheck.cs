@@ -22,8 +22,6 @@ public sealed class KeyCheck(string folder)
     /// <summary>Requests a check. A KMS that serves begins it within a second.</summary>
     public void Ask() => File.WriteAllBytes(_request, []);
 
-    /// <summary>Stores a result.</summary>
-    /// <param name="unusable">A line for each unusable key.</param>
     /// <param name="wasAsked">Whether a request was waiting when the check began.</param>
     internal void Answer(IReadOnlyList<string> unusable, bool wasAsked)
     {

@@ -87,15 +87,17 @@ public static class MaintenanceSocket
                 setAside.Forget(paths);
             }
 
-            if (request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null } != new MaintenanceRequest())
+            var withoutQuestions = request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null };
+            if (withoutQuestions != new MaintenanceRequest())
             {
                 kms.Wake();
             }
 
             // The KMS writes a result before it deletes its request, so the request is read first.
-            var found = damaged.Found;
+            var damage = damaged.Found;
             var isChecking = older.IsUndecided || check.IsAsked;
-            return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
+            var checkedState = request.ChecksPolicies ? kms.State : null;
+            return new(older.Found?.Encode(), damage, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 LastChange = kms.State?.LastChange.Sequence,
@@ -104,11 +106,9 @@ public static class MaintenanceSocket
                 IsKeyMissing = request.FindKey is { } name && kms.State?.HasKeyInAnyAccount(name) == false,
                 MissingHeads = Array.ConvertAll(fork.Missing, head => head.ToString()),
                 AbandonedHead = fork.Abandoned?.ToString(),
-                SeededKeys = request.ChecksPolicies
-                    ? kms.State?.Keys.Where(key => key.Record.IsSeeded).Select(key => key.Arn).Order(StringComparer.Ordinal).Take(100).ToArray()
-                    : null,
-                IdleStatements = request.ChecksPolicies && kms.State is { } state ? KeyPolicies.FindIdleStatements(state) : null,
-                OutdatedPolicies = request.ChecksPolicies && kms.State is { } stored ? KeyPolicies.FindOutdated(stored) : null,
+                SeededKeys = checkedState?.Keys.Where(key => key.Record.IsSeeded).Select(key => key.Arn).Order(StringComparer.Ordinal).Take(100).ToArray(),
+                IdleStatements = checkedState is null ? null : KeyPolicies.FindIdleStatements(checkedState),
+                OutdatedPolicies = checkedState is null ? null : KeyPolicies.FindOutdated(checkedState),
             };
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)

@@ -87,7 +87,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         {
             using var held = Lock();
             var pending = Pending;
-            records!.Change(all => pending.Aggregate(all, (with, path) => with.With(Kind, new(path))));
+            records!.Change(all => pending.Aggregate(all, (extended, path) => extended.With(Kind, new(path))));
             Write([]);
         }
     }

@@ -36,14 +36,12 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
 
     private static bool IsAllowed(AwsCall? viewer, string action) => viewer is null || viewer.Rights.ForOtherResource().Decide(action, "*") == Decision.Allowed;
 
-    private static bool Revoke(ChangeSet set, IEnumerable<KmipClient> clients, string userId)
+    private static void Revoke(ChangeSet set, IEnumerable<KmipClient> clients, string userId)
     {
         foreach (var client in clients.Where(client => set.KmipClient(client.Path)?.UserId == userId))
         {
             set.Delete(client.Path);
         }
-
-        return true;
     }
 
     private KmipClient[] ClientsOf(string userId) =>
@@ -52,7 +50,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     private UserReport ListKeys(UserRequest request, Caller caller, KmipClient[] clients, UserCalls users, CancellationToken cancel)
     {
         var state = records.State;
-        var ofClients = clients.SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
+        var keysOfClients = clients.SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
         var usable = new List<UsableKey>();
         var hidden = 0;
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
@@ -64,16 +62,16 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             foreach (var view in region.Select(key => KeyView.Of(state, state.Now(key))))
             {
                 cancel.ThrowIfCancellationRequested();
-                if (!ofClients.Contains(view.Key.Record.Id) && !mayUse(view))
+                if (!keysOfClients.Contains(view.Key.Record.Id) && !mayUse(view))
                 {
                     continue;
                 }
 
                 var permissions = new KeyPermissions(call, access, view);
-                var byClients = ofClients.Contains(view.Key.Record.Id) ? permissions.OfKmipClients(state.Kmip) : [];
-                var own = Partitions.Shown(caller.Arn, region.Key);
-                KeyPermission[] found = [.. permissions.OfUse(caller, isAnySession: false), .. byClients.Where(one => one.Principal == own)];
-                if (found is [])
+                var byClients = keysOfClients.Contains(view.Key.Record.Id) ? permissions.OfKmipClients(state.Kmip) : [];
+                var userArn = Partitions.Shown(caller.Arn, region.Key);
+                KeyPermission[] granted = [.. permissions.OfUse(caller, isAnySession: false), .. byClients.Where(entry => entry.Principal == userArn)];
+                if (granted is [])
                 {
                     continue;
                 }
@@ -85,12 +83,8 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
                 }
 
                 var searches = request.FindsOtherUsers && usable.Count < MaxSearchedKeys;
-                usable.Add(
-                    Show(seesAliases ? view : view with { Aliases = [] }, found) with
-                    {
-                        HasOtherUsers = searches ? HasOtherUsers(call, view, permissions) : null,
-                    }
-                );
+                var shown = Show(seesAliases ? view : view with { Aliases = [] }, granted);
+                usable.Add(shown with { HasOtherUsers = searches ? HasOtherUsers(call, view, permissions) : null });
             }
         }
 
@@ -105,16 +99,16 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             view.Key.Arn,
             [.. view.Aliases],
             KeyStates.Of(view.Key.Record, records.State.IsAvailable(view.Key.Record)).ToString(),
-            [.. permissions.Select(one => one.Operation).Distinct()],
-            [.. permissions.Select(one => one.Through).Distinct()],
-            string.Join("; ", permissions.Select(one => one.Conditions).Where(words => words.Length > 0).Distinct())
+            [.. permissions.Select(entry => entry.Operation).Distinct()],
+            [.. permissions.Select(entry => entry.Through).Distinct()],
+            string.Join("; ", permissions.Select(entry => entry.Conditions).Where(words => words.Length > 0).Distinct())
         );
 
     private bool HasOtherUsers(AwsCall call, KeyView view, KeyPermissions permissions)
     {
-        var own = Partitions.Shown(call.Caller.Arn, call.Region);
-        return permissions.OfKmipClients(records.State.Kmip).Any(one => one.Principal != own)
-            || permissions.OfOtherAccounts().Any(one => one.Principal != own && OperationRule.Of(one.Operation).Usage is not null)
+        var userArn = Partitions.Shown(call.Caller.Arn, call.Region);
+        return permissions.OfKmipClients(records.State.Kmip).Any(entry => entry.Principal != userArn)
+            || permissions.OfOtherAccounts().Any(entry => entry.Principal != userArn && OperationRule.Of(entry.Operation).Usage is not null)
             || call.Rights.CallersOf(view.Key.Record.Account, permissions.Named)
                 .Where(other => other.Caller.PrincipalId != call.Caller.PrincipalId)
                 .Any(other => permissions.OfUse(other.Caller, other.IsAnySession).Any() && !permissions.Administers(other.Caller, other.IsAnySession));

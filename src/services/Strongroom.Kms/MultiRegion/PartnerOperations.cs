@@ -26,7 +26,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         }
 
         // The parcel contains the key's record without the values that belong only to this region.
-        var told = key with
+        var sent = key with
         {
             Policy = "",
             PrincipalIds = null,
@@ -35,13 +35,8 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             Recipient = call.Input.OptionalText("Account"),
             Materials = Array.ConvertAll(key.Materials, material => material with { Token = [] }),
         };
-        var parcel = await fleet.SendAsync(
-            call.RequestId,
-            key,
-            JsonSerializer.SerializeToUtf8Bytes(told, RecordJson.Default.KeyRecord),
-            call.Input.Blob("Address")!,
-            cancel
-        );
+        var details = JsonSerializer.SerializeToUtf8Bytes(sent, RecordJson.Default.KeyRecord);
+        var parcel = await fleet.SendAsync(call.RequestId, key, details, call.Input.Blob("Address")!, cancel);
         return new JsonObject { ["KeyId"] = key.Arn, ["Parcel"] = Convert.ToBase64String(parcel.Span) };
     }
 
@@ -63,7 +58,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             key = KeyPolicies.Apply(call, key);
         }
 
-        key = await records.ChangeUnderLockAsync(key.Id, set => Take(set, key), cancel);
+        key = await records.ChangeUnderLockAsync(key.Id, set => AddReceived(set, key), cancel);
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 
@@ -83,41 +78,42 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
     // Only certain members are copied from the other KMS's record. It must not decide that a key here belongs to a service, expires or will be deleted.
     private KeyRecord Read(AwsCall call, ReceiveKeyTokensReply received)
     {
-        var told = Read(received.Details);
-        RequireRecipient(call, received.Key, told.Recipient);
-        return told.PrimaryRegion is null || told.Materials.Length != received.Tokens.Length
-            ? throw KmsErrors.Invalid("The parcel's description of its key does not match the key.")
-            : new KeyRecord
+        var sent = ReadDetails(received.Details);
+        RequireRecipient(call, received.Key, sent.Recipient);
+        if (sent.PrimaryRegion is null || sent.Materials.Length != received.Tokens.Length)
+        {
+            throw KmsErrors.Invalid("The parcel's description of its key does not match the key.");
+        }
+
+        var materials = sent.Materials.Zip(received.Tokens, (material, token) =>
+            new Material(Convert.ToHexStringLower(token.MaterialId.Span), token.Token.ToArray(), token.PublicKey.ToArray())
             {
-                Account = call.Caller.AccountId,
-                Region = call.Region,
-                Id = received.Key,
-                Created = time.GetUtcNow(),
-                Spec = received.Spec,
-                Usage = received.Usage,
-                Policy = "",
-                Description = call.Input.OptionalText("Description") ?? told.Description,
-                Tags = TagRules.Read(call.Input),
-                Materials =
-                [
-                    .. told.Materials.Zip(received.Tokens, (material, token) =>
-                        new Material(Convert.ToHexStringLower(token.MaterialId.Span), token.Token.ToArray(), token.PublicKey.ToArray())
-                        {
-                            Rotated = material.Rotated,
-                            IsOnDemand = material.IsOnDemand,
-                        }
-                    ),
-                ],
-                IsSeeded = told.IsSeeded,
-                RotationDays = told.RotationDays,
-                NextRotation = told.NextRotation,
-                PrimaryRegion = told.PrimaryRegion,
-                PrimaryAccount = told.PrimaryAccount,
-                ReplicaRegions = [call.Region],
-            };
+                Rotated = material.Rotated,
+                IsOnDemand = material.IsOnDemand,
+            }
+        );
+        return new KeyRecord
+        {
+            Account = call.Caller.AccountId,
+            Region = call.Region,
+            Id = received.Key,
+            Created = time.GetUtcNow(),
+            Spec = received.Spec,
+            Usage = received.Usage,
+            Policy = "",
+            Description = call.Input.OptionalText("Description") ?? sent.Description,
+            Tags = TagRules.Read(call.Input),
+            Materials = [.. materials],
+            IsSeeded = sent.IsSeeded,
+            RotationDays = sent.RotationDays,
+            NextRotation = sent.NextRotation,
+            PrimaryRegion = sent.PrimaryRegion,
+            PrimaryAccount = sent.PrimaryAccount,
+            ReplicaRegions = [call.Region],
+        };
     }
 
-    private static KeyRecord Read(ReadOnlyMemory<byte> details)
+    private static KeyRecord ReadDetails(ReadOnlyMemory<byte> details)
     {
         try
         {
@@ -130,24 +126,22 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
     }
 
     // Adds the key, and gives the material to all regions of the key in this deployment.
-    private static KeyRecord Take(ChangeSet set, KeyRecord key)
+    private static KeyRecord AddReceived(ChangeSet set, KeyRecord key)
     {
-        KeyRecord[] here =
-        [
-            .. set.State.Keys.Select(known => known.Record).Where(other => other.Id == key.Id).Select(other => set.Key(other.Name)).OfType<KeyRecord>(),
-        ];
-        if (here.FirstOrDefault(other => other.IsPrimary) is { } primary)
+        var withSameId = set.State.Keys.Select(known => known.Record).Where(other => other.Id == key.Id);
+        var copies = withSameId.Select(other => set.Key(other.Name)).OfType<KeyRecord>().ToArray();
+        if (copies.FirstOrDefault(other => other.IsPrimary) is { } primary)
         {
             throw new AwsException("AlreadyExistsException", $"Key {primary.Arn} is this cluster's own: ReplicateKey brings it to other regions.");
         }
 
-        if (here.FirstOrDefault(other => other.Account != key.Account) is { } foreign)
+        if (copies.FirstOrDefault(other => other.Account != key.Account) is { } foreign)
         {
             throw new AwsException("AlreadyExistsException", $"Key {foreign.Arn} already exists.");
         }
 
         // The replica would become a primary here too, and rotate by itself.
-        if (here.FirstOrDefault(other => other.Region == key.PrimaryRegion) is { } moved)
+        if (copies.FirstOrDefault(other => other.Region == key.PrimaryRegion) is { } moved)
         {
             throw new AwsException(
                 "KMSInvalidStateException",
@@ -155,31 +149,29 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             );
         }
 
-        if (here is [{ Materials: var known }, ..])
+        if (copies.Length > 0)
         {
-            key = key with
-            {
-                Materials = SentMaterial.Join(known, key.Materials)
-                    ?? throw new AwsException("KMSInvalidStateException", $"{key.Arn} has newer key material than the parcel: send the key again."),
-            };
+            var materials = SentMaterial.Join(copies[0].Materials, key.Materials)
+                ?? throw new AwsException("KMSInvalidStateException", $"{key.Arn} has newer key material than the parcel: send the key again.");
+            key = key with { Materials = materials };
         }
 
-        var old = Array.Find(here, other => other.Region == key.Region);
+        var old = Array.Find(copies, other => other.Region == key.Region);
         if (old is not null)
         {
             KeyStates.Require(old, KeyNeed.NotEnding);
         }
 
-        string[] regions = [.. here.Select(other => other.Region).Union([key.Region]).Order(StringComparer.Ordinal)];
-        foreach (var other in here.Where(other => other != old).Append(old ?? key))
+        string[] regions = [.. copies.Select(other => other.Region).Union([key.Region]).Order(StringComparer.Ordinal)];
+        foreach (var other in copies.Where(other => other != old).Append(old ?? key))
         {
             set.Put(WithShared(other));
         }
 
         return WithShared(old ?? key);
 
-        KeyRecord WithShared(KeyRecord one) =>
-            one with
+        KeyRecord WithShared(KeyRecord regional) =>
+            regional with
             {
                 Materials = key.Materials,
                 RotationDays = key.RotationDays,

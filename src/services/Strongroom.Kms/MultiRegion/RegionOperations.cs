@@ -31,41 +31,11 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
 
         NewKeyAccess.Require(call, replica);
         replica = KeyPolicies.Apply(call, replica);
-        replica = await records.ChangeAsync(
-            set =>
-            {
-                var primary = set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn);
-                KeyStates.Require(primary, KeyNeed.Usable);
-                if (!primary.IsPrimary)
-                {
-                    throw KmsErrors.NotPrimary(key.Arn);
-                }
-
-                if (set.Key(replica.Name) is not null)
-                {
-                    throw new AwsException("AlreadyExistsException", $"Key {replica.Arn} already exists.");
-                }
-
-                string[] regions = [.. primary.ReplicaRegions, region];
-                foreach (var one in KeyChange.RegionsOf(primary).Select(name => set.Key(key.Name with { Region = name })).OfType<KeyRecord>())
-                {
-                    set.Put(one with { ReplicaRegions = regions });
-                }
-
-                var made = replica with
-                {
-                    ReplicaRegions = regions,
-                    Materials = primary.Origin == KeyRecord.Imported ? KeyChange.WithOwnTokens(primary.Materials, []) : primary.Materials,
-                };
-                set.Put(made);
-                return made;
-            },
-            cancel
-        );
+        replica = await records.ChangeAsync(set => AddReplica(set, key, replica), cancel);
         var answer = new JsonObject { ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state), ["ReplicaPolicy"] = KeyPolicies.Show(call, replica) };
-        if (Members.Array(replica.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })) is { Count: > 0 } tags)
+        if (replica.Tags.Length > 0)
         {
-            answer["ReplicaTags"] = tags;
+            answer["ReplicaTags"] = Members.Array(replica.Tags.Select(TagRules.Show));
         }
 
         return answer;
@@ -111,5 +81,30 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
                 ReplicaRegions = [.. old.ReplicaRegions.Append(old.Region).Distinct().Where(name => name != region)],
             };
         }
+    }
+
+    private static KeyRecord AddReplica(ChangeSet set, KeyRecord key, KeyRecord replica)
+    {
+        var primary = set.RequireKey(key, KeyNeed.Usable);
+        if (!primary.IsPrimary)
+        {
+            throw KmsErrors.NotPrimary(key.Arn);
+        }
+
+        if (set.Key(replica.Name) is not null)
+        {
+            throw new AwsException("AlreadyExistsException", $"Key {replica.Arn} already exists.");
+        }
+
+        string[] regions = [.. primary.ReplicaRegions, replica.Region];
+        foreach (var regional in KeyChange.InOtherRegions(set, primary).Prepend(primary))
+        {
+            set.Put(regional with { ReplicaRegions = regions });
+        }
+
+        var materials = primary.Origin == KeyRecord.Imported ? KeyChange.WithOwnTokens(primary.Materials, []) : primary.Materials;
+        var added = replica with { ReplicaRegions = regions, Materials = materials };
+        set.Put(added);
+        return added;
     }
 }

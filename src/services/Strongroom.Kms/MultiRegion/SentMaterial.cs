@@ -22,5 +22,5 @@ internal static class SentMaterial
         return [.. sent[..common], .. known[common..].Where(material => !Has(sent, material)), .. sent[common..]];
     }
 
-    private static bool Has(Material[] materials, Material one) => Array.Exists(materials, other => other.Id == one.Id);
+    private static bool Has(Material[] materials, Material wanted) => Array.Exists(materials, other => other.Id == wanted.Id);
 }

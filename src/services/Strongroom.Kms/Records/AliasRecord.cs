@@ -5,14 +5,7 @@ namespace Strongroom.Kms.Records;
 /// <summary>An alias of a key.</summary>
 /// <param name="Name">The alias: alias/…</param>
 /// <param name="Key">The id of the key, which is in the same region.</param>
-internal sealed record AliasRecord(
-    [property: JsonConverter(typeof(RepeatedText))] string Account,
-    [property: JsonConverter(typeof(RepeatedText))] string Region,
-    string Name,
-    string Key,
-    DateTimeOffset Created,
-    DateTimeOffset Updated
-)
+internal sealed record AliasRecord(string Account, string Region, string Name, string Key, DateTimeOffset Created, DateTimeOffset Updated)
 {
     public int Format { get; init; } = RecordJson.Format;
 

@@ -22,19 +22,27 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     /// Returns a key as it is stored; null if it was deleted. Imported material that has expired is included, so that no change removes
     /// it because of a wrong clock.
     /// </summary>
-    public KeyRecord? Key(KeyName name) => view.Version(name.Path) is null ? null : state.Written(name);
+    public KeyRecord? Key(KeyName name) => Has(name.Path) ? state.Written(name) : null;
+
+    /// <summary>Returns the newest version of a key, if it still exists and has the needed state.</summary>
+    public KeyRecord RequireKey(KeyRecord key, KeyNeed need)
+    {
+        var newest = Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn);
+        KeyStates.Require(newest, need);
+        return newest;
+    }
 
     public AliasRecord? Alias(string region, string account, string name) =>
-        view.Version(AliasRecord.PathOf(region, account, name)) is null ? null : state.Alias(region, account, name);
+        Has(AliasRecord.PathOf(region, account, name)) ? state.Alias(region, account, name) : null;
 
-    public GrantRecord? Grant(KeyName key, string id) =>
-        state.GrantsOf(key).ById.GetValueOrDefault(id) is { } grant && view.Version(grant.Path) is not null ? grant : null;
+    public GrantRecord? Grant(KeyName key, string id) => state.GrantsOf(key).ById.TryGetValue(id, out var grant) && Has(grant.Path) ? grant : null;
 
-    public KeyStoreRecord? Store(KeyName name) => view.Version(KeyStoreRecord.PathOf(name)) is null ? null : state.Store(name);
+    public KeyStoreRecord? Store(KeyName name) => Has(KeyStoreRecord.PathOf(name)) ? state.Store(name) : null;
 
     /// <summary>Returns the deployment's records as they are now.</summary>
     public StoredDeployment Deployment()
     {
+        // Reading the versions makes the commit depend on these records.
         _ = (view.Version(DeploymentHead.Path), view.Version(IdentitiesRecord.Path));
         return state.Deployment;
     }
@@ -43,11 +51,11 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     public void Put(DeploymentHead head, IEnumerable<RecordWrite> writes)
     {
         Put(DeploymentHead.Path, JsonSerializer.SerializeToUtf8Bytes(head, RecordJson.Default.DeploymentHead));
-        _changes.AddRange(
-            writes.Select(write =>
-                write.Content is { } content ? Change.Put(DeploymentHead.Prefix + write.Path, content) : Change.Delete(DeploymentHead.Prefix + write.Path)
-            )
-        );
+        foreach (var write in writes)
+        {
+            var path = DeploymentHead.Prefix + write.Path;
+            _changes.Add(write.Content is { } content ? Change.Put(path, content) : Change.Delete(path));
+        }
     }
 
     public void Put(IdentitiesRecord identities) =>
@@ -56,20 +64,17 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     /// <exception cref="AwsException">The key has new material of an old epoch, whose domain key the HSMs may destroy. The client retries.</exception>
     public void Put(KeyRecord key)
     {
-        if (
-            oldestEpoch > 0
-            && key.Store is null
-            && key.Materials.Any(material =>
-                material.IsThere
-                && Sealer.EpochOf(material.Token) < oldestEpoch
-                && state.Written(key.Name)?.Materials.Any(old => old.Token.AsSpan().SequenceEqual(material.Token)) != true
-            )
-        )
+        if (oldestEpoch > 0 && key.Store is null && key.Materials.Any(IsNewButOfOldEpoch))
         {
             throw KmsErrors.Unavailable("the HSMs have just changed the key under which they seal key material");
         }
 
-        Put(key.Name.Path, JsonSerializer.SerializeToUtf8Bytes(key, RecordJson.Default.KeyRecord));
+        Put(key.Name.Path, JsonSerializer.SerializeToUtf8Bytes(key, RecordJson.Compact.KeyRecord));
+
+        bool IsNewButOfOldEpoch(Material material) =>
+            material.IsThere
+            && Sealer.EpochOf(material.Token) < oldestEpoch
+            && state.Written(key.Name)?.Materials.Any(old => old.Token.AsSpan().SequenceEqual(material.Token)) != true;
     }
 
     public void Put(AliasRecord alias) => Put(alias.Path, JsonSerializer.SerializeToUtf8Bytes(alias, RecordJson.Default.AliasRecord));

@@ -6,7 +6,6 @@ namespace Strongroom.Kms.Records;
 /// <param name="Key">The key's id.</param>
 /// <param name="Id">The grant's id: 64 hexadecimal digits.</param>
 /// <param name="Grantee">The ARN of the principal that can use the key.</param>
-/// <param name="Operations">The operations that the principal can use.</param>
 /// <param name="Issuer">The account that created the grant.</param>
 internal sealed record GrantRecord(string Region, string Key, string Id, string Grantee, string[] Operations, string Issuer, DateTimeOffset Created)
 {

@@ -20,22 +20,30 @@ internal sealed record KeyGrants(
             ImmutableDictionary<Subject, ImmutableList<GrantRecord>>.Empty
         );
 
-    public KeyGrants With(GrantRecord grant)
+    /// <summary>Adds grants with different ids. Each replaces a grant with the same id.</summary>
+    public KeyGrants With(params IEnumerable<GrantRecord> grants)
     {
-        var others = Without(grant.Id);
-        return new KeyGrants(
-            others.ById.Add(grant.Id, grant),
-            others.ByGrantee.SetItem(grant.Grantee, others.Of(grant.Grantee).Add(grant)),
-            others.ByContext.SetItem(Subject.Of(grant), others.Like(grant).Add(grant))
-        );
+        var others = grants.Aggregate(this, (rest, grant) => rest.Without(grant.Id));
+        var byId = others.ById.ToBuilder();
+        var byGrantee = others.ByGrantee.ToBuilder();
+        var byContext = others.ByContext.ToBuilder();
+        foreach (var grant in grants)
+        {
+            var subject = Subject.Of(grant);
+            byId.Add(grant.Id, grant);
+            byGrantee[grant.Grantee] = byGrantee.GetValueOrDefault(grant.Grantee, []).Add(grant);
+            byContext[subject] = byContext.GetValueOrDefault(subject, []).Add(grant);
+        }
+
+        return new KeyGrants(byId.ToImmutable(), byGrantee.ToImmutable(), byContext.ToImmutable());
     }
 
     public KeyGrants Without(string id) =>
-        ById.TryGetValue(id, out var gone)
+        ById.TryGetValue(id, out var removed)
             ? new KeyGrants(
                 ById.Remove(id),
-                ByGrantee.SetItem(gone.Grantee, Of(gone.Grantee).Remove(gone)),
-                ByContext.SetItem(Subject.Of(gone), Like(gone).Remove(gone))
+                ByGrantee.SetItem(removed.Grantee, Of(removed.Grantee).Remove(removed)),
+                ByContext.SetItem(Subject.Of(removed), Like(removed).Remove(removed))
             )
             : this;
 
@@ -56,11 +64,11 @@ internal sealed record KeyGrants(
 
         public static Subject Of(GrantRecord grant) =>
             (grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted
-                ? wanted.Select(entry => new Subject(grant.Grantee, entry)).MinBy(subject => (subject.Name, subject.Value), OfNames)
+                ? wanted.Select(entry => new Subject(grant.Grantee, entry)).MinBy(subject => (subject.Name, subject.Value), ByNameAndValue)
                 : new Subject(grant.Grantee);
 
-        private static readonly IComparer<(string? Name, string? Value)> OfNames = Comparer<(string? Name, string? Value)>.Create(
-            (one, other) => one.Name == other.Name ? string.CompareOrdinal(one.Value, other.Value) : string.CompareOrdinal(one.Name, other.Name)
+        private static readonly IComparer<(string? Name, string? Value)> ByNameAndValue = Comparer<(string? Name, string? Value)>.Create(
+            (left, right) => left.Name == right.Name ? string.CompareOrdinal(left.Value, right.Value) : string.CompareOrdinal(left.Name, right.Name)
         );
     }
 }

@@ -7,6 +7,8 @@ internal readonly record struct KeyName(string Region, string Id)
 {
     public string Path => $"keys/{Region}/{Id}";
 
+    public override int GetHashCode() => string.GetHashCode(Id);
+
     public static KeyName OfPath(string path) =>
         path.Split('/') is [_, var region, var id, ..] ? new KeyName(region, id) : throw new FormatException($"{path} names no key.");
 }

@@ -13,41 +13,32 @@ internal sealed record KeyRecord
 
     public int Format { get; init; } = RecordJson.Format;
 
-    [JsonConverter(typeof(RepeatedText))]
     public required string Account { get; init; }
 
-    [JsonConverter(typeof(RepeatedText))]
     public required string Region { get; init; }
 
     public required string Id { get; init; }
 
     public required DateTimeOffset Created { get; init; }
 
-    [JsonConverter(typeof(RepeatedText))]
     public required string Spec { get; init; }
 
-    [JsonConverter(typeof(RepeatedText))]
     public required string Usage { get; init; }
 
-    [JsonConverter(typeof(RepeatedText))]
     public string Origin { get; init; } = FromKms;
 
     /// <summary>The id of the custom key store that has the key; null if the KMS's own HSMs have it.</summary>
-    [JsonConverter(typeof(RepeatedText))]
     public string? Store { get; init; }
 
     /// <summary>The id of the external key that this KMS key uses, behind an external key store proxy.</summary>
     public string? ExternalKey { get; init; }
 
     /// <summary>The service to which the key belongs, as in the alias alias/aws/SERVICE. Null for a customer's own key.</summary>
-    [JsonConverter(typeof(RepeatedText))]
     public string? Service { get; init; }
 
-    [JsonConverter(typeof(RepeatedText))]
     public string Description { get; init; } = "";
 
     /// <summary>The key policy as JSON, exactly as the client sent it.</summary>
-    [JsonConverter(typeof(RepeatedText))]
     public required string Policy { get; init; }
 
     /// <summary>The unique ids of the users and roles that the policy names, by ARN, at the time when the policy was set. Older records have none.</summary>
@@ -88,11 +79,9 @@ internal sealed record KeyRecord
     public DateTimeOffset? NextRotation { get; init; }
 
     /// <summary>The region of the primary, for a multi-Region key.</summary>
-    [JsonConverter(typeof(RepeatedText))]
     public string? PrimaryRegion { get; init; }
 
     /// <summary>The account of the primary, if the key came from another deployment.</summary>
-    [JsonConverter(typeof(RepeatedText))]
     public string? PrimaryAccount { get; init; }
 
     /// <summary>
@@ -127,16 +116,12 @@ internal sealed record KeyRecord
     public string? ShownId(Material? material) => Store is null ? material?.Id : null;
 
     /// <summary>Returns the key without one of its materials. The id of the material remains, so only the same material can be imported again.</summary>
-    public KeyRecord Without(string? material) =>
-        this with
-        {
-            Materials =
-            [
-                .. Materials
-                    .Where(one => one.Id != material || !one.IsPending || this is { IsMultiRegion: true, IsPrimary: false })
-                    .Select(one => one.Id == material ? one with { Token = [], ValidTo = null } : one),
-            ],
-        };
+    public KeyRecord Without(string? material)
+    {
+        var isReplica = IsMultiRegion && !IsPrimary;
+        var remaining = Materials.Where(other => other.Id != material || !other.IsPending || isReplica);
+        return this with { Materials = [.. remaining.Select(other => other.Id == material ? other with { Token = [], ValidTo = null } : other)] };
+    }
 
     public string ArnIn(string region) => ArnOf(region, (region == PrimaryRegion ? PrimaryAccount : null) ?? Account, Id);
 

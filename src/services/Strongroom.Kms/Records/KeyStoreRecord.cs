@@ -4,7 +4,6 @@ namespace Strongroom.Kms.Records;
 
 /// <summary>A custom key store: a customer's own cluster, or keys behind an external proxy. Types, states and errors have AWS's names.</summary>
 /// <param name="Id">The store's id: cks-…</param>
-/// <param name="Name">The name that the customer gave the store.</param>
 internal sealed record KeyStoreRecord(string Account, string Region, string Id, string Name, DateTimeOffset Created)
 {
     public const string Disconnected = "DISCONNECTED";
@@ -60,7 +59,6 @@ internal sealed record ClusterStoreSettings(string Id, string Lineage, string Tr
 /// <summary>How to reach an external key store proxy.</summary>
 /// <param name="Endpoint">The endpoint: https://HOST</param>
 /// <param name="Path">The path: …/kms/xks/v1</param>
-/// <param name="AccessKeyId">The id of the access key that signs requests.</param>
 /// <param name="Secret">The secret of the access key that signs requests.</param>
 /// <param name="Connectivity">PUBLIC_ENDPOINT or VPC_ENDPOINT_SERVICE. The proxy is reached by its host name in both cases.</param>
 internal sealed record ProxySettings(

@@ -9,10 +9,9 @@ namespace Strongroom.Kms.Records;
 /// <summary>All records in memory, where operations look them up. Only the thread that applies commits changes this object. All threads read it.</summary>
 internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 {
+    private static readonly ImmutableSortedSet<string> NoAliases = [];
+
     private readonly ConcurrentDictionary<string, ulong> _secretVersions = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<KeyName, KnownKey> _keys = new();
-    private readonly ConcurrentDictionary<string, AliasRecord> _aliases = new(StringComparer.Ordinal); // by path
-    private readonly ConcurrentDictionary<KeyName, ImmutableSortedSet<string>> _aliasesOfKeys = new();
     private readonly ConcurrentDictionary<KeyName, KeyGrants> _grants = new();
     private readonly ConcurrentDictionary<(string Region, string Retirer), OrderedNames> _retirable = new();
     private readonly ConcurrentDictionary<(string Region, string Account), AccountIndex> _accounts = new();
@@ -20,12 +19,20 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     private readonly ConcurrentDictionary<KeyName, KeyStoreRecord> _stores = new();
     private readonly ConcurrentDictionary<string, bool> _regions = new(StringComparer.Ordinal); // that have had a key
 
+    // These three are replaced only before the first record arrives.
+    private ConcurrentDictionary<KeyName, KnownKey> _keys = new();
+    private ConcurrentDictionary<string, AliasRecord> _aliases = new(); // by path
+    private ConcurrentDictionary<KeyName, ImmutableSortedSet<string>> _aliasesOfKeys = new();
+
     public KmipIndex Kmip { get; } = new();
 
     public LastChange LastChange { get; } = new();
 
     /// <summary>All keys as they are stored, including imported material that has expired.</summary>
-    public IEnumerable<KnownKey> Keys => _keys.Values;
+    public IEnumerable<KnownKey> Keys => _accounts.Values.SelectMany(account => account.Keys.Copy());
+
+    /// <summary>Counts the keys. Unlike <see cref="Keys"/>, this copies nothing.</summary>
+    public int KeyCount => _keys.Count;
 
     /// <summary>Returns a key as it is now, without imported material that has expired.</summary>
     public KnownKey? Key(KeyName name) => _keys.GetValueOrDefault(name)?.Now(time);
@@ -64,7 +71,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     /// <summary>Whether the key store that has the key is connected. The KMS's own HSMs always count as connected.</summary>
     public bool IsAvailable(KeyRecord key) => key.Store is null || Store(new KeyName(key.Region, key.Store))?.State == KeyStoreRecord.Connected;
 
-    public ImmutableSortedSet<string> AliasesOf(KeyName key) => _aliasesOfKeys.GetValueOrDefault(key, []);
+    public ImmutableSortedSet<string> AliasesOf(KeyName key) => _aliasesOfKeys.GetValueOrDefault(key, NoAliases);
 
     public KeyGrants GrantsOf(KeyName key) => _grants.GetValueOrDefault(key, KeyGrants.None);
 
@@ -87,6 +94,16 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     public ulong CountKeysAfter(ulong sequence) =>
         (ulong)(_keys.Count(key => key.Value.Version > sequence) + _secretVersions.Count(secret => secret.Value > sequence));
 
+    public bool NeedsContent => false;
+
+    // A dictionary that grows copies all of its entries. Usually about half of the records are keys.
+    public void Expect(int records)
+    {
+        _keys = new(concurrencyLevel: 1, records / 2);
+        _aliases = new(concurrencyLevel: 1, records / 2);
+        _aliasesOfKeys = new(concurrencyLevel: 1, records / 2);
+    }
+
     public object? Prepare(string path, ReadOnlyMemory<byte> content) => RecordJson.Read(path, content);
 
     // Without the identities of release 0.1, a server with older ones could bring back deleted users. The machines' copies repair the deployment's records.
@@ -97,9 +114,16 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         LastChange.Follow(changes, position);
         Deployment = changes.Aggregate(Deployment, (deployment, change) => deployment.With(change.Path, change.Prepared));
         using var applying = Kmip.Applying.EnterScope();
+
+        // Grants are added at once, which is faster. After a new scan, a path can have several changes.
+        var grants = new Dictionary<string, GrantRecord>();
         foreach (var change in changes)
         {
-            if (change.Prepared is { } record)
+            if (change.Prepared is GrantRecord grant)
+            {
+                grants[change.Path] = grant;
+            }
+            else if (change.Prepared is { } record)
             {
                 Put(record, change.Path, change.Version);
                 if (record is KmipObject || change.Path.StartsWith(DeploymentHead.Prefix + "vault-secrets/", StringComparison.Ordinal))
@@ -109,9 +133,25 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
             }
             else
             {
+                grants.Remove(change.Path);
                 Remove(change.Path);
                 _secretVersions.TryRemove(change.Path, out _);
             }
+        }
+
+        Put(grants.Values);
+    }
+
+    private void Put(ICollection<GrantRecord> grants)
+    {
+        foreach (var ofKey in grants.GroupBy(grant => grant.KeyName))
+        {
+            _grants[ofKey.Key] = GrantsOf(ofKey.Key).With(ofKey);
+        }
+
+        foreach (var grant in grants.Where(grant => grant.Retirer is not null))
+        {
+            RetirableBy(grant.Region, grant.Retirer!).Add($"{grant.Key}/{grant.Id}");
         }
     }
 
@@ -120,27 +160,17 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         switch (record)
         {
             case KeyRecord key:
-                _regions.TryAdd(key.Region, true);
-                var known = new KnownKey(key) { Version = version };
-                _keys[key.Name] = known;
-                IndexOf(key.Region, key.Account).Put(known);
-                break;
-            case AliasRecord same when same == _aliases.GetValueOrDefault(path):
-                // It was only re-encrypted. Calls must find it at every moment.
-                break;
-            case AliasRecord alias:
-                RemoveAlias(path);
-                _aliases[path] = alias;
-                _aliasesOfKeys.AddOrUpdate(new KeyName(alias.Region, alias.Key), [alias.Name], (_, names) => names.Add(alias.Name));
-                IndexOf(alias.Region, alias.Account).Put(alias);
-                break;
-            case GrantRecord grant:
-                _grants.AddOrUpdate(grant.KeyName, KeyGrants.None.With(grant), (_, grants) => grants.With(grant));
-                if (grant.Retirer is { } retirer)
+                _regions.GetOrAdd(key.Region, true);
+                var parsed = new KnownKey(key) { Version = version };
+                if (!_keys.TryAdd(key.Name, parsed))
                 {
-                    RetirableBy(grant.Region, retirer).Add($"{grant.Key}/{grant.Id}");
+                    Replace(_keys[key.Name], parsed);
                 }
 
+                IndexOf(key.Region, key.Account).Put(parsed);
+                break;
+            case AliasRecord alias:
+                Put(alias, path);
                 break;
             case KeyStoreRecord store:
                 _stores[store.Place] = store;
@@ -155,6 +185,34 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
                 _uses[KeyName.OfPath(path)] = use;
                 break;
         }
+    }
+
+    // A key from another deployment may have been deleted, and received again by another account.
+    private void Replace(KnownKey former, KnownKey key)
+    {
+        _keys[key.Record.Name] = key;
+        if (former.Record.Account != key.Record.Account)
+        {
+            IndexOf(former.Record.Region, former.Record.Account).Remove(former);
+        }
+    }
+
+    private void Put(AliasRecord alias, string path)
+    {
+        if (!_aliases.TryAdd(path, alias))
+        {
+            if (_aliases[path] == alias)
+            {
+                return; // It was only re-encrypted. Calls must find it at every moment.
+            }
+
+            RemoveAlias(path);
+            _aliases[path] = alias;
+        }
+
+        var target = new KeyName(alias.Region, alias.Key);
+        _aliasesOfKeys.AddOrUpdate(target, (_, name) => NoAliases.Add(name), (_, names, name) => names.Add(name), alias.Name);
+        IndexOf(alias.Region, alias.Account).Put(alias);
     }
 
     private void Remove(string path)

@@ -9,7 +9,7 @@ internal sealed class KnownKey(KeyRecord record)
     // Most keys have the same policy, as the same string object (see RepeatedText). So it is parsed only once.
     private static readonly ConditionalWeakTable<string, ResourcePolicy> Policies = [];
 
-    private readonly DateTimeOffset? _firstExpiry = record.Materials.Min(material => material.ValidTo);
+    private readonly DateTimeOffset? _firstExpiry = record.Materials is [var only] ? only.ValidTo : record.Materials.Min(material => material.ValidTo);
 
     // These are set when they are first read, by one thread or by several.
     private string? _arn;
@@ -32,9 +32,13 @@ internal sealed class KnownKey(KeyRecord record)
         }
 
         var now = time.GetUtcNow();
-        return now < first
-            ? this
-            : new KnownKey(record.Materials.Where(material => material.ValidTo <= now).Aggregate(record, (key, expired) => key.Without(expired.Id)));
+        if (now < first)
+        {
+            return this;
+        }
+
+        var expired = record.Materials.Where(material => material.ValidTo <= now);
+        return new KnownKey(expired.Aggregate(record, (key, material) => key.Without(material.Id)));
     }
 
     private ResourcePolicy ReadPolicy()

@@ -19,15 +19,15 @@ internal sealed class LastChange
     {
         foreach (var change in changes)
         {
-            var isUse = change.Prepared is LastUse || IsObserved(change) || (change.Path == DeploymentHead.Path && changes.Any(IsObserved));
+            var isOnlyUse = change.Prepared is LastUse || IsObserved(change) || (change.Path == DeploymentHead.Path && changes.Any(IsObserved));
             _clients.Remove(change.Path, out var before);
             if (change.Prepared is KmipClient client)
             {
                 _clients[change.Path] = WithoutUses(client);
-                isUse = before == _clients[change.Path];
+                isOnlyUse = before == _clients[change.Path];
             }
 
-            if (!isUse)
+            if (!isOnlyUse)
             {
                 Sequence = position.Sequence;
             }
@@ -37,12 +37,9 @@ internal sealed class LastChange
     private static bool IsObserved(RecordChange change) =>
         change.Path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal) && ObservedRecords.Contains(change.Path[DeploymentHead.Prefix.Length..]);
 
-    private static string WithoutUses(KmipClient client) =>
-        JsonSerializer.Serialize(
-            client with
-            {
-                Certificates = Array.ConvertAll(client.Certificates, one => one with { LastUsed = null }),
-            },
-            RecordJson.Default.KmipClient
-        );
+    private static string WithoutUses(KmipClient client)
+    {
+        var certificates = Array.ConvertAll(client.Certificates, certificate => certificate with { LastUsed = null });
+        return JsonSerializer.Serialize(client with { Certificates = certificates }, RecordJson.Default.KmipClient);
+    }
 }

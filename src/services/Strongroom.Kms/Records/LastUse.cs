@@ -1,8 +1,6 @@
 namespace Strongroom.Kms.Records;
 
 /// <summary>The last successful use of a key.</summary>
-/// <param name="Operation">The operation, for example Encrypt.</param>
-/// <param name="Request">The id of the request.</param>
 /// <param name="Event">The id of the event in the trail.</param>
 internal sealed record LastUse(string Operation, DateTimeOffset Time, string Request, string Event)
 {

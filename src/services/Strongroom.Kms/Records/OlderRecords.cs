@@ -102,8 +102,12 @@ public sealed class OlderRecords(string folder)
     internal void Note(Acceptance asked) => DurableFile.Replace(_found, asked.Encode(), OwnerOnly);
 
     /// <summary>Returns the decision that admins have approved; null if there is none.</summary>
-    internal Acceptance? Accepted(ClusterKeys keys) =>
-        File.Exists(_approval) && Found is { } asked && RepairApproval.IsRight(keys, StatementOf(asked), File.ReadAllBytes(_approval)) ? asked : null;
+    internal Acceptance? Accepted(ClusterKeys keys)
+    {
+        var asked = File.Exists(_approval) ? Found : null;
+        var isApproved = asked is not null && RepairApproval.IsRight(keys, StatementOf(asked), File.ReadAllBytes(_approval));
+        return isApproved ? asked : null;
+    }
 
     /// <summary>Ends an acceptance: it was carried out, or the records need none.</summary>
     internal void End()

@@ -3,8 +3,13 @@ namespace Strongroom.Kms.Records;
 /// <summary>Names in ordinal order, for lists that are sent in pages. Several threads can use this object at the same time.</summary>
 internal sealed class OrderedNames
 {
+    // A name is added again with each change of its record, so the collection needs a limit.
+    private const int MaxCollected = 200_000;
+
     private readonly Lock _lock = new();
-    private readonly SortedSet<string> _names = new(StringComparer.Ordinal);
+
+    // Until the names are first read, they are only collected. Sorting them at once is many times faster.
+    private List<string>? _collected = [];
 
     public int Count
     {
@@ -12,8 +17,18 @@ internal sealed class OrderedNames
         {
             lock (_lock)
             {
-                return _names.Count;
+                return Names.Count;
             }
+        }
+    }
+
+    private SortedSet<string> Names
+    {
+        get
+        {
+            field ??= new(_collected!, StringComparer.Ordinal);
+            _collected = null;
+            return field;
         }
     }
 
@@ -21,7 +36,14 @@ internal sealed class OrderedNames
     {
         lock (_lock)
         {
-            _names.Add(name);
+            if (_collected is { Count: < MaxCollected })
+            {
+                _collected.Add(name);
+            }
+            else
+            {
+                Names.Add(name);
+            }
         }
     }
 
@@ -29,7 +51,7 @@ internal sealed class OrderedNames
     {
         lock (_lock)
         {
-            _names.Remove(name);
+            Names.Remove(name);
         }
     }
 
@@ -39,7 +61,9 @@ internal sealed class OrderedNames
     {
         lock (_lock)
         {
-            return _names.Max is not { } last || string.CompareOrdinal(after, last) >= 0 ? [] : [.. _names.GetViewBetween(after + '\0', last).Take(most)];
+            var last = Names.Max;
+            var hasMore = last is not null && string.CompareOrdinal(after, last) < 0;
+            return hasMore ? [.. Names.GetViewBetween(after + '\0', last).Take(most)] : [];
         }
     }
 }

@@ -11,9 +11,7 @@ namespace Strongroom.Kms.Records;
 /// <summary>Opens or creates the KMS's records, and carries out the admins' decisions about older or damaged ones.</summary>
 /// <param name="folder">The absolute path of the records' folder.</param>
 /// <param name="shared">Where the records are, if they are not in the folder.</param>
-/// <param name="keys">The keys that seal the records.</param>
 /// <param name="reachedEpoch">The epoch that the records have reached, as the HSMs know it.</param>
-/// <param name="time">The wall clock.</param>
 internal sealed class RecordOpening(
     string folder,
     SharedRecords? shared,
@@ -63,19 +61,16 @@ internal sealed class RecordOpening(
             if (accepted is not null && (isUndecided || IsDue(accepted, opened)))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
-                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged, isOlder: true), cancel);
+                await CommitAsync(opened, state, set => ContinueWithout(set, opened.Damaged, isOlder: true), cancel);
             }
             else if (opened.Damaged.Count > 0)
             {
-                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged, isOlder: false), cancel);
+                await CommitAsync(opened, state, set => ContinueWithout(set, opened.Damaged, isOlder: false), cancel);
             }
 
-            var wentBack = accepted is not null || _older.WentBack;
-            KeyName[] ending = [.. state.Keys.Select(key => key.Record).Where(key => wentBack && key.Deletion is not null).Select(key => key.Name)];
-            await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel)));
-            foreach (var some in state.Kmip.Objects.Where(one => wentBack && one.Deletion is not null).ToArray().Chunk(StoreLimits.Operations))
+            if (accepted is not null || _older.WentBack)
             {
-                await Task.WhenAll(some.Select(one => CommitAsync(opened, state, set => WaitAgain(set, one.Id), cancel)));
+                await RestartWaitingPeriodsAsync(opened, state, cancel);
             }
 
             _damaged.End([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
@@ -86,7 +81,7 @@ internal sealed class RecordOpening(
             }
 
             _older.End();
-            NoteRecords();
+            WriteHadRecordsFile();
             return opened;
         }
         catch
@@ -123,18 +118,10 @@ internal sealed class RecordOpening(
         }
     }
 
-    private static void Delete(ChangeSet set, IEnumerable<string> paths)
-    {
-        foreach (var path in paths)
-        {
-            set.Delete(path);
-        }
-    }
-
     private bool IsDue(Acceptance accepted, SealedStore opened) =>
         (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash);
 
-    private void RequireNew(string place)
+    private void RequireNoEarlierRecords(string place)
     {
         if (File.Exists(_hadRecords))
         {
@@ -144,7 +131,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    private void NoteRecords()
+    private void WriteHadRecordsFile()
     {
         try
         {
@@ -161,7 +148,7 @@ internal sealed class RecordOpening(
 
     // The machines' copies have newer users and secrets than the accepted records. Without them, a deleted access key would work again.
     // Records that have lost a part count as one revision older, so that a copy replaces them.
-    private static void GoOn(ChangeSet set, IReadOnlyList<string> damaged, bool isOlder)
+    private static void ContinueWithout(ChangeSet set, IReadOnlyList<string> damaged, bool isOlder)
     {
         var hasLost = damaged.Any(DeploymentHead.Covers);
         if (set.Deployment().Head is { } head && (isOlder || hasLost))
@@ -169,7 +156,21 @@ internal sealed class RecordOpening(
             set.Put(DeploymentHead.New(Math.Max(0, head.Revision - (hasLost ? 1 : 0)), DeploymentStage.WentBack), []);
         }
 
-        Delete(set, damaged);
+        foreach (var path in damaged)
+        {
+            set.Delete(path);
+        }
+    }
+
+    private async Task RestartWaitingPeriodsAsync(SealedStore store, KmsState state, CancellationToken cancel)
+    {
+        KeyName[] ending = [.. state.Keys.Where(key => key.Record.Deletion is not null).Select(key => key.Record.Name)];
+        await Task.WhenAll(ending.Select(key => CommitAsync(store, state, set => WaitAgain(set, key), cancel)));
+        var destroyed = state.Kmip.Objects.Where(stored => stored.Deletion is not null).ToArray();
+        foreach (var batch in destroyed.Chunk(StoreLimits.Operations))
+        {
+            await Task.WhenAll(batch.Select(item => CommitAsync(store, state, set => WaitAgain(set, item.Id), cancel)));
+        }
     }
 
     // The deletion may have been cancelled in the records that are lost. The HSMs restart their period only for a new decision.
@@ -223,15 +224,8 @@ internal sealed class RecordOpening(
         try
         {
             var accepted = older is null ? damage : older with { Damaged = damage?.Damaged ?? "" };
-            return await SealedStore.OpenAsync(
-                store,
-                keys,
-                anchor,
-                state,
-                cancel,
-                accepted,
-                older is null ? [.. _fork.Missing.Where(seen => !seen.IsOwn), .. Witnessed] : []
-            );
+            WitnessedHead[] required = older is null ? [.. _fork.Missing.Where(head => !head.IsOwn), .. Witnessed] : [];
+            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted, required);
         }
         catch (DamagedRecordsException found)
         {
@@ -323,7 +317,7 @@ internal sealed class RecordOpening(
     {
         if (!await place.Kind.ExistsAsync(place.Location, cancel))
         {
-            RequireNew("the cluster's store");
+            RequireNoEarlierRecords("the cluster's store");
             await place.Kind.CreateAsync(place.Location, cancel);
             await using var empty = await place.Kind.OpenAsync(place.Location, cancel);
             try
@@ -339,7 +333,7 @@ internal sealed class RecordOpening(
         Files.PrivateFiles.CreateDirectory(folder);
         if (!File.Exists(AnchorIn(folder)))
         {
-            Anchor.Create(AnchorIn(folder), anchorKey, keys.Cluster, Server).Dispose();
+            CreateAnchor(AnchorIn(folder), anchorKey, keys.Cluster);
         }
     }
 
@@ -348,7 +342,7 @@ internal sealed class RecordOpening(
     {
         if (!File.Exists(DatabaseIn(folder)))
         {
-            RequireNew(DatabaseIn(folder));
+            RequireNoEarlierRecords(DatabaseIn(folder));
         }
 
         if (Directory.Exists(folder))
@@ -369,7 +363,7 @@ internal sealed class RecordOpening(
             await SealedStore.CreateAsync(store, keys, cancel);
         }
 
-        Anchor.Create(AnchorIn(draft), anchorKey, keys.Cluster, Server).Dispose();
+        CreateAnchor(AnchorIn(draft), anchorKey, keys.Cluster);
         Files.DiskSync.Directory(draft);
         Directory.Move(draft, folder);
         Files.DiskSync.DirectoryOf(folder);

@@ -16,10 +16,10 @@ namespace Strongroom.Kms.Records;
 /// </summary>
 internal sealed class RecordStore : IAsyncDisposable
 {
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
     // Enough for etcd to elect a leader.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     private readonly Freshness _freshness;
     private readonly ClusterKeys _keys;
@@ -79,7 +79,6 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <param name="reachedEpoch">Records with a head of an earlier epoch count as an older copy.</param>
     /// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
     /// <param name="anchorCopy">See <see cref="KmsSetup.AnchorCopy"/>. Null: there is no copy.</param>
-    /// <param name="time">The wall clock.</param>
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public static async Task<RecordStore> OpenAsync(
         string folder,
@@ -94,10 +93,8 @@ internal sealed class RecordStore : IAsyncDisposable
     )
     {
         var state = new KmsState(time);
-        var opened = await new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, anchorCopy, time) { Witnessed = witnessed ?? [] }.OpenAsync(
-            state,
-            cancel
-        );
+        var opening = new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, anchorCopy, time) { Witnessed = witnessed ?? [] };
+        var opened = await opening.OpenAsync(state, cancel);
         return new RecordStore(keys, opened, state, isShared: shared is not null);
     }
 
@@ -144,7 +141,7 @@ internal sealed class RecordStore : IAsyncDisposable
     {
         try
         {
-            if (IsShared && !_freshness.IsWithin(Fresh) && !await _freshness.TryReadAsync(Fresh, Patience, CancellationToken.None))
+            if (IsShared && !_freshness.IsWithin(MaxAge) && !await _freshness.TryReadAsync(MaxAge, MaxWait, CancellationToken.None))
             {
                 throw KmsErrors.Unavailable("the store in etcd does not answer");
             }
@@ -193,30 +190,34 @@ internal sealed class RecordStore : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="ChangeAsync{T}"/>
+    public Task ChangeAsync(Action<ChangeSet> change, CancellationToken cancel) => ChangeAsync(AsFunction(change), cancel);
+
     /// <summary>
     /// Writes a change that depends on other records than those that it writes, for example on records with the same name. Changes in the
     /// same commit do not see each other. So this method makes the changes of one subject one after the other.
     /// </summary>
-    /// <param name="subject">The subject that these changes have in common.</param>
-    /// <param name="change">The change. It can read, but must have no other effects than on its set. It can run several times, each time
-    /// with a newer state.</param>
-    /// <param name="cancel">Cancels the change if it is not written yet.</param>
-    /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
+    /// <remarks>The rules of <see cref="ChangeAsync{T}"/> apply.</remarks>
     public async Task<T> ChangeUnderLockAsync<T>(string subject, Func<ChangeSet, T> change, CancellationToken cancel)
     {
         var subjectLock = _subjectLocks[(uint)subject.GetHashCode(StringComparison.Ordinal) % _subjectLocks.Length];
         await subjectLock.WaitAsync(cancel);
-        try
-        {
-            return await ChangeAsync(change, cancel);
-        }
-        finally
-        {
-            subjectLock.Release();
-        }
+        using var releasedOnExit = new EnteredSemaphore(subjectLock);
+        return await ChangeAsync(change, cancel);
     }
 
+    /// <inheritdoc cref="ChangeUnderLockAsync{T}"/>
+    public Task ChangeUnderLockAsync(string subject, Action<ChangeSet> change, CancellationToken cancel) =>
+        ChangeUnderLockAsync(subject, AsFunction(change), cancel);
+
     public ValueTask DisposeAsync() => _store.DisposeAsync();
+
+    private static Func<ChangeSet, bool> AsFunction(Action<ChangeSet> change) =>
+        set =>
+        {
+            change(set);
+            return true;
+        };
 
     // Returns a refusal as a value, because an exception would end the committer's thread.
     private static Proposal<(T Value, AwsException? Refusal)> Propose<T>(Func<ChangeSet, T> change, ChangeSet set)

@@ -1,45 +1,43 @@
-using System.Buffers;
-using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Strongroom.Kms.Records;
 
 /// <summary>
-/// Reads a text that many records have in common, such as the default policy, as one shared string object. Otherwise a million keys
-/// would need twice the memory.
+/// Reads a text that many records have in common, such as the default policy, as one shared string object.
+/// Otherwise a million keys would need twice the memory.
 /// </summary>
 internal sealed class RepeatedText : JsonConverter<string>
 {
-    private const int MaxLength = 2048;
-    private const int MaxTexts = 4096;
-    private static readonly ConcurrentDictionary<string, string> Known = new(StringComparer.Ordinal);
-    private static readonly ConcurrentDictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> ByCharacters = Known.GetAlternateLookup<
-        ReadOnlySpan<char>
-    >();
+    private const int MaxLength = 4096;
 
-    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    // Recent texts, at the hash of their JSON. Every thread may replace an entry.
+    private static readonly Entry?[] Recent = new Entry?[4096];
+
+    public static string? Read(ref Utf8JsonReader reader)
     {
-        if (reader.TokenType != JsonTokenType.String || reader.HasValueSequence || reader.ValueSpan.Length > MaxLength)
+        var json = reader.ValueSpan;
+        var isText = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName;
+        if (!isText || reader.HasValueSequence || json.Length > MaxLength)
         {
             return reader.GetString();
         }
 
-        // In UTF-8, a text has at least as many bytes as characters. So the text fits into the buffer.
-        var buffer = ArrayPool<char>.Shared.Rent(MaxLength);
-        var text = buffer.AsSpan(0, reader.CopyString(buffer));
-        if (!ByCharacters.TryGetValue(text, out var known))
+        var hash = new HashCode();
+        hash.AddBytes(json);
+        var place = (uint)hash.ToHashCode() % Recent.Length;
+        if (Recent[place] is not { } entry || !json.SequenceEqual(entry.Json))
         {
-            known = text.ToString();
-            if (Known.Count < MaxTexts)
-            {
-                known = Known.GetOrAdd(known, known);
-            }
+            entry = new(json.ToArray(), reader.GetString()!);
+            Recent[place] = entry;
         }
 
-        ArrayPool<char>.Shared.Return(buffer);
-        return known;
+        return entry.Text;
     }
 
+    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => Read(ref reader);
+
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
+
+    private sealed record Entry(byte[] Json, string Text);
 }

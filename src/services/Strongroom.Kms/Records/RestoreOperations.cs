@@ -39,30 +39,20 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         var records = new List<object>();
         foreach (var (path, content) in given)
         {
-            var record = Read(path, content);
-            records.Add(
-                record switch
-                {
-                    KeyRecord key => await RenewAsync(key, cancel),
-                    KmipObject one => await PrepareAsync(call, one, cancel),
-                    _ => record,
-                }
-            );
+            records.Add(await PrepareAsync(call, Read(path, content), cancel));
         }
 
         var objects = records.OfType<KmipObject>().ToArray();
         var mayLoseNames = call.Input.Flag("WithoutTakenNames");
-        var warnings = await kmsStore.ChangeUnderLockAsync(
-            objects.FirstOrDefault()?.Scope.Arn ?? "",
-            set =>
-            {
-                Put(set, given, records);
-                return Array.ConvertAll(objects, one => Put(set, one, records, mayLoseNames));
-            },
-            cancel
-        );
+        var warnings = await kmsStore.ChangeUnderLockAsync(objects.FirstOrDefault()?.Scope.Arn ?? "", PutAll, cancel);
         answer["Warnings"] = Members.TextArray(warnings.OfType<string>());
         return answer;
+
+        string?[] PutAll(ChangeSet set)
+        {
+            PutOtherRecords(set, given, records);
+            return Array.ConvertAll(objects, stored => PutObject(set, stored, records, mayLoseNames));
+        }
     }
 
     private object Read(string path, byte[] content)
@@ -77,17 +67,27 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         }
     }
 
-    private async Task<KmipObject> PrepareAsync(AwsCall call, KmipObject one, CancellationToken cancel)
+    private async Task<object> PrepareAsync(AwsCall call, object record, CancellationToken cancel)
+    {
+        if (record is KeyRecord key)
+        {
+            return await RenewAsync(key, cancel);
+        }
+
+        return record is KmipObject stored ? await PrepareObjectAsync(call, stored, cancel) : record;
+    }
+
+    private async Task<KmipObject> PrepareObjectAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
     {
         // Another scope may have imported the identifier while the object was gone.
         await kmsStore.LookAsync();
-        if (kmsStore.State.Kmip.Object(one.Id) is { } other && other.Scope != one.Scope)
+        if (kmsStore.State.Kmip.Object(stored.Id) is { } other && other.Scope != stored.Scope)
         {
             kmsStore.RequireUpgradedServers();
-            one = await encryption.SubstituteAsync(call, one, cancel);
+            stored = await encryption.SubstituteAsync(call, stored, cancel);
         }
 
-        return one.Deletion is null ? one : one with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod };
+        return stored.Deletion is null ? stored : stored with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod };
     }
 
     // Like all key material, it must be sealed with the newest domain key. This step also shows whether the HSMs can open it, and whether they are allowed to.
@@ -98,9 +98,9 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             return key;
         }
 
-        Material[] there = [.. key.Materials.Where(material => material.IsThere)];
-        var renewed = await fleet.RenewAsync([.. there.Select(material => new WireKeyToken(key.Id, material.Token))], cancel);
-        for (var i = 0; i < there.Length; i++)
+        Material[] withTokens = [.. key.Materials.Where(material => material.IsThere)];
+        var renewed = await fleet.RenewAsync([.. withTokens.Select(material => new WireKeyToken(key.Id, material.Token))], cancel);
+        for (var i = 0; i < withTokens.Length; i++)
         {
             if (renewed[i].Token.IsEmpty)
             {
@@ -110,64 +110,64 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
         return key with
         {
-            Materials = Array.ConvertAll(key.Materials, material =>
-            {
-                var at = Array.IndexOf(there, material);
-                return at >= 0 ? material with { Token = renewed[at].Token.ToArray() } : material;
-            }),
+            Materials = Array.ConvertAll(key.Materials, WithNewToken),
         };
+
+        Material WithNewToken(Material material)
+        {
+            var index = Array.IndexOf(withTokens, material);
+            return index >= 0 ? material with { Token = renewed[index].Token.ToArray() } : material;
+        }
     }
 
     // Returns a warning, or null. An object that has already returned stays as it is, so an interrupted repair can be repeated.
-    private static string? Put(ChangeSet set, KmipObject one, List<object> records, bool mayLoseNames)
+    private static string? PutObject(ChangeSet set, KmipObject stored, List<object> records, bool mayLoseNames)
     {
-        var present = set.KmipObject(one.Id) ?? set.State.Kmip.Object(one.Scope, one.Identifier);
-        var key = new KeyName(one.Scope.Region, one.Key);
+        var existing = set.KmipObject(stored.Id) ?? set.State.Kmip.Object(stored.Scope, stored.Identifier);
+        var key = new KeyName(stored.Scope.Region, stored.Key);
         string[] lost = [];
-        if (present is null)
+        if (existing is null)
         {
-            KeyStates.Require(
-                set.Key(key)
-                    ?? records.OfType<KeyRecord>().FirstOrDefault(other => other.Name == key)
-                    ?? throw new AwsException("KMSInvalidStateException", $"{one.Id} needs the KMS key {one.Key}, which no longer exists."),
-                KeyNeed.NotEnding
-            );
-            lost = one.Deletion is null ? set.State.Kmip.TakenNames(one, mayLoseNames) : [];
-            set.Put(one.Without(lost));
+            var keyRecord = set.Key(key)
+                ?? records.OfType<KeyRecord>().FirstOrDefault(other => other.Name == key)
+                ?? throw new AwsException("KMSInvalidStateException", $"{stored.Id} needs the KMS key {stored.Key}, which no longer exists.");
+            KeyStates.Require(keyRecord, KeyNeed.NotEnding);
+            lost = stored.Deletion is null ? set.State.Kmip.TakenNames(stored, mayLoseNames) : [];
+            set.Put(stored.Without(lost));
         }
-        else if ((present.Scope, present.Created) != (one.Scope, one.Created))
+        else if ((existing.Scope, existing.Created) != (stored.Scope, stored.Created))
         {
-            throw new AwsException("AlreadyExistsException", $"Another object has the identifier of {one.Id} now.");
+            throw new AwsException("AlreadyExistsException", $"Another object has the identifier of {stored.Id} now.");
         }
 
-        if ((present ?? one).Deletion is not null)
+        if ((existing ?? stored).Deletion is not null)
         {
-            return $"{one.Id} is destroyed. To undo that, run: strongroom kmip restore --id {one.Id}";
+            return $"{stored.Id} is destroyed. To undo that, run: strongroom kmip object restore {stored.Id}";
         }
 
         if (lost is not [])
         {
-            return $"{one.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}";
+            return $"{stored.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}";
         }
 
-        if (present is not null)
+        if (existing is not null)
         {
-            return $"{one.Id} was not missing, and is unchanged.";
+            return $"{stored.Id} was not missing, and is unchanged.";
         }
 
-        if (set.State.Kmip.KeysOf(one.Scope).Any(other => other != one.Key))
+        if (set.State.Kmip.KeysOf(stored.Scope).Any(other => other != stored.Key))
         {
-            return $"{one.Id} needs the scope's earlier KMS key {one.Key}. Enable that key, and repeat: strongroom kmip move-scope";
+            return $"{stored.Id} needs the scope's earlier KMS key {stored.Key}. Enable that key, and repeat: strongroom kmip scope move";
         }
 
         return null;
     }
 
-    private static void Put(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)
+    private static void PutOtherRecords(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)
     {
-        if (given.Select(record => record.Path).FirstOrDefault(path => !MissingObjects.Covers(path) && set.Has(path)) is { } there)
+        if (given.Select(record => record.Path).FirstOrDefault(path => !MissingObjects.Covers(path) && set.Has(path)) is { } existingPath)
         {
-            throw new AwsException("AlreadyExistsException", $"The record {there} exists. Only missing records are restored.");
+            throw new AwsException("AlreadyExistsException", $"The record {existingPath} exists. Only missing records are restored.");
         }
 
         foreach (var (place, record) in given.Zip(records).Where(pair => pair.Second is not KmipObject))

@@ -15,7 +15,6 @@ public sealed record SeedFile(SeedKey[] Keys)
 {
     private const int MaxKeys = 1000;
 
-    /// <summary>Reads and checks a seed file.</summary>
     /// <exception cref="FormatException">The text is not a valid seed file. The message says what is wrong.</exception>
     public static SeedFile Parse(string json)
     {
@@ -46,12 +45,14 @@ public sealed record SeedFile(SeedKey[] Keys)
         {
             try
             {
-                if ((key.FindFault() ?? (ids.Add(KmsKeyReference.IdOfName(key.Id)) ? null : "two keys have this id")) is { } fault)
+                var fault = key.FindFault();
+                fault ??= ids.Add(KmsKeyReference.IdOfName(key.Id)) ? null : "two keys have this id";
+                if (fault is not null)
                 {
                     throw new FormatException(fault);
                 }
 
-                _ = key.Principals();
+                _ = key.Principals(); // Throws if the policy is not valid.
                 foreach (var material in key.Read())
                 {
                     CryptographicOperations.ZeroMemory(material);

@@ -42,30 +42,22 @@ public sealed partial record SeedKey(
     public string StoredId() => KmsKeyReference.IdOfName(Id);
 
     /// <summary>Returns the input of the operation SeedKey. The secrets are members of their own, so that the log omits only them.</summary>
-    public JsonObject ToRequest(bool checkOnly) =>
-        Members.Compact(
-            new JsonObject
-            {
-                ["Entry"] = JsonSerializer.Serialize(
-                    this with
-                    {
-                        Material = null,
-                        PrivateKey = null,
-                        OlderMaterials = null,
-                        Policy = null,
-                        Tags = null,
-                    },
-                    SeedJson.Default.SeedKey
-                ),
-                [nameof(Material)] = Material,
-                [nameof(PrivateKey)] = PrivateKey,
-                [nameof(OlderMaterials)] = Members.TextArray(OlderMaterials ?? []),
-                [nameof(Policy)] = Policy?.ToString(),
-                ["BypassPolicyLockoutSafetyCheck"] = Policy is not null,
-                [nameof(Tags)] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),
-                ["CheckOnly"] = checkOnly,
-            }
-        );
+    public JsonObject ToRequest(bool checkOnly)
+    {
+        var entry = this with { Material = null, PrivateKey = null, OlderMaterials = null, Policy = null, Tags = null };
+        var request = new JsonObject
+        {
+            ["Entry"] = JsonSerializer.Serialize(entry, SeedJson.Default.SeedKey),
+            [nameof(Material)] = Material,
+            [nameof(PrivateKey)] = PrivateKey,
+            [nameof(OlderMaterials)] = Members.TextArray(OlderMaterials ?? []),
+            [nameof(Policy)] = Policy?.ToString(),
+            ["BypassPolicyLockoutSafetyCheck"] = Policy is not null,
+            [nameof(Tags)] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),
+            ["CheckOnly"] = checkOnly,
+        };
+        return Members.Compact(request);
+    }
 
     /// <summary>Reads and checks the result of <see cref="ToRequest"/>.</summary>
     internal static SeedKey FromRequest(JsonObject input)
@@ -143,14 +135,16 @@ public sealed partial record SeedKey(
             return "\"replica_regions\" must be names like eu-west-1";
         }
 
-        if ((1L + (ReplicaRegions?.Length ?? 0)) * (1 + (Aliases?.Length ?? 0)) > MaxRecords)
+        var regionCount = 1L + (ReplicaRegions?.Length ?? 0);
+        var recordsPerRegion = 1 + (Aliases?.Length ?? 0);
+        if (regionCount * recordsPerRegion > MaxRecords)
         {
             return $"it has more than {MaxRecords} replicas and aliases in all regions together";
         }
 
         if (KmsKeySpec.Find(Spec ?? "") is not { } spec)
         {
-            return $"there is no key with the spec {Spec}. Known specs: {string.Join(", ", KmsKeySpec.All.Select(one => one.Name))}";
+            return $"there is no key with the spec {Spec}. Known specs: {string.Join(", ", KmsKeySpec.All.Select(kind => kind.Name))}";
         }
 
         if (Usage is not null && !spec.Usages.Contains(Usage))

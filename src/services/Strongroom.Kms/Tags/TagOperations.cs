@@ -17,16 +17,9 @@ internal sealed class TagOperations(KeyAccess access, KeyChange changes)
         return changes.ChangeAsync(call, key => key with { Tags = [.. key.Tags.Where(tag => !removed.Contains(tag.Key))] }, cancel);
     }
 
-    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel) =>
-        Task.FromResult(
-            Paging.Of(
-                call,
-                "Tags",
-                TagRules.MaxTags,
-                access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal),
-                tag => tag.Key,
-                tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value },
-                TagRules.MaxTags
-            )
-        );
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        var tags = access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal);
+        return Task.FromResult(Paging.Of(call, "Tags", TagRules.MaxTags, tags, tag => tag.Key, TagRules.Show, TagRules.MaxTags));
+    }
 }

@@ -19,21 +19,18 @@ internal static class TagRules
             throw KmsErrors.Tag("Duplicate tag keys");
         }
 
-        if (Count(tags) > MaxTags)
-        {
-            throw KmsErrors.Tag("Too many tags");
-        }
-
-        return tags;
+        return RequireWithinLimit(tags);
     }
 
     /// <summary>Adds new tags to a key's tags. A new tag replaces an old tag with the same name.</summary>
-    public static Tag[] Merge(Tag[] old, Tag[] added)
-    {
-        Tag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
-        return Count(merged) <= MaxTags ? merged : throw KmsErrors.Tag("Too many tags");
-    }
+    public static Tag[] Merge(Tag[] old, Tag[] added) => RequireWithinLimit([.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added]);
 
-    // `migrate kms` adds these two to a key's own tags.
-    private static int Count(Tag[] tags) => tags.Count(tag => tag.Key is not ("migrated-from" or "migration-awaits-material"));
+    public static JsonObject Show(Tag tag) => new() { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value };
+
+    private static Tag[] RequireWithinLimit(Tag[] tags)
+    {
+        // `migrate kms` adds these two to a key's own tags.
+        var count = tags.Count(tag => tag.Key is not ("migrated-from" or "migration-awaits-material"));
+        return count <= MaxTags ? tags : throw KmsErrors.Tag("Too many tags");
+    }
 }

@@ -8,7 +8,6 @@ namespace Strongroom.Kms.Throttling;
 /// </summary>
 /// <param name="perSecond">The number of calls per second, by operation. * applies to every other operation, each with its own limit.
 /// An operation without an entry has no limit.</param>
-/// <param name="time">The clock that measures the rates.</param>
 internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, TimeProvider time)
 {
     private readonly ConcurrentDictionary<(string Account, string Operation), Bucket> _buckets = new();
@@ -16,11 +15,13 @@ internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, 
     /// <exception cref="AwsException">ThrottlingException: the account calls too often. Clients retry by themselves, more slowly.</exception>
     public void Count(AwsCall call)
     {
-        if (
-            perSecond.Count > 0
-            && (perSecond.TryGetValue(call.Operation, out var rate) || perSecond.TryGetValue("*", out rate))
-            && !_buckets.GetOrAdd((call.Caller.AccountId, call.Operation), _ => new Bucket(time.GetTimestamp())).Take(rate, time)
-        )
+        if (!perSecond.TryGetValue(call.Operation, out var rate) && !perSecond.TryGetValue("*", out rate))
+        {
+            return;
+        }
+
+        var bucket = _buckets.GetOrAdd((call.Caller.AccountId, call.Operation), _ => new Bucket(time.GetTimestamp()));
+        if (!bucket.Take(rate, time))
         {
             throw new AwsException("ThrottlingException", "You have exceeded the rate at which you may call KMS. Reduce the frequency of your calls.");
         }
@@ -29,23 +30,23 @@ internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, 
     private sealed class Bucket(long begun)
     {
         private readonly Lock _lock = new();
-        private long _filled = begun;
-        private double? _calls;
+        private long _filledAt = begun;
+        private double? _callsLeft;
 
         public bool Take(double rate, TimeProvider time)
         {
             lock (_lock)
             {
                 var now = time.GetTimestamp();
-                var most = Math.Max(1, rate);
-                _calls = Math.Min(most, (_calls ?? most) + (time.GetElapsedTime(_filled, now).TotalSeconds * rate));
-                _filled = now;
-                if (_calls < 1)
+                var capacity = Math.Max(1, rate);
+                _callsLeft = Math.Min(capacity, (_callsLeft ?? capacity) + (time.GetElapsedTime(_filledAt, now).TotalSeconds * rate));
+                _filledAt = now;
+                if (_callsLeft < 1)
                 {
                     return false;
                 }
 
-                _calls--;
+                _callsLeft--;
                 return true;
             }
         }

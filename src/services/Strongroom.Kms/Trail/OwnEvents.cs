@@ -62,7 +62,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         }
     }
 
-    private async Task RunAsync(string name, (string Account, string Region, string Arn, string IdName, string Id) key, Func<Task<JsonObject?>> change)
+    private async Task RunAsync(string name, (string Account, string Region, string Arn, string IdName, string Id) subject, Func<Task<JsonObject?>> change)
     {
         using var place = log.Promise(MaxEventLength);
         if (await change() is not { } details)
@@ -70,36 +70,32 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
             return;
         }
 
-        details[key.IdName] = key.Id;
-        place.Append(
-            JsonText.Bytes(
-                new JsonObject
-                {
-                    ["eventVersion"] = Aws.Logging.CallLog.Version,
-                    ["userIdentity"] = new JsonObject { ["accountId"] = key.Account, ["invokedBy"] = Service },
-                    ["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
-                    ["eventSource"] = "kms.amazonaws.com",
-                    ["eventName"] = name,
-                    ["awsRegion"] = key.Region,
-                    ["sourceIPAddress"] = Service,
-                    ["userAgent"] = Service,
-                    ["requestParameters"] = null,
-                    ["responseElements"] = null,
-                    ["resources"] = new JsonArray(
-                        new JsonObject
-                        {
-                            ["accountId"] = key.Account,
-                            ["type"] = TrailEvent.TypeOf(key.Arn),
-                            ["ARN"] = key.Arn,
-                        }
-                    ),
-                    ["eventID"] = Guid.NewGuid().ToString(),
-                    ["readOnly"] = false,
-                    ["eventType"] = "AwsServiceEvent",
-                    ["recipientAccountId"] = key.Account,
-                    ["serviceEventDetails"] = details,
-                }
-            )
-        );
+        details[subject.IdName] = subject.Id;
+        var resource = new JsonObject
+        {
+            ["accountId"] = subject.Account,
+            ["type"] = TrailEvent.TypeOf(subject.Arn),
+            ["ARN"] = subject.Arn,
+        };
+        var logged = new JsonObject
+        {
+            ["eventVersion"] = Aws.Logging.CallLog.Version,
+            ["userIdentity"] = new JsonObject { ["accountId"] = subject.Account, ["invokedBy"] = Service },
+            ["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
+            ["eventSource"] = "kms.amazonaws.com",
+            ["eventName"] = name,
+            ["awsRegion"] = subject.Region,
+            ["sourceIPAddress"] = Service,
+            ["userAgent"] = Service,
+            ["requestParameters"] = null,
+            ["responseElements"] = null,
+            ["resources"] = new JsonArray(resource),
+            ["eventID"] = Guid.NewGuid().ToString(),
+            ["readOnly"] = false,
+            ["eventType"] = "AwsServiceEvent",
+            ["recipientAccountId"] = subject.Account,
+            ["serviceEventDetails"] = details,
+        };
+        place.Append(JsonText.Bytes(logged));
     }
 }

@@ -32,23 +32,10 @@ internal static class TrailEvent
     ];
 
     private static readonly FrozenDictionary<string, Operation> Operations = ServiceModel
-        .Kms.Operations.Values.Select(model =>
-            KeyValuePair.Create(
-                model.Name,
-                new Operation(
-                    model,
-                    Array.Exists(ReadOnly, beginning => model.Name.StartsWith(beginning, StringComparison.Ordinal)),
-                    [
-                        .. model
-                            .Input.Members.Keys.Where(name => name.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal))
-                            .Select(name => (name, JsonEncodedText.Encode(char.ToLowerInvariant(name[0]) + name[1..]))),
-                    ]
-                )
-            )
-        )
+        .Kms.Operations.Values.Select(model => KeyValuePair.Create(model.Name, Describe(model)))
         .Concat(
             Enum.GetValues<Strongroom.Kmip.Operation>()
-                .Select(one => KeyValuePair.Create(KmipTable.EventName(one), new Operation(null, KmipTable.IsReadOnly(one), [])))
+                .Select(kmip => KeyValuePair.Create(KmipTable.EventName(kmip), new Operation(null, KmipTable.IsReadOnly(kmip), [])))
         )
         .ToFrozenDictionary(StringComparer.Ordinal);
 
@@ -95,7 +82,8 @@ internal static class TrailEvent
             }
         }
 
-        IList<string> keys = call.Resources.Count > 0 || answer?["KeyMetadata"] is not JsonObject made ? call.Resources : [made.Text("Arn")];
+        var newKey = call.Resources.Count == 0 ? answer?["KeyMetadata"] as JsonObject : null;
+        IList<string> keys = newKey is null ? call.Resources : [newKey.Text("Arn")];
         WriteRequest(json, call.Input, operation);
         WriteResponse(json, operation.IsReadOnly || operation.Model is null ? null : answer, operation.Model?.Output, keys);
         if (keys.Count > 0)
@@ -110,6 +98,13 @@ internal static class TrailEvent
         json.WriteString("recipientAccountId"u8, call.Caller.AccountId);
         json.WriteEndObject();
         return EventWriter.End();
+    }
+
+    private static Operation Describe(ServiceOperation model)
+    {
+        var isReadOnly = Array.Exists(ReadOnly, prefix => model.Name.StartsWith(prefix, StringComparison.Ordinal));
+        var algorithms = model.Input.Members.Keys.Where(name => name.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal));
+        return new(model, isReadOnly, [.. algorithms.Select(name => (name, JsonEncodedText.Encode(char.ToLowerInvariant(name[0]) + name[1..])))]);
     }
 
     private static void WriteRequest(Utf8JsonWriter json, JsonObject input, Operation operation)

@@ -49,14 +49,18 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
             return;
         }
 
-        var upgraded =
-            store.State.Deployment.Identities?.Upgraded is { } known && known.Contains(machine.Server) ? known : await store.ChangeAsync(Announce, cancel);
+        var upgraded = store.State.Deployment.Identities?.Upgraded ?? [];
+        if (!upgraded.Contains(machine.Server))
+        {
+            upgraded = await store.ChangeAsync(Announce, cancel);
+        }
+
         WaitsFor = (await machine.ListServersAsync(cancel))?.Except(upgraded).ToArray() switch
         {
             null => "an HSM of this machine, which lists the other servers",
             [] => null,
             var late =>
-                $"{string.Join(", ", late)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms withdraw`. Only its own backups then have its Vault secrets",
+                $"{string.Join(", ", late)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms server delete`. Only its own backups then have its Vault secrets",
         };
 
         string[] Announce(ChangeSet set)
@@ -78,7 +82,8 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         {
             var own = shared is null ? local.WithQueue() : Receive(local.WithQueue(), shared);
             var followed = local with { Home = store.IsShared ? home : RecordHome.File, IsWithdrawn = false };
-            return local.Queue is [] && local.Committed.WritesTo(own) is [] ? followed : followed with { Committed = own, Queue = [] };
+            var isUnchanged = local.Queue is [] && local.Committed.WritesTo(own) is [];
+            return isUnchanged ? followed : followed with { Committed = own, Queue = [] };
         });
 
     /// <summary>Commits a change, together with the changes of identities that the other servers have not received yet.</summary>
@@ -104,7 +109,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
             }
         }
 
-        records.Update(now => now with { Committed = now.Committed.Apply(local.Committed.WritesTo(own)) });
+        records.Update(current => current with { Committed = current.Committed.Apply(local.Committed.WritesTo(own)) });
         return true;
     }
 
@@ -116,7 +121,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
 
     private static bool Put(ChangeSet set, IdentitiesRecord expected, IdentitiesRecord next)
     {
-        if (set.Deployment() is not { Head: null } now || now.Identities != expected)
+        if (set.Deployment() is not { Head: null } current || current.Identities != expected)
         {
             return false;
         }

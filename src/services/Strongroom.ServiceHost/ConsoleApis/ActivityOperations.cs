@@ -20,8 +20,8 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
         var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
-        var present = Wanted("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var key = new KeySelection(Wanted("Key")) { KeysOfAlias = present, Account = call.Caller.AccountId }.WithHistory(logs.Read);
+        var keyIds = Wanted("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var key = new KeySelection(Wanted("Key")) { KeysOfAlias = keyIds, Account = call.Caller.AccountId }.WithHistory(logs.Read);
         var search = new ActivitySearch(call.Caller.AccountId, call.Rights.FirstAccount ?? "")
         {
             User = Wanted("User"),
@@ -40,7 +40,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
         {
             ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)),
             ["Verification"] = _verification.Last,
-            ["Gaps"] = Members.Array(gaps.Select(gap => (JsonNode)gap.Text)),
+            ["Gaps"] = Members.TextArray(gaps.Select(gap => gap.Text)),
             ["Uncovered"] = Members.Array(gaps.Select(gap => (JsonNode)gap.ToJson())),
             ["HasOtherMachines"] = logs.HasOtherMachines,
         };

@@ -88,7 +88,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
             ["Alias"] = key.Aliases.FirstOrDefault(),
             ["State"] = key.State,
             ["Through"] = string.Join(", ", key.Through),
-            ["Actions"] = Members.Array(key.Operations.Select(name => (JsonNode)name)),
+            ["Actions"] = Members.TextArray(key.Operations),
             ["Conditions"] = key.Conditions,
         };
 

@@ -6,6 +6,7 @@ using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.ControlPlane;
@@ -77,11 +78,11 @@ internal sealed class ConsoleCalls(
         var identities = endpoint.Identities;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
 
-        var own = new Lazy<IAwsApi[]>(() => OwnApis(identities));
+        var ownApis = new Lazy<IAwsApi[]>(() => OwnApis(identities));
         var sampling = _load.RunAsync(ending.Token);
         try
         {
-            await DelegationSocket.ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, letAct, cancel), stop);
+            await DelegationSocket.ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, ownApis, letAct, cancel), stop);
             return true;
         }
         finally
@@ -126,13 +127,21 @@ internal sealed class ConsoleCalls(
                 .With("DescribeDeployment", "", _ => "*", DescribeDeploymentAsync)
                 .With("ListApplications", "", ApplicationOperations.ResourceOf, applications.ListAsync)
                 .With("DescribeApplication", "Name WithKeys?", ApplicationOperations.ResourceOf, applications.DescribeAsync)
-                .With("ListRegions", "", null, call => KnownRegions.Write(control, served().OfType<KmsServer>(), call.Caller.AccountId))
+                .With("ListRegions", "", null, ListRegions)
                 .With("VerifyTrail", "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
                 .With("CreateSessionCredentials", "NotAfter", _ => "*", new ConsoleCredentials(identities, time).Issue)
                 // Sessions are in the console's memory, so only these permissions are checked here.
                 .With("ListSessions", "", _ => "*", _ => [])
                 .With("EndSession", "", _ => "*", _ => []),
         ];
+    }
+
+    // Every name of a region is valid, so this lists those with backups, or with KMS keys of the caller's account.
+    private JsonObject ListRegions(AwsCall call)
+    {
+        var withKeys = served().OfType<KmsServer>().SelectMany(kms => kms.RegionsOf(call.Caller.AccountId));
+        var regions = control.Ask(ControlRequests.ListBackupRegions).Union(withKeys).Where(RegionName.IsValid);
+        return new JsonObject { ["Regions"] = Members.TextArray(regions) };
     }
 
     private async Task<JsonObject> DescribeDeploymentAsync(AwsCall call, CancellationToken cancel)
@@ -145,7 +154,7 @@ internal sealed class ConsoleCalls(
     private async Task<DelegatedAnswer> AnswerAsync(
         DelegatedCall call,
         IdentityStore identities,
-        Lazy<IAwsApi[]> own,
+        Lazy<IAwsApi[]> ownApis,
         Func<Task<OperationOutcome?>> letAct,
         CancellationToken cancel
     )
@@ -158,31 +167,30 @@ internal sealed class ConsoleCalls(
                 return LogRefusedLogin(call);
             }
 
-            var known = identities.Read();
-            if (!_files.Exist || DelegatedCalls.CallerOf(call, known.Record) is not { } caller)
+            var current = identities.Read();
+            if (!_files.Exist || DelegatedCalls.CallerOf(call, current.Record) is not { } caller)
             {
                 return new DelegatedAnswer(null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
             }
 
             var prefix = call.Permission?.Split(':')[0] ?? call.Api;
-            if (served().Concat(own.Value).FirstOrDefault(api => api.Model.SigningName == prefix) is not { } api)
+            if (served().Concat(ownApis.Value).FirstOrDefault(api => api.Model.SigningName == prefix) is not { } api)
             {
                 return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
 
-            if (
-                call.Kind is DelegatedKind.Check or DelegatedKind.Forecast
-                || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation)))
-            )
+            var isCall = call.Kind == DelegatedKind.Call;
+            var needsNoEvent = isCall && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation));
+            if (needsNoEvent || call.Kind is DelegatedKind.Check or DelegatedKind.Forecast)
             {
                 // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
-                var answer = await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
+                var answer = await DelegatedCalls.RunAsync(call, api, (caller, current), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
 
                 // People search the activity for the ids that they see, so an id that is not logged is not shown.
                 return call.Api == "kms" ? answer : answer with { Request = "" };
             }
 
-            return await RunLoggedAsync(call, api, (caller, known), letAct);
+            return await RunLoggedAsync(call, api, (caller, current), letAct);
         }
         catch (AwsException away)
         {

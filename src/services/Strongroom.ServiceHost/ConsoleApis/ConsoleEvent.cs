@@ -79,7 +79,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
         {
             JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Cut(member.Value, max)))),
             JsonArray items => new JsonArray([.. items.Select(item => Cut(item, max))]),
-            JsonValue one when one.TryGetValue(out string? text) && text.Length > max => text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…",
+            JsonValue leaf when leaf.TryGetValue(out string? text) && text.Length > max => text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…",
             _ => value?.DeepClone(),
         };
 }

@@ -56,7 +56,8 @@ internal static class DeploymentParts
 
         // Only the HSMs know the KMS servers of other machines, and they don't know whether these serve.
         var enrolled = LaggingKmsServers.Enrolled(status).ToArray();
-        foreach (var server in enrolled.Length > (status.Kms is null ? 0 : 1) ? enrolled : [])
+        var localServers = status.Kms is null ? 0 : 1;
+        foreach (var server in enrolled.Length > localServers ? enrolled : [])
         {
             yield return Part("server", $"KMS server {server.Name}", server.IsLagging ? "Behind" : "Enrolled", "", server.Cluster);
         }
@@ -73,7 +74,7 @@ internal static class DeploymentParts
     private static JsonObject Store(IGrouping<string, HsmStatus> hsms)
     {
         var members = hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers).GroupBy(member => member.Address).ToArray();
-        var answering = members.Count(member => member.Any(seen => seen.IsUp));
+        var answering = members.Count(member => member.Any(report => report.IsUp));
         var isServed = hsms.Any(hsm => hsm.IsServing);
         var isDegraded = answering < members.Length || hsms.Any(hsm => hsm.Report.FullDisks.Contains("store"));
         var isKnown = hsms.Any(hsm => hsm.State == HsmRunState.Active);
@@ -84,12 +85,9 @@ internal static class DeploymentParts
             (_, _, true) => "Degraded",
             _ => "Healthy",
         };
-        if (members.Length > 0)
-        {
-            return Part("store", "Store", state, $"etcd, {answering} of {members.Length} members answer", hsms.Key);
-        }
-
-        return Part("store", "Store", state, isKnown ? "SQLite" : "", hsms.Key);
+        var kind = isKnown ? "SQLite" : "";
+        var detail = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : kind;
+        return Part("store", "Store", state, detail, hsms.Key);
     }
 
     private static JsonObject Part(string kind, string name, string state, string detail, string? cluster = null) =>

@@ -21,7 +21,6 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
             ["Parts"] = Members.Array(DeploymentParts.Of(status)),
             ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
-
             ["Usage"] = Usage(now),
         };
     }

@@ -31,7 +31,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
                     ["Calls"] = after.Latencies.Sum() - before.Latencies.Sum(),
                     ["Refusals"] = after.Refusals - before.Refusals,
                     ["Milliseconds"] = 1000 * P95([.. after.Latencies.Zip(before.Latencies, (now, earlier) => now - earlier)], Buckets.OfCalls.Seconds),
-                    ["Operations"] = after.Hsms.Sum(hsm => Added(before, hsm.Key, hsm.Value)),
+                    ["Operations"] = after.Hsms.Sum(hsm => NewOperations(before, hsm.Key, hsm.Value)),
                 }));
     }
 
@@ -39,12 +39,14 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
     internal static double P95(double[] counts, IReadOnlyList<double> bounds)
     {
         var rank = 0.95 * counts.Sum();
-        for (var i = 0; rank > 0 && i < bounds.Count; rank -= counts[i++])
+        for (var i = 0; rank > 0 && i < bounds.Count; i++)
         {
             if (rank <= counts[i])
             {
                 return double.Lerp(i == 0 ? 0 : bounds[i - 1], bounds[i], rank / counts[i]);
             }
+
+            rank -= counts[i];
         }
 
         return rank > 0 ? bounds[^1] : 0;
@@ -62,11 +64,11 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
             // The overview shows the cause.
         }
 
-        _samples = [.. _samples.TakeLast(Minutes), Take(hsms)];
+        _samples = [.. _samples.TakeLast(Minutes), SampleOf(hsms)];
     }
 
     // An HSM counts from its start. If it is not known what it had counted before this minute, its count is used only if it started in this minute.
-    private static double Added(Sample before, string hsm, (ulong Count, ulong Uptime) now)
+    private static double NewOperations(Sample before, string hsm, (ulong Count, ulong Uptime) now)
     {
         if (before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count)
         {
@@ -76,12 +78,12 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
         return now.Uptime <= 2 * 60 ? now.Count : 0;
     }
 
-    private Sample Take(HsmLoad[] hsms)
+    private Sample SampleOf(HsmLoad[] hsms)
     {
         var latencies = calls.ReadLatencies().ToArray();
         return new Sample(
             time.GetUtcNow(),
-            [.. Enumerable.Range(0, Buckets.OfCalls.Seconds.Count + 1).Select(bucket => latencies.Sum(one => (double)one.Counts[bucket]))],
+            [.. Enumerable.Range(0, Buckets.OfCalls.Seconds.Count + 1).Select(bucket => latencies.Sum(histogram => (double)histogram.Counts[bucket]))],
             calls.Errors,
             hsms.ToDictionary(hsm => hsm.Hsm, hsm => (hsm.Operations, hsm.UptimeSeconds))
         );

@@ -100,7 +100,8 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
             Publish(null);
             await leaving.CancelAsync();
             await working;
-            for (var poll = new PollTimer(TimeSpan.MaxValue); Volatile.Read(ref _calls) > 0; )
+            var poll = new PollTimer(TimeSpan.MaxValue);
+            while (Volatile.Read(ref _calls) > 0)
             {
                 await poll.PauseAsync(CancellationToken.None);
             }
@@ -180,7 +181,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         var call = forwarded.ToCall(api.Model.SigningName, _files.Identities.Read(), time.GetUtcNow());
         var common = call.Rights.Context.ToDictionary();
         api.AddConditions(call);
-        return call.Rights.Context.Where(one => common.GetValueOrDefault(one.Key) != one.Value).ToDictionary();
+        return call.Rights.Context.Where(pair => common.GetValueOrDefault(pair.Key) != pair.Value).ToDictionary();
     }
 
     private bool IsAccount(string account)

@@ -71,16 +71,11 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         AddAnswers(machines, gate);
         using var ended = new CancellationTokenSource();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);
-        var answering = ControlPlaneSocket.ServeAsync(
-            layout.ControlPlaneSocket,
-            answers,
-            Shared?.User,
-            failed => _log.RequestRefused(failed.Message),
-            ended.Token
-        );
-        await (answering.IsFaulted ? answering : Task.CompletedTask);
-        var gating = gate?.ServeAsync(failed => _log.RequestRefused(failed.Message), ended.Token) ?? Task.CompletedTask;
-        await (gating.IsFaulted ? gating : Task.CompletedTask);
+        Action<Exception> logRefusal = failed => _log.RequestRefused(failed.Message);
+        var answering = ControlPlaneSocket.ServeAsync(layout.ControlPlaneSocket, answers, Shared?.User, logRefusal, ended.Token);
+        await ThrowIfFailed(answering);
+        var gating = gate?.ServeAsync(logRefusal, ended.Token) ?? Task.CompletedTask;
+        await ThrowIfFailed(gating);
         var servers = runServers();
         var working = _loops.RunAsync(
             ending.Token,
@@ -121,6 +116,8 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         _api.Dispose();
         _health.Dispose();
     }
+
+    private static Task ThrowIfFailed(Task running) => running.IsFaulted ? running : Task.CompletedTask;
 
     private void AddAnswers(MachineServer machines, KmsGate? gate)
     {

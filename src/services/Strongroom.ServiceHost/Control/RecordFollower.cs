@@ -54,10 +54,10 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
 
         if (kms is not null && local is { Revision: > 0, Home: RecordHome.SharedKms, IsWithdrawn: false })
         {
-            var own = new ServerVersion(kms.Server, InstalledPrograms.Version);
-            if (local.Committed.Find(ServerVersion.Kind, own.Server) != own)
+            var version = new ServerVersion(kms.Server, InstalledPrograms.Version);
+            if (local.Committed.Find(ServerVersion.Kind, version.Server) != version)
             {
-                _records.Change(all => all.With(ServerVersion.Kind, own));
+                _records.Change(all => all.With(ServerVersion.Kind, version));
             }
         }
 

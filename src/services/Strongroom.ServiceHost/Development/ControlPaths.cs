@@ -14,6 +14,7 @@ namespace Strongroom.ServiceHost.Development;
 internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 {
     private const int MaxDaysAhead = 36_500;
+    private const string InitStages = """{"BOOT": true, "START": true, "READY": true, "SHUTDOWN": false}""";
 
     private const string Paths = "GET health, POST state/reset, POST clock?days=N, POST users/NAME, GET hsm/ca.crt, GET hsm/config.json?ca=FILE";
 
@@ -21,55 +22,46 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
     public async Task AnswerAsync(HttpContext http)
     {
-        var request = http.Request;
-        var cancel = http.RequestAborted;
         try
         {
-            // Any web page can send a form to localhost.
-            await (
-                (request.Method, request.Path.Value!.TrimEnd('/').Split('/')[2..]) switch
-                {
-                    _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
-                    ("GET" or "HEAD", ["health"]) => HealthAsync(http),
-                    ("GET" or "HEAD", ["init", "ready"]) => WriteAsync(
-                        http,
-                        new JsonObject { ["completed"] = true, ["scripts"] = new JsonArray() },
-                        isSpaced: true
-                    ),
-                    ("GET" or "HEAD", ["init"]) => WriteAsync(
-                        http,
-                        new JsonObject
-                        {
-                            ["completed"] = new JsonObject
-                            {
-                                ["BOOT"] = true,
-                                ["START"] = true,
-                                ["READY"] = true,
-                                ["SHUTDOWN"] = false,
-                            },
-                            ["scripts"] = new JsonArray(),
-                        },
-                        isSpaced: true
-                    ),
-                    ("POST", ["state", "reset"] or ["reset"]) => reset(),
-                    ("POST", ["clock"]) => MoveClockAsync(http),
-                    ("POST", ["users", var name]) => PutUserAsync(http, name),
-                    ("GET", ["hsm", "ca.crt"]) => http.Response.WriteAsync(
-                        await File.ReadAllTextAsync(new CustomerAuthority(run.Layout.Customer).CertificateFile, cancel),
-                        cancel
-                    ),
-                    ("GET", ["hsm", "config.json"]) => WriteAsync(
-                        http,
-                        HsmRelay.ConfigurationFor(run.Layout, request.Host, request.Query["ca"].FirstOrDefault() ?? "ca.crt")
-                    ),
-                    _ => RefuseAsync(http, StatusCodes.Status404NotFound, $"Unknown path or method. Below /_strongroom/ there are: {Paths}"),
-                }
-            );
+            await RouteAsync(http);
         }
         catch (Exception wrong) when (wrong is IdentityException or RefusalException)
         {
             await RefuseAsync(http, StatusCodes.Status400BadRequest, wrong.Message);
         }
+    }
+
+    private Task RouteAsync(HttpContext http)
+    {
+        var request = http.Request;
+        return (request.Method, request.Path.Value!.TrimEnd('/').Split('/')[2..]) switch
+        {
+            // Any web page can send a form to localhost.
+            _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
+            ("GET" or "HEAD", ["health"]) => HealthAsync(http),
+            ("GET" or "HEAD", ["init", "ready"]) => WriteInitAsync(http, completed: true),
+            ("GET" or "HEAD", ["init"]) => WriteInitAsync(http, JsonNode.Parse(InitStages)),
+            ("POST", ["state", "reset"] or ["reset"]) => reset(),
+            ("POST", ["clock"]) => MoveClockAsync(http),
+            ("POST", ["users", var name]) => PutUserAsync(http, name),
+            ("GET", ["hsm", "ca.crt"]) => WriteAuthorityAsync(http),
+            ("GET", ["hsm", "config.json"]) => WriteAsync(
+                http,
+                HsmRelay.ConfigurationFor(run.Layout, request.Host, request.Query["ca"].FirstOrDefault() ?? "ca.crt")
+            ),
+            _ => RefuseAsync(http, StatusCodes.Status404NotFound, $"Unknown path or method. Below /_strongroom/ there are: {Paths}"),
+        };
+    }
+
+    private static Task WriteInitAsync(HttpContext http, JsonNode? completed) =>
+        WriteAsync(http, new JsonObject { ["completed"] = completed, ["scripts"] = new JsonArray() }, isSpaced: true);
+
+    private async Task WriteAuthorityAsync(HttpContext http)
+    {
+        var authority = new CustomerAuthority(run.Layout.Customer);
+        var pem = await File.ReadAllTextAsync(authority.CertificateFile, http.RequestAborted);
+        await http.Response.WriteAsync(pem, http.RequestAborted);
     }
 
     private static Task RefuseAsync(HttpContext http, int status, string message) => WriteAsync(http, new JsonObject { ["message"] = message }, status);
@@ -110,22 +102,17 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
             ["features"] = trouble is null ? new JsonObject { ["kms"] = "available", ["initScripts"] = "initialized" } : null,
             ["message"] = trouble?.Text,
         };
-        await WriteAsync(
-            http,
-            Members.Compact(health),
-            trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable,
-            isSpaced: http.Request.Path.StartsWithSegments("/_localstack")
-        );
+        var status = trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+        var isLocalStack = http.Request.Path.StartsWithSegments("/_localstack");
+        await WriteAsync(http, Members.Compact(health), status, isSpaced: isLocalStack);
     }
 
     private async Task MoveClockAsync(HttpContext http)
     {
         var query = http.Request.Query;
-        if (
-            query.Count != 1
-            || !double.TryParse(query["days"], NumberStyles.Float, CultureInfo.InvariantCulture, out var days)
-            || !(days >= 0 && days + run.Clock.Ahead.TotalDays <= MaxDaysAhead)
-        )
+        var isNumber = double.TryParse(query["days"], NumberStyles.Float, CultureInfo.InvariantCulture, out var days);
+        var isInRange = days >= 0 && days + run.Clock.Ahead.TotalDays <= MaxDaysAhead;
+        if (query.Count != 1 || !isNumber || !isInRange)
         {
             throw new RefusalException(
                 "Give only the parameter days, such as ?days=30 or ?days=0.5. The clock moves only forward, and at most 100 years in total."
@@ -151,8 +138,15 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         var user = identities
             .Change(all =>
             {
-                all = all.Users.Any(one => one.Account == account && one.Name == name) ? all : all.WithUser(account, name, now);
-                all = all.Find(account, name).Keys.Length > 0 ? all : all.WithKey(all.Find(account, name), UniqueId.AccessKey(now));
+                if (!all.Users.Any(other => other.Account == account && other.Name == name))
+                {
+                    all = all.WithUser(account, name, now);
+                }
+
+                if (all.Find(account, name) is { Keys: [] } keyless)
+                {
+                    all = all.WithKey(keyless, UniqueId.AccessKey(now));
+                }
 
                 // This also takes the user out of its groups.
                 var old = all.Find(account, name);
@@ -162,14 +156,12 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
             })
             .Find(account, name);
 
-        await WriteAsync(
-            http,
-            new JsonObject
-            {
-                ["Arn"] = user.Arn,
-                ["AccessKeyId"] = user.Keys[0].Id,
-                ["SecretAccessKey"] = user.Keys[0].Secret,
-            }
-        );
+        var answer = new JsonObject
+        {
+            ["Arn"] = user.Arn,
+            ["AccessKeyId"] = user.Keys[0].Id,
+            ["SecretAccessKey"] = user.Keys[0].Secret,
+        };
+        await WriteAsync(http, answer);
     }
 }

@@ -1,8 +1,10 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
@@ -157,16 +159,10 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     private Task SeedAsync(Seed? seed, CancellationToken cancel)
     {
         var calls = new UserCalls(new EndpointFiles(Layout).Identities, Kms, TimeProvider.System);
-        return seed?.ApplyAsync(
-            Layout,
-            KmsSeeding.RequireTestCluster(Layout),
-            (user, region, request) =>
-                calls.AskAsync(user.Id, "SeedKey", request, new CallOrigin("127.0.0.1", IsSecure: false, region) { UserAgent = "strongroom dev" }, cancel),
-            Values.Password(),
-            Values.Pin,
-            cancel
-        )
-            ?? Task.CompletedTask;
+        return seed?.ApplyAsync(Layout, KmsSeeding.RequireTestCluster(Layout), SeedKeyAsync, Values.Password(), Values.Pin, cancel) ?? Task.CompletedTask;
+
+        Task<JsonObject> SeedKeyAsync(User user, string region, JsonObject request) =>
+            calls.AskAsync(user.Id, "SeedKey", request, new CallOrigin("127.0.0.1", IsSecure: false, region) { UserAgent = "strongroom dev" }, cancel);
     }
 
     private async Task RunServersAsync()
@@ -175,12 +171,9 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         await ServersProcess.RunBothAsync(Layout, _answers, servers, _loggers, TimeProvider.System, _stopServers.Token);
     }
 
-    private async Task<KmsSetup?> ConfigureKmsAsync(CancellationToken cancel) =>
-        await new KmsConfiguration(Layout, new(Layout, _answers)).ReadAsync(cancel) is { } setup
-            ? setup with
-            {
-                IsDevelopment = true,
-                BootClock = Clock.Boot,
-            }
-            : null;
+    private async Task<KmsSetup?> ConfigureKmsAsync(CancellationToken cancel)
+    {
+        var setup = await new KmsConfiguration(Layout, new(Layout, _answers)).ReadAsync(cancel);
+        return setup is null ? null : setup with { IsDevelopment = true, BootClock = Clock.Boot };
+    }
 }

@@ -34,19 +34,28 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         await web.StartAsync(stop);
         try
         {
-            for (var isFirst = true; ; isFirst = false)
+            var isFirst = true;
+            while (true)
             {
                 await using (var run = new DevelopmentRun(folder.Layout, loggers) { UnknownCallers = unknown })
                 {
                     await StartAsync(run, local, stop);
-                    (isFirst ? ready : null)?.Invoke(local);
+                    if (isFirst)
+                    {
+                        isFirst = false;
+                        ready(local);
+                    }
+
                     do
                     {
                         _period.Started.SetResult(run);
-                        _period =
-                            await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
-                                ? throw new RefusalException($"{folder.Layout.Root} was removed.")
-                                : await _period.Next.Task;
+                        var ended = await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop);
+                        if (ended == run.Supervising)
+                        {
+                            throw new RefusalException($"{folder.Layout.Root} was removed.");
+                        }
+
+                        _period = await _period.Next.Task;
                     } while (await run.TryResetAsync(seed, stop));
                 }
 

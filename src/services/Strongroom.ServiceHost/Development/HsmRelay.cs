@@ -26,7 +26,7 @@ internal static class HsmRelay
         var output = connection.Transport.Output;
         var cluster = new KmsFiles(layout).Read()?.Cluster;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
-        var address = DeploymentFile.Read(layout).Hsms.First(one => one.Cluster == cluster).Address;
+        var address = DeploymentFile.Read(layout).Hsms.First(entry => entry.Cluster == cluster).Address;
         await using var hsm = await new Outgoing().ConnectAsync(new(address, HsmAddress.Port), ended.Token);
         Task[] directions = [input.CopyToAsync(hsm, ended.Token), hsm.CopyToAsync(output.AsStream(), ended.Token)];
         await Task.WhenAny(directions);

@@ -50,11 +50,9 @@ internal sealed class QuickReset(Layout layout, DeployedCluster cluster, KmsServ
     private async Task ResetIdentitiesAsync(CancellationToken cancel)
     {
         var version = _records.Local.Version;
-        var present = _records.Read();
-        if (
-            present.WritesTo(present.WithIdentities(_first)) is [_, ..] writes
-            && (await _records.Keeper!.CommitAsync(version, writes, cancel)).Outcome != CommitOutcome.Committed
-        )
+        var current = _records.Read();
+        var writes = current.WritesTo(current.WithIdentities(_first));
+        if (writes is not [] && (await _records.Keeper!.CommitAsync(version, writes, cancel)).Outcome != CommitOutcome.Committed)
         {
             _records.Change(all => all.WithIdentities(_first));
         }

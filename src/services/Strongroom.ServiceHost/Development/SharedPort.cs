@@ -62,7 +62,7 @@ internal sealed class SharedPort(Layout layout, Func<Task> started, ILogger log)
         {
             var read = await input.ReadAsync();
             var bytes = read.Buffer.FirstSpan is [TlsHandshake, ..] ? read.Buffer.ToArray() : [];
-            var isWhole = bytes is [_, _, _, var high, var low, ..] && bytes.Length >= RecordHeader + (high << 8 | low);
+            var isWhole = bytes is [_, _, _, var lengthHigh, var lengthLow, ..] && bytes.Length >= RecordHeader + (lengthHigh << 8 | lengthLow);
             if (isWhole || bytes is [] || read.IsCompleted)
             {
                 input.AdvanceTo(read.Buffer.Start);

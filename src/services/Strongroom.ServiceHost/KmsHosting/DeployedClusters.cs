@@ -18,9 +18,10 @@ internal sealed class DeployedClusters(Layout layout, ControlPlaneClient control
 
         var access = await control.AskAsync(ControlRequests.ReachCluster, id, cancel);
         var hsms = access.ToOptions(control);
-        if (new KmsFiles(layout).Read()?.WithFiles(new LentFiles(layout).Find) is { ClusterClientCertificate: { } own, ClusterClientKey: var key })
+        if (new KmsFiles(layout).Read()?.WithFiles(new LentFiles(layout).Find) is { ClusterClientCertificate: { } certificate, ClusterClientKey: var key })
         {
-            hsms = hsms with { ClientCertificate = ClientCertificateFile.Read(own, key), ReadClientCertificate = null };
+            var withKey = ClientCertificateFile.Read(certificate, key);
+            hsms = hsms with { ClientCertificate = withKey, ReadClientCertificate = null };
         }
 
         return new CustomerCluster(IsActive: true, described.Zones, access.TrustAnchor, access.KeySha256, hsms);

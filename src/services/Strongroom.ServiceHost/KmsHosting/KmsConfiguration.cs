@@ -14,14 +14,14 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
     public async Task<KmsSetup?> ReadAsync(CancellationToken cancel)
     {
         var files = new KmsFiles(layout);
-        if (files.Read() is not { } made || !new EndpointFiles(layout).Exist)
+        if (files.Read() is not { } record || !new EndpointFiles(layout).Exist)
         {
             return null;
         }
 
-        var hsms = await ClusterAccess.AskAsync(control, made.Cluster, cancel);
+        var hsms = await ClusterAccess.AskAsync(control, record.Cluster, cancel);
         var place = await control.AskAsync(ControlRequests.PlaceKms, cancel);
-        made = made.WithFiles(new LentFiles(layout).Find);
+        record = record.WithFiles(new LentFiles(layout).Find);
 
         // Short calls are fastest on few connections, because more of them are sent together. Asymmetric keys need a connection for each core.
         var client = hsms with
@@ -34,10 +34,10 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
             AsymmetricKmsConnections = Math.Min(16, Environment.ProcessorCount),
 
             // An election in etcd takes less than 2 s. If no HSM reaches the store by then, this machine is cut off, so the call fails.
-            CatchUpWithin = made.IsShared ? TimeSpan.FromSeconds(2) : null,
+            CatchUpWithin = record.IsShared ? TimeSpan.FromSeconds(2) : null,
 
             // An HSM without its store also refuses new connections. The caller can try another machine, so it must not wait for the usual time.
-            ReachWithin = made.IsShared ? TimeSpan.FromSeconds(8) : hsms.ReachWithin,
+            ReachWithin = record.IsShared ? TimeSpan.FromSeconds(8) : hsms.ReachWithin,
         };
         return new KmsSetup(files.Folder, client)
         {
@@ -46,11 +46,11 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
             FirstInstanceKey = files.FirstInstanceKey(),
             AnchorCopy = place.Store is not null ? null : files.AnchorCopy,
             Identity = files,
-            Machine = new ServersMachine(control, made.Server),
+            Machine = new ServersMachine(control, record.Server),
             TakesSeeds = place.IsForTests ? async asked => (await control.AskAsync(ControlRequests.PlaceKms, asked)).IsForTests : null,
-            Quotas = made.Quotas ?? [],
-            AttestationAuthorities = made.AttestationAuthorities,
-            Proxies = ProxiesOf(made),
+            Quotas = record.Quotas ?? [],
+            AttestationAuthorities = record.AttestationAuthorities,
+            Proxies = ProxiesOf(record),
         };
     }
 

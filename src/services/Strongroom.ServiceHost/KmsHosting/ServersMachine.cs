@@ -43,9 +43,9 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
                 : all.With(VaultSecret.Kind, secret);
     }
 
-    public bool IsUnused(RecordSet own) =>
-        own.Identities() is { Accounts: [var account], Users: [{ Name: EndpointFiles.Administrator }] }
-        && own.Folders.All(KindsOfNewEndpoint.Contains)
+    public bool IsUnused(RecordSet records) =>
+        records.Identities() is { Accounts: [var account], Users: [{ Name: EndpointFiles.Administrator }] }
+        && records.Folders.All(KindsOfNewEndpoint.Contains)
         && !control.Ask(ControlRequests.OwnsClusters, account);
 
     private async Task<string[]> TryListAsync(ControlRequest<string, string[]> request, CancellationToken cancel)

@@ -27,23 +27,25 @@ public static class DeploymentHealth
         ];
 
     /// <summary>Returns the answer of a health URL to the faults of this machine. Null if none of them stops these calls.</summary>
-    public static Trouble? FindOutage(IEnumerable<string> codes, Calls calls) =>
-        codes.Select(FindingKind.Find).FirstOrDefault(kind => kind?.Stops.HasFlag(calls) == true) is { } outage ? new(outage.Clause) : null;
+    public static Trouble? FindOutage(IEnumerable<string> codes, Calls calls)
+    {
+        var outage = codes.Select(FindingKind.Find).FirstOrDefault(kind => kind?.Stops.HasFlag(calls) == true);
+        return outage is null ? null : new(outage.Clause);
+    }
 
-    /// <summary>Returns the findings as the console gets them.</summary>
     public static JsonArray ToConsole(FindingList findings) =>
         new([
             .. findings
                 .AtLeast(Severity.Note)
-                .Select(one => new JsonObject
+                .Select(finding => new JsonObject
                 {
-                    ["Code"] = one.Kind.Code,
-                    ["Text"] = one.Text,
-                    ["Summary"] = one.Summary,
-                    ["NewCluster"] = one.NewCluster,
-                    ["Remedy"] = one.Remedy,
-                    ["IsFault"] = one.IsFault,
-                    ["IsNote"] = one.Kind.Severity == Severity.Note,
+                    ["Code"] = finding.Kind.Code,
+                    ["Text"] = finding.Text,
+                    ["Summary"] = finding.Summary,
+                    ["NewCluster"] = finding.NewCluster,
+                    ["Remedy"] = finding.Remedy,
+                    ["IsFault"] = finding.IsFault,
+                    ["IsNote"] = finding.Kind.Severity == Severity.Note,
                 }),
         ]);
 }

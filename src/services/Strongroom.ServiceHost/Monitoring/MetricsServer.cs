@@ -29,6 +29,7 @@ internal sealed class MetricsServer(
 )
 {
     public const string CertificateMetric = "strongroom_certificate_expiry_timestamp_seconds";
+    private const string HealthPrefix = WatchedServer.HealthPath + "/";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly string Version = typeof(MetricsServer).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
@@ -43,27 +44,23 @@ internal sealed class MetricsServer(
     private readonly ListenerLoad _load = calls.Watch(new("metrics", 4096));
 
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
-    public Task RunAsync(CancellationToken stop) =>
-        LastingServer.RunAsync(
-            "metrics of the servers",
-            async cancel =>
-            {
-                if (address() is not { } known)
-                {
-                    return false;
-                }
+    public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("metrics of the servers", ServeAsync, loggers.CreateLogger("metrics"), stop);
 
-                await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers, load: _load);
-                while (IsStill(known))
-                {
-                    await Background.PauseAsync(Interval, time, cancel);
-                }
+    private async Task<bool> ServeAsync(CancellationToken cancel)
+    {
+        if (address() is not { } served)
+        {
+            return false;
+        }
 
-                return true;
-            },
-            loggers.CreateLogger("metrics"),
-            stop
-        );
+        await using var server = LazyWebServer.Start(new IPEndPoint(served, EndpointRecord.MetricsPort), null, AnswerAsync, loggers, load: _load);
+        while (IsStill(served))
+        {
+            await Background.PauseAsync(Interval, time, cancel);
+        }
+
+        return true;
+    }
 
     internal async Task AnswerAsync(HttpContext http)
     {
@@ -79,10 +76,7 @@ internal sealed class MetricsServer(
             http.Response.ContentLength = text.Length;
             await http.Response.Body.WriteAsync(text, http.RequestAborted);
         }
-        else if (
-            path.StartsWith(WatchedServer.HealthPath + "/", StringComparison.Ordinal)
-            && health.Checks.TryGetValue(path[(WatchedServer.HealthPath.Length + 1)..], out var check)
-        )
+        else if (path.StartsWith(HealthPrefix, StringComparison.Ordinal) && health.Checks.TryGetValue(path[HealthPrefix.Length..], out var check))
         {
             await WatchedServer.WriteHealthAsync(http, await check.AskAsync());
         }
@@ -93,11 +87,11 @@ internal sealed class MetricsServer(
     }
 
     // If the file can't be read for a moment, continue to serve at the known address.
-    private bool IsStill(IPAddress known)
+    private bool IsStill(IPAddress served)
     {
         try
         {
-            return known.Equals(address());
+            return served.Equals(address());
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
@@ -109,9 +103,9 @@ internal sealed class MetricsServer(
     /// <remarks>It does not wait for HSMs. Their own metrics have the trust anchors for clients.</remarks>
     public static async Task<Counter[]> ReadCertificatesAsync(CertificateTable table, CancellationToken cancel) =>
         [
-            .. from one in await table.ReadAsync([], cancel)
-            let of = one.Kind == CertificateKind.KmipClient || one.Kind == CertificateKind.OldKmipClient ? "kmip" : one.Of // often named after users
-            group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: Label(of)) into same
+            .. from cert in await table.ReadAsync([], cancel)
+            let of = cert.Kind == CertificateKind.KmipClient || cert.Kind == CertificateKind.OldKmipClient ? "kmip" : cert.Of // often named after users
+            group cert.Expires?.ToUnixTimeSeconds() ?? 0 by (cert.Kind.Name, Of: Label(of)) into same
             select new Counter($"{CertificateMetric}{{certificate=\"{same.Key.Name}\",of=\"{same.Key.Of}\"}}", (ulong)Math.Max(0, same.Min()), IsGauge: true),
         ];
 
@@ -119,10 +113,10 @@ internal sealed class MetricsServer(
 
     internal static IEnumerable<Counter> Backups(BackupStatus[] clusters) =>
         [
-            .. clusters.Select(one => new Counter($"strongroom_backup_failing{{cluster=\"{one.Cluster}\"}}", one.IsFailing ? 1UL : 0UL, IsGauge: true)),
-            .. clusters.Select(one => new Counter(
-                $"strongroom_complete_backup_timestamp_seconds{{cluster=\"{one.Cluster}\"}}",
-                (ulong)(one.Last?.ToUnixTimeSeconds() ?? 0),
+            .. clusters.Select(item => new Counter($"strongroom_backup_failing{{cluster=\"{item.Cluster}\"}}", item.IsFailing ? 1UL : 0UL, IsGauge: true)),
+            .. clusters.Select(status => new Counter(
+                $"strongroom_complete_backup_timestamp_seconds{{cluster=\"{status.Cluster}\"}}",
+                (ulong)(status.Last?.ToUnixTimeSeconds() ?? 0),
                 IsGauge: true
             )),
         ];
@@ -131,6 +125,8 @@ internal sealed class MetricsServer(
     {
         var findings = control.AskAsync(ControlRequests.ReadFindingMetrics, CancellationToken.None);
         var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync())));
+        var failingStores = await health.FailingStores.AskAsync();
+        Counter[] stores = failingStores is { } failing ? [new("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)] : [];
         return MetricsText.Render(
             [
                 new Counter($"strongroom_servers_info{{version=\"{Version}\"}}", 1, IsGauge: true),
@@ -138,9 +134,7 @@ internal sealed class MetricsServer(
                     .Where(server => server.Trouble != Trouble.Absent)
                     .OrderBy(server => server.Name, StringComparer.Ordinal)
                     .Select(server => new Counter($"strongroom_server_up{{server=\"{server.Name}\"}}", server.Trouble is null ? 1UL : 0UL, IsGauge: true)),
-                .. await health.FailingStores.AskAsync() is { } failing
-                    ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
-                    : Array.Empty<Counter>(),
+                .. stores,
                 .. await control.AskAsync(ControlRequests.ReadBackupMetrics, CancellationToken.None),
                 .. await _certificates.AskAsync(),
                 .. await findings,

@@ -67,7 +67,7 @@ internal sealed class ServersHealth(
                 .Select(report => report with { Address = kmip.Listens?.ToString() }),
             .. Failing("import", FindingKind.BackgroundWorkFailing, kms.TroubleOfImport),
             .. Failing("background work", FindingKind.BackgroundWorkFailing, loops.Trouble ?? kms.TroubleOfLoops),
-            .. (await ofStores).SelectMany(one => Failing($"custom key store {one.Store}", FindingKind.KeyStoreFailing, one.Cause)),
+            .. (await ofStores).SelectMany(failure => Failing($"custom key store {failure.Store}", FindingKind.KeyStoreFailing, failure.Cause)),
         ];
     }
 
@@ -88,14 +88,14 @@ internal sealed class ServersHealth(
 
     private static ChildReport[] Report(string name, (bool IsServing, string Text)? state, Trouble? trouble, Func<Trouble?> findTroubleOfKeys)
     {
-        if (state is not { } now)
+        if (state is not { } serving)
         {
             return [];
         }
 
-        if (!now.IsServing || trouble == Trouble.Absent)
+        if (!serving.IsServing || trouble == Trouble.Absent)
         {
-            return [Report(name, now)];
+            return [Report(name, serving)];
         }
 
         if (trouble is not null)
@@ -103,7 +103,7 @@ internal sealed class ServersHealth(
             return [Report(name, (false, trouble.Text))];
         }
 
-        return findTroubleOfKeys() is { } ofKeys ? Failing(name, FindingKind.DatabaseKeyUnusable, ofKeys.Text) : [Report(name, now)];
+        return findTroubleOfKeys() is { } ofKeys ? Failing(name, FindingKind.DatabaseKeyUnusable, ofKeys.Text) : [Report(name, serving)];
     }
 
     private ChildReport ReportKms(Trouble? trouble)

@@ -50,13 +50,12 @@ internal static class ActivityPage
             Field.Moment("From", "from", visit["from"]),
             Field.Moment("Until", "until", visit["until"])
         );
+        var hasOwnRange = visit.IsSet("from") || visit.IsSet("until");
+        var chosenPreset = hasOwnRange ? "" : Array.Find(Presets, preset => preset.Hours == visit["hours"]).Name;
         var list = Card(
             "Timeline",
             Join(
-                Tabs(
-                    visit.IsSet("from") || visit.IsSet("until") ? "" : Array.Find(Presets, preset => preset.Hours == visit["hours"]).Name,
-                    [.. Presets.Select(preset => (preset.Name, Address(visit, "activity", ("hours", preset.Hours), ("from", null), ("until", null))))]
-                ),
+                Tabs(chosenPreset, [.. Presets.Select(preset => (preset.Name, PresetAddress(preset.Hours)))]),
                 H($"""<div class="search">{filter}</div>"""),
                 Join(timeline.KeysOfAlias.Select(MeaningOfAlias)),
                 When(
@@ -82,6 +81,8 @@ internal static class ActivityPage
             Commands = ["strongroom trail list", "strongroom trail verify", "cloudhsm-cli audit list --last", "cloudhsm-cli audit verify"],
         };
 
+        string PresetAddress(string hours) => Address(visit, "activity", ("hours", hours), ("from", null), ("until", null));
+
         Html Export(string name, string? format) =>
             timeline.Gaps is []
                 ? Form.Download($"Export {name}", Address(visit, "activity/export", ("format", format)))
@@ -102,9 +103,9 @@ internal static class ActivityPage
     {
         var timeline = await OpenAsync(visit);
         var isJson = visit["format"] == "json";
-        HashSet<string> named = [];
+        HashSet<string> reportedGaps = [];
         var (first, hasMore) = await ReadAsync(isFirst: true);
-        var name = named.Count == 0 ? "activity" : "activity-incomplete";
+        var name = reportedGaps.Count == 0 ? "activity" : "activity-incomplete";
         string[] headings = ["time", "source", "user", "operation", "target", "error", "address", "request id", "role assumed by", "account"];
         var file = isJson ? new Download($"{name}.jsonl", "application/jsonl", first) : new($"{name}.csv", "text/csv", [.. Csv.Of(headings, []), .. first]);
         return file with { Rest = hasMore ? ReadRestAsync() : null };
@@ -123,35 +124,33 @@ internal static class ActivityPage
         async Task<(byte[], bool)> ReadAsync(bool isFirst)
         {
             var (events, isCut) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
-            if (timeline.Gaps is [var first, ..] && (isFirst || timeline.HasFailed) && !visit.IsSet("incomplete"))
+            var refusesGaps = (isFirst || timeline.HasFailed) && !visit.IsSet("incomplete");
+            if (refusesGaps && timeline.Gaps is [var first, ..])
             {
-                throw new RefusedException(
-                    $"{first.Message} To export the other events, search again and press \"Export CSV anyway\".",
-                    first.Code,
-                    first.Request
-                );
+                var message = $"{first.Message} To export the other events, search again and press \"Export CSV anyway\".";
+                throw new RefusedException(message, first.Code, first.Request);
             }
 
-            string[] gaps = [.. timeline.Gaps.Select(gap => gap.Message).Where(named.Add)];
+            string[] gaps = [.. timeline.Gaps.Select(gap => gap.Message).Where(reportedGaps.Add)];
             var lines = gaps.Select(JsonNode (gap) => new JsonObject { ["eventName"] = Missing, ["errorMessage"] = gap })
-                .Concat(events.Select(one => one.Logged));
+                .Concat(events.Select(entry => entry.Logged));
             return isJson
                 ? (Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line.ToJsonString() + "\n"))), isCut)
                 : (Csv.Rows(gaps.Select(gap => new[] { "", "", "", Missing, "", gap, "", "", "", "" }).Concat(events.Select(RowOf))), isCut);
         }
 
-        static string[] RowOf(TimelineEvent one) =>
+        static string[] RowOf(TimelineEvent entry) =>
             [
-                one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
-                one.Source,
-                one.User,
-                one.Action,
-                one.Target,
-                one.Error,
-                one.Address,
-                one.Request,
-                one.AssumedBy,
-                one.Account,
+                entry.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+                entry.Source,
+                entry.User,
+                entry.Action,
+                entry.Target,
+                entry.Error,
+                entry.Address,
+                entry.Request,
+                entry.AssumedBy,
+                entry.Account,
             ];
     }
 
@@ -165,14 +164,11 @@ internal static class ActivityPage
     {
         var timeline = new Timeline(visit, key, show) { RecentChanges = show == "changes" ? count : null };
         var (events, _) = await timeline.ReadAsync(count, withAuditLogs: false);
-        return Card(
-            title,
-            Join(
-                Join(timeline.Gaps.Select(gap => Refusal(gap, "quiet"))),
-                events is [] && timeline.Gaps is not [] ? null : await EventTable.OfAsync(visit, events)
-            ),
-            LinkButton(To("activity", ("key", key), ("show", show)), "Search all activity")
-        );
+        var gaps = Join(timeline.Gaps.Select(gap => Refusal(gap, "quiet")));
+        var hasOnlyGaps = events is [] && timeline.Gaps is not [];
+        var table = hasOnlyGaps ? null : await EventTable.OfAsync(visit, events);
+        var search = LinkButton(To("activity", ("key", key), ("show", show)), "Search all activity");
+        return Card(title, Join(gaps, table), search);
     }
 
     // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.
@@ -187,14 +183,15 @@ internal static class ActivityPage
             var refusal = await visit.Calls.ForecastAsync("kms:DescribeKey", new() { ["KeyId"] = alias }, region, visit.Cancel);
             var found = refusal is null ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias }, region) : null;
             keys.AddRange(found is null ? [] : [found["KeyMetadata"].Text("Arn")]);
-            isHidden |= found is null && refusal is null or { IsDenial: true };
+            isHidden |= found is null && (refusal is null || refusal.IsDenial);
         }
 
         // The default selection hides reads, and the form always sends it. It must not hide an operation that the person has typed.
         var show = visit["show"].OrNull() ?? "uses";
         var showsAll = visit.IsSet("request") || (show == "uses" && visit.IsSet("operation"));
         var timeline = new Timeline(visit, keys is [] ? text : alias, showsAll ? "all" : show) { KeysOfAlias = [.. keys.Distinct()] };
-        if (isHidden || (alias == text && keys is []))
+        var isUnknownAlias = alias == text && keys is [];
+        if (isHidden || isUnknownAlias)
         {
             timeline.Gaps.Add(
                 new RefusedException($"The key of {alias} can't be looked up, so calls that used its id may be missing. Search for the key's id.")
@@ -220,7 +217,7 @@ internal static class ActivityPage
     }
 
     private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>
-        To(path, [.. Filters.Except(changed.Select(one => one.Name)).Select(name => (name, (string?)visit[name])), .. changed]);
+        To(path, [.. Filters.Except(changed.Select(field => field.Name)).Select(name => (name, (string?)visit[name])), .. changed]);
 
     // Logs are read only from their end. So the address remembers where the newer pages began.
     private static Html PagerOf(Visit visit, int count, DateTimeOffset? older)

@@ -20,11 +20,11 @@ internal static class EventTable
                     : H($"<p>{Link(To("activity", ("request", change.Request)), "Show the changed lines")}</p>");
         }
 
+        var account = visit.Session.Person.Account;
+        var rows = events.Select(entry => Rows(entry, aliases, account, differences.GetValueOrDefault(entry)));
         return events.Length == 0
             ? H($"""<p class="empty">No events match.</p>""")
-            : H(
-                $"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases, visit.Session.Person.Account, differences.GetValueOrDefault(one)))}</tbody></table>"""
-            );
+            : H($"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{rows}</tbody></table>""");
     }
 
     private static string? RegionOfKey(string target) => target.Split(':') is ["arn", _, "kms", var region, _, ['k', 'e', 'y', '/', ..]] ? region : null;
@@ -33,14 +33,16 @@ internal static class EventTable
     private static async Task<Dictionary<string, string>> AliasesAsync(Visit visit, TimelineEvent[] events)
     {
         Dictionary<string, string> aliases = [];
-        var own = events.Select(one => one.Target).Distinct().Where(target => target.Contains($":{visit.Session.Person.Account}:", StringComparison.Ordinal));
-        foreach (var keys in own.GroupBy(RegionOfKey).Where(keys => keys.Key is not null))
+        var accountPart = $":{visit.Session.Person.Account}:";
+        var targets = events.Select(entry => entry.Target).Distinct();
+        var ofAccount = targets.Where(target => target.Contains(accountPart, StringComparison.Ordinal));
+        foreach (var keys in ofAccount.GroupBy(RegionOfKey).Where(keys => keys.Key is not null))
         {
-            var first = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, keys.Key);
+            var firstPage = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, keys.Key);
             foreach (var arn in keys)
             {
-                var alias = Find(first, arn);
-                if (alias is null && first.Flag("Truncated"))
+                var alias = Find(firstPage, arn);
+                if (alias is null && firstPage.Flag("Truncated"))
                 {
                     alias = Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn);
                 }
@@ -57,36 +59,36 @@ internal static class EventTable
         static JsonNode? Find(JsonNode? list, string arn) => Array.Find(list.Items("Aliases"), alias => alias.Text("TargetKeyId") == arn.ShortName());
     }
 
-    private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases, string account, Html? difference)
+    private static Html Rows(TimelineEvent entry, Dictionary<string, string> aliases, string account, Html? difference)
     {
-        var target = TargetOf(one.Target, aliases);
+        var target = TargetOf(entry.Target, aliases);
         var facts = Facts(
-            ("Request id", Id(one.Request)),
-            ("User", Id(one.User)),
-            ("Role assumed by", Id(one.AssumedBy)),
-            ("KMIP client", Id(one.Logged["requestParameters"].Text("clientName"))),
-            ("Source", one.Source),
-            ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error)
+            ("Request id", Id(entry.Request)),
+            ("User", Id(entry.User)),
+            ("Role assumed by", Id(entry.AssumedBy)),
+            ("KMIP client", Id(entry.Logged["requestParameters"].Text("clientName"))),
+            ("Source", entry.Source),
+            ("Error", entry.Logged.Text("errorMessage").OrNull() ?? entry.Error)
         );
-        var whole = Code(one.Logged.Indented());
+        var whole = Code(entry.Logged.Indented());
         var content = difference is null ? whole : H($"""{difference}<details class="whole"><summary>The whole event</summary>{whole}</details>""");
         return $"""
-            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(KindOfUser(one))} {one.Caller.NameFor(account)}</td>
-            <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>
-            <td class="target" title="{one.Target}">{target}</td><td class="address" title="{one.Address}">{one.Address}</td>
-            <td class="outcome" title="{one.Error}">{ResultOf(one.Error)}</td></tr>
+            <tr class="event"><td>{Time(entry.Time, "seconds")}</td><td title="{entry.User}">{Quiet(KindOfUser(entry))} {entry.Caller.NameFor(account)}</td>
+            <td class="operation"><button type="button" class="expands" aria-expanded="false">{entry.Action}</button></td>
+            <td class="target" title="{entry.Target}">{target}</td><td class="address" title="{entry.Address}">{entry.Address}</td>
+            <td class="outcome" title="{entry.Error}">{ResultOf(entry.Error)}</td></tr>
             <tr class="details" hidden><td colspan="{Headings.Length}">{facts}{content}</td></tr>
             """;
     }
 
-    private static string KindOfUser(TimelineEvent one)
+    private static string KindOfUser(TimelineEvent entry)
     {
-        if (one.IsOfCluster)
+        if (entry.IsOfCluster)
         {
             return "cluster";
         }
 
-        return one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM" : "";
+        return entry.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM" : "";
     }
 
     private static Html TargetOf(string target, Dictionary<string, string> aliases)

@@ -32,7 +32,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
     private static readonly AuditOperation[] Uses =
     [
-        .. Enum.GetValues<AuditOperation>().Where(one => one is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom),
+        .. Enum.GetValues<AuditOperation>().Where(code => code is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom),
         AuditOperation.SealData,
         AuditOperation.OpenData,
         AuditOperation.UseKeyToken,
@@ -45,7 +45,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     // Taken once, so that a logout during an export makes it fail instead of leaving events out.
     private readonly KeyValuePair<string, ClusterLogin>[] _clusters =
     [
-        .. visit.Session.Clusters.Where(one => one.Value is { IsOfficer: true, Challenge: null }),
+        .. visit.Session.Clusters.Where(login => login.Value is { IsOfficer: true, Challenge: null }),
     ];
 
     /// <summary>The ARNs of the keys that have the searched alias. Calls about them match too.</summary>
@@ -80,8 +80,10 @@ internal sealed class Timeline(Visit visit, string key, string show)
             await TryAsync(cluster, async () => events.AddRange(await AuditAsync(login.Client, cluster, wanted)));
         }
 
-        var ordered = events.OrderByDescending(one => one.Time).ToArray();
-        var page = ordered.TakeWhile((one, index) => index < count || one.Time == ordered[count - 1].Time).ToArray();
+        var ordered = events.OrderByDescending(entry => entry.Time).ToArray();
+
+        // A page does not end between events of the same time, because the next page begins before that time.
+        var page = ordered.TakeWhile((item, index) => index < count || item.Time == ordered[count - 1].Time).ToArray();
         _until = page is [.., var last] ? last.Time : _until;
         return (page, page.Length < ordered.Length);
     }
@@ -113,22 +115,19 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
     private async Task<IEnumerable<TimelineEvent>> CallsAsync(int count)
     {
-        var found = await visit.CallAsync(
-            "cloudtrail",
-            "LookupEvents",
-            new()
-            {
-                ["Limit"] = count.ToString(CultureInfo.InvariantCulture),
-                ["User"] = visit["user"].OrNull(),
-                ["Key"] = key.OrNull(),
-                ["KeyIds"] = string.Join(' ', KeysOfAlias).OrNull(),
-                ["Action"] = visit["operation"].OrNull(),
-                ["Request"] = visit["request"].OrNull(),
-                ["Show"] = show,
-                ["From"] = _from?.ToString("O"),
-                ["Until"] = _until?.ToString("O"),
-            }
-        );
+        var search = new JsonObject
+        {
+            ["Limit"] = count.ToString(CultureInfo.InvariantCulture),
+            ["User"] = visit["user"].OrNull(),
+            ["Key"] = key.OrNull(),
+            ["KeyIds"] = string.Join(' ', KeysOfAlias).OrNull(),
+            ["Action"] = visit["operation"].OrNull(),
+            ["Request"] = visit["request"].OrNull(),
+            ["Show"] = show,
+            ["From"] = _from?.ToString("O"),
+            ["Until"] = _until?.ToString("O"),
+        };
+        var found = await visit.CallAsync("cloudtrail", "LookupEvents", search);
         Verification = found[nameof(Verification)];
         HasOtherMachines = found.Flag(nameof(HasOtherMachines));
         var events = found.Items("Events").Select(TimelineEvent.OfCall).ToArray();
@@ -146,7 +145,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     {
         var handle = ClusterKeysTab.HandleOf(key);
         var action = visit["operation"];
-        AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(one => one.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
+        AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(code => code.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
         if (visit.IsSet("request") || operations.Length == 0)
         {
             return [];
@@ -157,30 +156,34 @@ internal sealed class Timeline(Visit visit, string key, string show)
         await using var reader = await AuditReader.OpenAsync(admin, archive, AnswerWithin, visit.Cancel);
         HashSet<ulong> labelled = [];
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
-        if (handle is null && key is not "" && RecentChanges is null)
+        var searchesLabel = handle is null && key is not "";
+        if (searchesLabel && RecentChanges is null)
         {
             labelled = await ClusterKeyList.FindByLabelAsync(admin, key, visit.Cancel);
             labelled.UnionWith(await reader.FindFormerKeysAsync(key, _from, visit.Cancel));
-            Gaps.AddRange(labelled.Count > 0 ? [new RefusedException(FilterText.DescribeLabel(labelled))] : []);
+            if (labelled.Count > 0)
+            {
+                Gaps.Add(new RefusedException(FilterText.DescribeLabel(labelled)));
+            }
         }
 
-        IsLabelUnknown |= handle is null && key is not "" && labelled.Count == 0;
+        IsLabelUnknown |= searchesLabel && labelled.Count == 0;
         var entries = await reader.ReadNewestAsync(filter, Takes, count, firstOf: null, visit.Cancel);
         Gaps.AddRange(reader.Gaps.Select(gap => new RefusedException(gap.Text)));
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
 
+        bool HasTarget(AuditEntry entry) =>
+            labelled.Contains(entry.Event.Key ?? 0)
+            || labelled.Contains(entry.Event.SecondKey ?? 0)
+            || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], name => name.Contains(key, StringComparison.OrdinalIgnoreCase));
+
+        bool IsHidden(AuditOperation operation) =>
+            (show is "changes" or "uses" && Routine.Contains(operation)) || (show == "changes" && Uses.Contains(operation));
+
         bool Takes(AuditEntry entry) =>
-            (
-                handle is not null
-                || labelled.Contains(entry.Event.Key ?? 0)
-                || labelled.Contains(entry.Event.SecondKey ?? 0)
-                || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], target =>
-                    target.Contains(key, StringComparison.OrdinalIgnoreCase)
-                )
-            )
+            (handle is not null || HasTarget(entry))
             && operations.Contains(entry.Event.Operation)
             && entry.Subject.User.Contains(visit["user"], StringComparison.OrdinalIgnoreCase)
-            && (show is not ("changes" or "uses") || !Routine.Contains(entry.Event.Operation))
-            && (show != "changes" || !Uses.Contains(entry.Event.Operation));
+            && !IsHidden(entry.Event.Operation);
     }
 }

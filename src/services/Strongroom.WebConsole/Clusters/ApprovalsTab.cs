@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Files;
 using Strongroom.WebConsole.Logins;
 using Strongroom.Wire;
 
@@ -22,32 +24,19 @@ internal static class ApprovalsTab
             .. await ClusterRequests.ShowAsync(visit, cluster, login),
         ];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
+        var rows = tokens.Select(token =>
+            new Html?[]
+            {
+                token.User,
+                ((QuorumService)token.Service).ToString(),
+                Count(token.Required),
+                Time(visit.Site.Time.GetUtcNow().AddSeconds(token.Seconds)),
+            }
+        );
+        var hint = Hint("A change that needs approvals appears here when somebody requests it in the console or with a command.");
         return Join(
-            waiting.Length == 0
-                ? Card(
-                    "Nothing waits for approval",
-                    Hint("A change that needs approvals appears here when somebody requests it in the console or with a command.")
-                )
-                : Join(waiting),
-            When(
-                tokens.Length > 0,
-                Card(
-                    "All quorum tokens of the HSM",
-                    Table(
-                        ["Requested by", "Service", "Approvals needed", "Expires"],
-                        tokens.Select(token =>
-                            new Html?[]
-                            {
-                                token.User,
-                                ((QuorumService)token.Service).ToString(),
-                                Count(token.Required),
-                                Time(visit.Site.Time.GetUtcNow().AddSeconds(token.Seconds)),
-                            }
-                        ),
-                        ""
-                    )
-                )
-            )
+            waiting.Length == 0 ? Card("Nothing waits for approval", hint) : Join(waiting),
+            When(tokens.Length > 0, Card("All quorum tokens of the HSM", Table(["Requested by", "Service", "Approvals needed", "Expires"], rows, "")))
         );
     }
 
@@ -66,9 +55,8 @@ internal static class ApprovalsTab
         await change.Check();
         var life = TimeSpan.FromSeconds((await login.Client.GetQuorumSettingsAsync(visit.Cancel)).GeneratedFor);
         var data = await change.Request();
-        visit.Site.Waiting.Add(
-            new WaitingChanges.Entry(cluster.Id, visit.Session, login, change, data.ToArray(), visit.Site.Time.GetUtcNow() + life) { Service = service }
-        );
+        var expires = visit.Site.Time.GetUtcNow() + life;
+        visit.Site.Waiting.Add(new(cluster.Id, visit.Session, login, change, data.ToArray(), expires) { Service = service });
         return new Done(cluster.Address("approvals"), $"This change needs {change.Needed} approvals. Stay logged in to the cluster until it has them.", "warn");
     }
 
@@ -160,13 +148,13 @@ internal static class ApprovalsTab
     }
 
     /// <summary>People upload only their own signature. So nobody can replace the signature of another approver by a wrong one.</summary>
-    public static byte[] SignatureOf(JsonObject file, ClusterLogin login) =>
-        QuorumTokenFile.Bytes(
-            file.Items("signatures").OfType<JsonObject>().FirstOrDefault(one => one.Text("username").Equals(login.User, StringComparison.OrdinalIgnoreCase))
-                ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above."),
-            "signature",
-            "The file"
-        );
+    public static byte[] SignatureOf(JsonObject file, ClusterLogin login)
+    {
+        var signatures = file.Items("signatures").OfType<JsonObject>();
+        var ofUser = signatures.FirstOrDefault(signed => signed.Text("username").Equals(login.User, StringComparison.OrdinalIgnoreCase))
+            ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above.");
+        return QuorumTokenFile.Bytes(ofUser, "signature", "The file");
+    }
 
     // An admin's token blocks the next request for the same service. The HSM can only delete all tokens of an admin, so their other changes end too.
     // A crypto user can't delete tokens, but can have any number. Returns a sentence for each other change that has ended.
@@ -187,21 +175,16 @@ internal static class ApprovalsTab
         return string.Concat(others.Select(other => $" The request to {other.Change.Text} has ended too."));
     }
 
-    private static WaitingChanges.Entry[] OthersOfAdmin(Visit visit, WaitingChanges.Entry entry) =>
-        Array.FindAll(visit.Site.Waiting.Of(entry.Cluster), other =>
-            other != entry && (entry.Login.Role, other.Login.Role, other.Login.User) == (Role.Admin, Role.Admin, entry.Login.User)
-        );
+    private static WaitingChanges.Entry[] OthersOfAdmin(Visit visit, WaitingChanges.Entry entry)
+    {
+        var ofAdmin = visit.Site.Waiting.Of(entry.Cluster).Where(other => other.Login.Role == Role.Admin && other.Login.User == entry.Login.User);
+        return entry.Login.Role == Role.Admin ? [.. ofAdmin.Where(other => other != entry)] : [];
+    }
 
     private static async Task RunAsync(ClusterChange change)
     {
-        try
-        {
-            await change.Run();
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(change.Secret);
-        }
+        using var clearedOnExit = new ClearedBytes(change.Secret);
+        await change.Run();
     }
 
     private static async Task<(ClusterLogin Login, WaitingChanges.Entry Entry)> FindAsync(Visit visit)
@@ -232,7 +215,7 @@ internal static class ApprovalsTab
                 When(login == entry.Login && OthersOfAdmin(visit, entry) is [_, ..], Hint("If you withdraw this change, your other waiting changes end too.")),
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
                 Actions(LinkButton(cluster.Change("token", "", entry.Id), "Download approval.token")),
-                Code($"strongroom approve approval.token --as {Shell.Word(login.User)} --key KEY_FILE"),
+                Code($"strongroom approve approval.token --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
                 Form.Of(cluster.Change("approve", "", entry.Id), Form.Submit("Approve"), Field.File("Signed token file", "token"))
             ),
             When(login == entry.Login, Form.Button("Withdraw", cluster.Change("withdraw", "", entry.Id)))

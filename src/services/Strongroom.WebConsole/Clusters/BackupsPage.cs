@@ -23,7 +23,7 @@ internal static class BackupsPage
         return new Page(ClusterListPage.Section, "Backups", Join(cards))
         {
             Watch = states.Contains("CREATE_IN_PROGRESS") ? string.Join(' ', states) : "",
-            Commands = ["aws cloudhsmv2 describe-backups", $"strongroom backup --region {visit.Region}"],
+            Commands = ["aws cloudhsmv2 describe-backups", $"strongroom backup create --region {visit.Region}"],
         };
     }
 
@@ -46,16 +46,9 @@ internal static class BackupsPage
     {
         var id = backup.Text("BackupId");
         var state = backup.Text("BackupState");
-        var restore =
-            region == visit.Region
-                ? Form.Dialog(
-                    "Restore",
-                    $"Create a cluster from {id}",
-                    To("clusters/new", ("backup", id)),
-                    Hint("The new cluster has the id of the backup's cluster, so that one must be deleted first."),
-                    Field.Number("Availability zones", "zones", 3, 1, 6)
-                )
-                : null;
+        var hint = Hint("The new cluster has the id of the backup's cluster, so that one must be deleted first.");
+        var zones = Field.Number("Availability zones", "zones", 3, 1, 6);
+        var restore = region == visit.Region ? Form.Dialog("Restore", $"Create a cluster from {id}", To("clusters/new", ("backup", id)), hint, zones) : null;
         return
         [
             Below(Id(id), backup["SourceRegion"] is null ? "" : $"copied from {backup.Text("SourceRegion")}"),

@@ -5,7 +5,6 @@ internal static class ClusterChanges
 {
     private const int MaxZones = 6;
 
-    /// <summary>Creates a new cluster, or one from a backup.</summary>
     public static async Task<Reply> CreateAsync(Visit visit)
     {
         var zones = visit.Number("zones");
@@ -14,20 +13,18 @@ internal static class ClusterChanges
             throw new RefusedException($"A cluster has 1 to {MaxZones} zones.");
         }
 
-        var made = await visit.CloudHsmAsync(
-            "CreateCluster",
-            new()
-            {
-                ["HsmType"] = "hsm2m.medium",
-                ["TagList"] = visit.IsSet("name") ? NameTag(visit) : null,
-                ["Mode"] = visit["mode"].OrNull(),
-                ["SourceBackupId"] = visit["backup"].OrNull(),
-                ["SubnetIds"] = Enumerable.Range(0, zones).Select(zone => $"subnet-0000000{(char)('a' + zone)}").ToJson(),
-                ["BackupRetentionPolicy"] = visit.IsSet("days") ? Retention(visit) : null,
-            }
-        );
+        var input = new JsonObject
+        {
+            ["HsmType"] = "hsm2m.medium",
+            ["TagList"] = visit.IsSet("name") ? NameTag(visit) : null,
+            ["Mode"] = visit["mode"].OrNull(),
+            ["SourceBackupId"] = visit["backup"].OrNull(),
+            ["SubnetIds"] = Enumerable.Range(0, zones).Select(zone => $"subnet-0000000{(char)('a' + zone)}").ToJson(),
+            ["BackupRetentionPolicy"] = visit.IsSet("days") ? Retention(visit) : null,
+        };
+        var created = await visit.CloudHsmAsync("CreateCluster", input);
         var next = visit.IsSet("backup") ? " Add an HSM. Then an admin accepts the restored users and keys with: strongroom store accept" : "";
-        return new Done(ShownCluster.AddressOf(made["Cluster"].Text("ClusterId")), "The cluster was created." + next);
+        return new Done(ShownCluster.AddressOf(created["Cluster"].Text("ClusterId")), "The cluster was created." + next);
     }
 
     public static async Task<Reply> RunAsync(Visit visit)

@@ -59,9 +59,12 @@ internal static class ClusterKeyChanges
 
     private static Task CreateAsync(Visit visit, HsmSession session)
     {
-        var (_, _, number, parameters) = Table.Where(kind => kind.Name == visit["kind"]).ToArray() is [var found]
-            ? found
-            : throw new RefusedException("Choose a type.");
+        var (name, _, number, parameters) = Array.Find(Table, kind => kind.Name == visit["kind"]);
+        if (name is null)
+        {
+            throw new RefusedException("Choose a type.");
+        }
+
         var mechanism = new WireMechanism(number, 0);
 
         // Programs find the two keys of a pair by their common id.
@@ -72,12 +75,9 @@ internal static class ClusterKeyChanges
             Flag(Cka.Token),
         ];
         WireAttribute[] secret = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
+        WireAttribute[] onlyEncrypts = [Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)];
         return number == Ckm.AesKeyGen
-            ? session.GenerateKeyAsync(
-                mechanism,
-                [.. secret, .. parameters, Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)],
-                visit.Cancel
-            )
+            ? session.GenerateKeyAsync(mechanism, [.. secret, .. parameters, .. onlyEncrypts], visit.Cancel)
             : session.GenerateKeyPairAsync(mechanism, [.. common, .. parameters, Flag(Cka.Verify)], [.. secret, Flag(Cka.Sign)], visit.Cancel);
     }
 

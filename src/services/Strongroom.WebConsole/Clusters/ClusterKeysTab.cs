@@ -65,40 +65,33 @@ internal static class ClusterKeysTab
         }
 
         var keys = found.Keys.Take(PageSize).ToArray();
-        var terms = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
+        var infos = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
         var uses = await LastKeyUses.ShowAsync(visit, login.Client, [.. keys.Select(key => key.Handle)]);
         var isUser = login.Role == Role.CryptoUser;
-        return Card(
-            "Keys",
-            Join(
-                When(!isUser, Notice("quiet", "Admins and auditors can't create or use keys. Log in as a crypto user for that.")),
-                Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
-                Table(
-                    ["Key", "Type", "Attributes", "Owner", "Last used", "Actions"],
-                    keys.Select((key, index) => Row(cluster, login, key, terms[index], uses[index])),
-                    "No keys were found."
-                ),
-                Pager(visit.IsSet("after") ? Address(null) : null, found.Keys.Length > PageSize ? Address(ReferenceOf(keys[^1].Handle)) : null)
-            ),
-            When(
-                isUser,
-                Form.Dialog(
-                    "Create key",
-                    "Create a key in the cluster",
-                    cluster.Change("key", "create"),
-                    Field.Text("Label", "label"),
-                    Field.Choice("Type", "kind", ClusterKeyChanges.Kinds),
-                    Field.Check("Extractable: the key can be wrapped and exported", "extractable")
-                )
-            )
+        var noKeys = Notice("quiet", "Admins and auditors can't create or use keys. Log in as a crypto user for that.");
+        var rows = keys.Select((key, index) => Row(cluster, login, key, infos[index], uses[index]));
+        var list = Join(
+            When(!isUser, noKeys),
+            Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
+            Table(["Key", "Type", "Attributes", "Owner", "Last used", "Actions"], rows, "No keys were found."),
+            Pager(visit.IsSet("after") ? Address(null) : null, found.Keys.Length > PageSize ? Address(ReferenceOf(keys[^1].Handle)) : null)
         );
+        var create = Form.Dialog(
+            "Create key",
+            "Create a key in the cluster",
+            cluster.Change("key", "create"),
+            Field.Text("Label", "label"),
+            Field.Choice("Type", "kind", ClusterKeyChanges.Kinds),
+            Field.Check("Extractable: the key can be wrapped and exported", "extractable")
+        );
+        return Card("Keys", list, When(isUser, create));
 
         string Address(string? after) => To("cluster", ("id", cluster.Id), ("tab", "keys"), ("text", visit["text"]), ("after", after));
     }
 
     private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireFoundKey key, GetKeyInfoReply info, Html lastUse)
     {
-        var values = key.Attributes.Where(one => one.Value is not null).ToDictionary(one => one.Type, one => one.Value!.Value.ToArray());
+        var values = key.Attributes.Where(item => item.Value is not null).ToDictionary(item => item.Type, item => item.Value!.Value.ToArray());
         var reference = ReferenceOf(key.Handle);
         var label = Encoding.UTF8.GetString(values.GetValueOrDefault(Cka.Label, []));
         var name = label.Trim().OrNull() ?? reference;
@@ -107,6 +100,12 @@ internal static class ClusterKeysTab
         var bits = Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLen));
         var isOwner = login.Role == Role.CryptoUser && info.Owner == login.User;
         var quorum = info.ManageQuorum > 1 || info.UseQuorum > 1 ? $"approvals: {info.ManageQuorum} to manage, {info.UseQuorum} to use" : "";
+        var newUser = Field.Text("Crypto user", "user", hint: "This user can use the key, but not manage it.");
+        var share = Form.Dialog("Share", $"Share {name}", cluster.Change("key", "share", reference), newUser);
+        var sharedUser = Field.Choice("Crypto user", "user", shared);
+        var unshare = Form.Dialog("Stop sharing", $"Stop sharing {name}", cluster.Change("key", "unshare", reference), sharedUser);
+        var warning = Hint("This can't be undone. Only backups of the cluster will still have the key.");
+        var delete = Form.Danger("Delete", $"Delete {name}?", cluster.Change("key", "delete", reference), warning, Field.Confirmation("delete"));
         return
         [
             H($"<div>{label}</div>{Id(reference)}"),
@@ -116,34 +115,9 @@ internal static class ClusterKeysTab
             lastUse,
             Actions(
                 When(login.IsOfficer, Link(To("activity", ("key", reference), ("show", "all")), "Uses")),
-                When(
-                    isOwner && Number(Cka.Class) != Cko.PublicKey,
-                    Form.Dialog(
-                        "Share",
-                        $"Share {name}",
-                        cluster.Change("key", "share", reference),
-                        Field.Text("Crypto user", "user", hint: "This user can use the key, but not manage it.")
-                    )
-                ),
-                When(
-                    isOwner && shared.Length > 0,
-                    Form.Dialog(
-                        "Stop sharing",
-                        $"Stop sharing {name}",
-                        cluster.Change("key", "unshare", reference),
-                        Field.Choice("Crypto user", "user", shared)
-                    )
-                ),
-                When(
-                    isOwner,
-                    Form.Danger(
-                        "Delete",
-                        $"Delete {name}?",
-                        cluster.Change("key", "delete", reference),
-                        Hint("This can't be undone. Only backups of the cluster will still have the key."),
-                        Field.Confirmation("delete")
-                    )
-                )
+                When(isOwner && Number(Cka.Class) != Cko.PublicKey, share),
+                When(isOwner && shared.Length > 0, unshare),
+                When(isOwner, delete)
             ),
         ];
 

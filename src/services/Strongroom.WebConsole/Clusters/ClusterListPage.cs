@@ -10,22 +10,19 @@ internal static class ClusterListPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var clusters = await ShownCluster.ListAsync(visit);
+        var modes = new[] { ("NON_FIPS", "NON_FIPS: all algorithms"), ("FIPS", "FIPS: only approved algorithms") };
         var create = Form.Dialog(
             "Create cluster",
             "Create a cluster",
             "clusters/new",
             Field.Optional("Name", "name"),
-            Field.Choice(
-                "Mode",
-                "mode",
-                [("NON_FIPS", "NON_FIPS: all algorithms"), ("FIPS", "FIPS: only approved algorithms")],
-                hint: "This can't be changed later."
-            ),
+            Field.Choice("Mode", "mode", modes, hint: "This can't be changed later."),
             Field.Number("Availability zones", "zones", 3, 1, 6),
             Field.Number("Days to keep backups", "days", 90, 7, 379),
             Hint("Next you create the first HSM, have your CA sign the cluster's certificate, and set the admin's password.")
         );
-        return new Page(Section, Section, Join(Menu("Clusters"), Card("Clusters in " + visit.Region, TableOf(clusters))))
+        var table = Table(["Cluster", "State", "HSMs by zone", "Mode", "Created"], clusters.Select(Row), "There are no clusters yet.");
+        return new Page(Section, Section, Join(Menu("Clusters"), Card("Clusters in " + visit.Region, table)))
         {
             Actions = [create],
             Watch = string.Concat(clusters.Select(cluster => cluster.Watch)),
@@ -37,23 +34,16 @@ internal static class ClusterListPage
         };
     }
 
-    private static Html TableOf(ShownCluster[] clusters) =>
-        Table(
-            ["Cluster", "State", "HSMs by zone", "Mode", "Created"],
-            clusters.Select(cluster =>
-                new Html?[]
-                {
-                    Below(Link(cluster.Address(), cluster.Name), cluster.Name == cluster.Id ? "" : cluster.Id),
-                    Badge(cluster.State),
-                    cluster.Hsms.Length == 0
-                        ? Quiet("None")
-                        : Actions([.. cluster.Hsms.OrderBy(hsm => hsm.Text("AvailabilityZone"), StringComparer.Ordinal).Select(Zone)]),
-                    cluster.Details.Text("Mode"),
-                    Time(cluster.Details.Moment("CreateTimestamp")),
-                }
-            ),
-            "There are no clusters yet."
-        );
+    private static Html?[] Row(ShownCluster cluster) =>
+        [
+            Below(Link(cluster.Address(), cluster.Name), cluster.Name == cluster.Id ? "" : cluster.Id),
+            Badge(cluster.State),
+            cluster.Hsms.Length == 0
+                ? Quiet("None")
+                : Actions([.. cluster.Hsms.OrderBy(hsm => hsm.Text("AvailabilityZone"), StringComparer.Ordinal).Select(Zone)]),
+            cluster.Details.Text("Mode"),
+            Time(cluster.Details.Moment("CreateTimestamp")),
+        ];
 
     private static Html Zone(JsonNode hsm) =>
         hsm.Text("State") == "ACTIVE"

@@ -22,7 +22,6 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
     /// <summary>Whether the user is an admin or an auditor. Both log in as the security officer, and can read all keys and logs.</summary>
     public bool IsOfficer => Role is Role.Admin or Role.Auditor;
 
-    /// <summary>The cluster's region.</summary>
     public required string Region { get; init; }
 
     /// <summary>The calls of the request that began the login. They check the permission while the person sends no request.</summary>

@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -16,35 +16,30 @@ internal static class ClusterLoginForm
     {
         if (visit.Session.Clusters.GetValueOrDefault(cluster.Id) is not { } login)
         {
-            return Card(
-                "Log in to the cluster",
-                Form.Of(
-                    Address("login"),
-                    Form.Submit("Log in to the cluster"),
-                    Hint("A cluster has its own users, and its HSMs check their rights. Admins manage users. Auditors read. Crypto users own keys."),
-                    Field.Text("User", "user"),
-                    Field.Choice("Role", "role", RoleName.All),
-                    Field.Password("Password", "password"),
-                    Field.Check("I have a second factor", "second-factor")
-                )
+            var form = Form.Of(
+                Address("login"),
+                Form.Submit("Log in to the cluster"),
+                Hint("A cluster has its own users, and its HSMs check their rights. Admins manage users. Auditors read. Crypto users own keys."),
+                Field.Text("User", "user"),
+                Field.Choice("Role", "role", RoleName.All),
+                Field.Password("Password", "password"),
+                Field.Check("I have a second factor", "second-factor")
             );
+            return Card("Log in to the cluster", form);
         }
 
         var leave = Form.Button("Log out of the cluster", Address("logout"));
         if (login.Challenge is not null)
         {
-            return Card(
-                "Sign with your second factor",
-                Form.Of(
-                    Address("second-factor"),
-                    Form.Submit("Finish the login"),
-                    Actions(LinkButton(Address("challenge"), "Download login.token")),
-                    Code($"strongroom approve login.token --as {Shell.Word(login.User)} --key KEY_FILE"),
-                    Field.File("Signed token file", "token"),
-                    Field.Password("Password", "password")
-                ),
-                leave
+            var form = Form.Of(
+                Address("second-factor"),
+                Form.Submit("Finish the login"),
+                Actions(LinkButton(Address("challenge"), "Download login.token")),
+                Code($"strongroom approve login.token --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
+                Field.File("Signed token file", "token"),
+                Field.Password("Password", "password")
             );
+            return Card("Sign with your second factor", form, leave);
         }
 
         var header = H($"<div class=\"title\">{Quiet($"Logged in to the cluster as the {RoleName.Of(login.Role)} {login.User}")}{leave}</div>");
@@ -98,11 +93,11 @@ internal static class ClusterLoginForm
     }
 
     public static Task<Reply> DownloadChallengeAsync(Visit visit) =>
-        Task.FromResult<Reply>(new Download("login.token", "application/json", QuorumTokenFile.Format(QuorumTokenFile.Unsigned(Begun(visit).Challenge))));
+        Task.FromResult<Reply>(new Download("login.token", "application/json", QuorumTokenFile.Format(QuorumTokenFile.Unsigned(BegunLogin(visit).Challenge))));
 
     public static async Task<Reply> FinishAsync(Visit visit)
     {
-        var login = Begun(visit);
+        var login = BegunLogin(visit);
         await IdentifyAsync(visit, login);
         var signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(TokenOf(visit), "The file"), "signed", "The file");
         await WithPasswordAsync(visit, password =>
@@ -118,7 +113,6 @@ internal static class ClusterLoginForm
         return new Done(ShownCluster.AddressOf(visit.Id, visit["tab"]));
     }
 
-    /// <summary>Reads the token file that a form has uploaded.</summary>
     public static JsonObject TokenOf(Visit visit)
     {
         try
@@ -148,7 +142,7 @@ internal static class ClusterLoginForm
         }
     }
 
-    private static ClusterLogin Begun(Visit visit) =>
+    private static ClusterLogin BegunLogin(Visit visit) =>
         visit.Session.Clusters.GetValueOrDefault(visit.Id) is { Challenge: not null } login
             ? login
             : throw new RefusedException("No login waits for a second factor.");
@@ -156,13 +150,7 @@ internal static class ClusterLoginForm
     private static async Task WithPasswordAsync(Visit visit, Func<byte[], Task> use)
     {
         var password = Encoding.UTF8.GetBytes(visit.Exact("password"));
-        try
-        {
-            await use(password);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(password);
-        }
+        using var clearedOnExit = new ClearedBytes(password);
+        await use(password);
     }
 }

@@ -27,25 +27,16 @@ internal static class ClusterPage
             ("Keys", cluster.Address("keys")),
             ("Approvals", cluster.Address("approvals"))
         );
-        var body =
-            tab == "HSMs"
-                ? await HsmsAsync(visit, cluster)
-                : await ClusterLoginForm.AroundAsync(
-                    visit,
-                    cluster,
-                    tab switch
-                    {
-                        "Users" => ClusterUsersTab.ShowAsync,
-                        "Keys" => ClusterKeysTab.ShowAsync,
-                        _ => ApprovalsTab.ShowAsync,
-                    }
-                );
+        var body = tab switch
+        {
+            "Users" => await ClusterLoginForm.AroundAsync(visit, cluster, ClusterUsersTab.ShowAsync),
+            "Keys" => await ClusterLoginForm.AroundAsync(visit, cluster, ClusterKeysTab.ShowAsync),
+            "Approvals" => await ClusterLoginForm.AroundAsync(visit, cluster, ApprovalsTab.ShowAsync),
+            _ => await HsmsAsync(visit, cluster),
+        };
         var trouble = cluster.Details.Text("StateMessage");
-        return new Page(
-            ClusterListPage.Section,
-            cluster.Name,
-            Join(When(trouble.Length > 0, Notice("bad", trouble)), cluster.IsNew ? ClusterSetup.Show(cluster) : menu, body)
-        )
+        var content = Join(When(trouble.Length > 0, Notice("bad", trouble)), cluster.IsNew ? ClusterSetup.Show(cluster) : menu, body);
+        return new Page(ClusterListPage.Section, cluster.Name, content)
         {
             Parent = (ClusterListPage.Section, "clusters"),
             State = Badge(cluster.State),
@@ -59,12 +50,8 @@ internal static class ClusterPage
     {
         var used = cluster.Hsms.Select(hsm => hsm.Text("AvailabilityZone")).ToArray();
         string[] zones = [.. (cluster.Details["SubnetMapping"] as JsonObject ?? []).Select(subnet => subnet.Key)];
-        return Form.Dialog(
-            text,
-            "Add an HSM",
-            cluster.Change("change", "CreateHsm"),
-            Field.Choice("Availability zone", "zone", zones, zones.MinBy(zone => used.Count(one => one == zone)) ?? "")
-        );
+        var emptiest = zones.MinBy(zone => used.Count(taken => taken == zone)) ?? "";
+        return Form.Dialog(text, "Add an HSM", cluster.Change("change", "CreateHsm"), Field.Choice("Availability zone", "zone", zones, emptiest));
     }
 
     private static async Task<Html> HsmsAsync(Visit visit, ShownCluster cluster)
@@ -78,6 +65,9 @@ internal static class ClusterPage
             cluster.Hsms.Zip(versions, (hsm, version) => Row(cluster, hsm, version, Array.Find(loads, load => load.Text("Hsm") == hsm.Text("HsmId")))),
             "The cluster has no HSM."
         );
+        var retention = Field.Text("Days to keep backups", "days", days, "7 to 379");
+        var warning = Hint("After this, its users and keys exist only in its backups.");
+        var delete = Form.Danger("Delete cluster", $"Delete {cluster.Id}?", cluster.Change("change", "DeleteCluster"), warning, Field.Confirmation(cluster.Id));
         var settings = Card(
             "Configuration",
             Facts(
@@ -87,27 +77,11 @@ internal static class ClusterPage
                 ("Backups", Link("backups", $"Kept for {days} days"))
             ),
             Form.Dialog("Rename", "Name the cluster", cluster.Change("change", "TagResource"), Field.Text("Name", "name", cluster.Name)),
-            Form.Dialog(
-                "Change retention",
-                "Change how long backups are kept",
-                cluster.Change("change", "ModifyCluster"),
-                Field.Text("Days to keep backups", "days", days, "7 to 379")
-            ),
-            When(
-                cluster.Hsms.Length == 0 && cluster.State != "DELETED",
-                Form.Danger(
-                    "Delete cluster",
-                    $"Delete {cluster.Id}?",
-                    cluster.Change("change", "DeleteCluster"),
-                    Hint("After this, its users and keys exist only in its backups."),
-                    Field.Confirmation(cluster.Id)
-                )
-            )
+            Form.Dialog("Change retention", "Change how long backups are kept", cluster.Change("change", "ModifyCluster"), retention),
+            When(cluster.Hsms.Length == 0 && cluster.State != "DELETED", delete)
         );
-        return Join(
-            Card("HSMs", hsms, When(!cluster.IsNew && cluster.State != "DELETED", AddHsm(cluster, "Add HSM"))),
-            Columns(settings, Certificate(cluster))
-        );
+        var add = When(!cluster.IsNew && cluster.State != "DELETED", AddHsm(cluster, "Add HSM"));
+        return Join(Card("HSMs", hsms, add), Columns(settings, Certificate(cluster)));
     }
 
     // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
@@ -120,14 +94,12 @@ internal static class ClusterPage
 
         try
         {
-            await using var all = await ClusterLogin.ConnectAsync(visit, cluster);
-            await using var one = all.At(new IPEndPoint(address, HsmAddress.Port), TimeSpan.FromSeconds(3));
-            var info = await one.GetClusterInfoAsync(visit.Cancel);
-            var module = info.FipsProvider ? await one.CallAsync<GetFipsModuleRequest, GetFipsModuleReply>(new(), visit.Cancel) : default;
-            return Below(
-                info.Version,
-                info.FipsProvider ? $"{module.Name} {module.Version}{(module.Certificate == 0 ? "" : $", certificate {module.Certificate}")}" : ""
-            );
+            await using var anyHsm = await ClusterLogin.ConnectAsync(visit, cluster);
+            await using var client = anyHsm.At(new IPEndPoint(address, HsmAddress.Port), TimeSpan.FromSeconds(3));
+            var info = await client.GetClusterInfoAsync(visit.Cancel);
+            var module = info.FipsProvider ? await client.CallAsync<GetFipsModuleRequest, GetFipsModuleReply>(new(), visit.Cancel) : default;
+            var certificate = module.Certificate == 0 ? "" : $", certificate {module.Certificate}";
+            return Below(info.Version, info.FipsProvider ? $"{module.Name} {module.Version}{certificate}" : "");
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or RefusalException)
         {

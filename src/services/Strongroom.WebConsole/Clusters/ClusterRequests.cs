@@ -1,3 +1,4 @@
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -36,17 +37,22 @@ internal static class ClusterRequests
         return new Done(cluster.Address("approvals"), wait is null ? $"Request {request.Number} is approved." : $"Your approval was added. The {wait}.");
     }
 
-    private static async Task<WirePendingRequest[]> ListAsync(Visit visit, ClusterLogin login) =>
-        login.Role == Role.Admin
-            ? Array.FindAll((await login.Client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), visit.Cancel)).Requests, request =>
-                PendingRequests.WaitOf(request) is not null
-            )
-            : [];
+    private static async Task<WirePendingRequest[]> ListAsync(Visit visit, ClusterLogin login)
+    {
+        if (login.Role != Role.Admin)
+        {
+            return [];
+        }
+
+        var reply = await login.Client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), visit.Cancel);
+        return Array.FindAll(reply.Requests, request => PendingRequests.WaitOf(request) is not null);
+    }
 
     private static async Task<(ShownCluster Cluster, ClusterLogin Login, WirePendingRequest Request)> FindAsync(Visit visit)
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
-        if (Array.FindAll(await ListAsync(visit, login), one => Prefix + one.Id == visit["item"]) is not [var request])
+        var requests = await ListAsync(visit, login);
+        if (Array.FindAll(requests, item => Prefix + item.Id == visit["item"]) is not [var request])
         {
             throw new RefusedException("This request no longer waits. It has all its approvals, or it has expired.");
         }
@@ -71,7 +77,7 @@ internal static class ClusterRequests
                 ),
                 Hint("Ask the requester for the code. If it is the same, download the token file, sign it on your machine, and upload it."),
                 Actions(LinkButton(cluster.Change("token", "", Prefix + request.Id), "Download request.token")),
-                Code($"strongroom approve request.token --as {Shell.Word(login.User)} --key KEY_FILE"),
+                Code($"strongroom approve request.token --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
                 Form.Of(cluster.Change("approve", "", Prefix + request.Id), Form.Submit("Approve"), Field.File("Signed token file", "token"))
             )
         );

@@ -24,17 +24,9 @@ internal static class ClusterSetup
         {
             { State: "INITIALIZED" } => (2, Activation(cluster)),
             _ when cluster.Details["Certificates"]?["ClusterCsr"] is not null => (1, Signing(cluster)),
-            { Hsms: [] } => (
-                0,
-                Join(
-                    Hint("The first HSM generates the cluster's key and a certificate signing request (CSR)."),
-                    Actions(ClusterPage.AddHsm(cluster, "Create the first HSM"))
-                )
-            ),
-            _ => (
-                0,
-                Hint(cluster.Watch.Length > 0 ? "The HSM is starting. This page continues by itself." : "The HSM does not serve. Its state is shown below.")
-            ),
+            { Hsms: [] } => (0, FirstHsm(cluster)),
+            { Watch: "" } => (0, Hint("The HSM does not serve. Its state is shown below.")),
+            _ => (0, Hint("The HSM is starting. This page continues by itself.")),
         };
         var steps = Steps.Select((name, index) => H($"<li{When(index == step, $" aria-current=\"step\"")}>{name}</li>"));
         return Card("Set up the cluster", $"""<ol class="steps">{steps}</ol>{body}""");
@@ -44,8 +36,10 @@ internal static class ClusterSetup
     {
         var cluster = await ShownCluster.ReadAsync(visit);
         var name = visit["name"];
-        return Certificates.Contains(name) && cluster.Details["Certificates"].Text(name) is { Length: > 0 } pem
-            ? new Download($"{cluster.Id}_{name}.{(name == "ClusterCsr" ? "csr" : "crt")}", "application/x-pem-file", Encoding.UTF8.GetBytes(pem))
+        var pem = Certificates.Contains(name) ? cluster.Details["Certificates"].Text(name) : "";
+        var extension = name == "ClusterCsr" ? "csr" : "crt";
+        return pem.Length > 0
+            ? new Download($"{cluster.Id}_{name}.{extension}", "application/x-pem-file", Encoding.UTF8.GetBytes(pem))
             : throw new RefusedException($"{cluster.Id} has no {name} in its current state.");
     }
 
@@ -58,6 +52,12 @@ internal static class ClusterSetup
         await client.ActivateAsync(Encoding.UTF8.GetBytes(code), Encoding.UTF8.GetBytes(password), visit.Cancel);
         return new Done(cluster.Address(), "The cluster is active. Log in as admin under Users, and create a second admin.");
     }
+
+    private static Html FirstHsm(ShownCluster cluster) =>
+        Join(
+            Hint("The first HSM generates the cluster's key and a certificate signing request (CSR)."),
+            Actions(ClusterPage.AddHsm(cluster, "Create the first HSM"))
+        );
 
     private static Html Signing(ShownCluster cluster) =>
         Join(

@@ -22,59 +22,32 @@ internal static class ClusterUsersTab
         var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
         var users = all.Where(user => user.Name.Contains(visit["text"], StringComparison.OrdinalIgnoreCase)).ToArray();
         var isAdmin = login.Role == Role.Admin;
-        return Join(
-            Card(
-                "Users",
-                Join(
-                    When(
-                        all.Count > MaxShown,
-                        Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "users"), Field.Optional("Name", "text", visit["text"]))
-                    ),
-                    Table(
-                        ["User", "Role", "State", "Second factor", "Can approve", "Actions"],
-                        users.Take(MaxShown).Select(user => Row(cluster, login, user)),
-                        "No user matches."
-                    ),
-                    When(users.Length > MaxShown, Hint($"{users.Length - MaxShown} more users match. Search by name to see them."))
-                ),
-                When(
-                    isAdmin,
-                    Form.Dialog(
-                        "Create user",
-                        "Create a user of the cluster",
-                        cluster.Change("user", "create"),
-                        Field.Text("Name", "user"),
-                        Field.Choice("Role", "role", RoleName.Creatable, "crypto-user"),
-                        Field.NewPassword()
-                    )
-                )
-            ),
-            Card(
-                "Quorum",
-                Facts(
-                    Services.Zip([quorum.User, quorum.Quorum, quorum.Cluster], (service, value) =>
-                        (service.Text, (Html?)(value > 1 ? $"{value} approvals" : "No approval needed"))
-                    )
-                ),
-                When(
-                    isAdmin,
-                    Form.Dialog(
-                        "Change quorum",
-                        "Change how many admins must approve",
-                        cluster.Change("user", "quorum"),
-                        Field.Choice("For", "service", Services),
-                        Field.Number(
-                            "Approvals",
-                            "value",
-                            2,
-                            1,
-                            8,
-                            "Raise the number for changes of the quorum first. `strongroom admin create` adds approvers."
-                        )
-                    )
-                )
-            )
+        var filter = Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "users"), Field.Optional("Name", "text", visit["text"]));
+        var rows = users.Take(MaxShown).Select(user => Row(cluster, login, user));
+        var list = Join(
+            When(all.Count > MaxShown, filter),
+            Table(["User", "Role", "State", "Second factor", "Can approve", "Actions"], rows, "No user matches."),
+            When(users.Length > MaxShown, Hint($"{users.Length - MaxShown} more users match. Search by name to see them."))
         );
+        var createUser = Form.Dialog(
+            "Create user",
+            "Create a user of the cluster",
+            cluster.Change("user", "create"),
+            Field.Text("Name", "user"),
+            Field.Choice("Role", "role", RoleName.Creatable, "crypto-user"),
+            Field.NewPassword()
+        );
+        var approvals = Services.Zip([quorum.User, quorum.Quorum, quorum.Cluster], (service, value) =>
+            (service.Text, (Html?)(value > 1 ? $"{value} approvals" : "No approval needed"))
+        );
+        var changeQuorum = Form.Dialog(
+            "Change quorum",
+            "Change how many admins must approve",
+            cluster.Change("user", "quorum"),
+            Field.Choice("For", "service", Services),
+            Field.Number("Approvals", "value", 2, 1, 8, "Raise the number for changes of the quorum first. `strongroom admin create` adds approvers.")
+        );
+        return Join(Card("Users", list, When(isAdmin, createUser)), Card("Quorum", Facts(approvals), When(isAdmin, changeQuorum)));
     }
 
     public static async Task<Reply> ChangeAsync(Visit visit)
@@ -82,16 +55,18 @@ internal static class ClusterUsersTab
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
         var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
 
+        var settings = await login.Client.ListSettingsAsync(visit.Cancel);
+
         // Under this setting, the console can't get a token for a quorum value. The HSM opens a request when the change is tried, and its refusal names that.
-        var takesTokens = !(await login.Client.ListSettingsAsync(visit.Cancel)).Contains(new("named-approvals", "on"));
-        var change = visit["do"] == "quorum" ? OfQuorum(visit, login, takesTokens ? quorum.Quorum : 1) : OfUser(visit, login, quorum.User);
+        var neededForQuorum = settings.Contains(new("named-approvals", "on")) ? 1 : quorum.Quorum;
+        var change = visit["do"] == "quorum" ? OfQuorum(visit, login, neededForQuorum) : OfUser(visit, login, quorum.User);
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, cluster.Address("users"));
     }
 
     private static ClusterChange OfQuorum(Visit visit, ClusterLogin login, ulong needed)
     {
         var value = (ulong)visit.Number("value");
-        var service = Array.Find(Services, one => one.Value == visit["service"]);
+        var service = Array.Find(Services, row => row.Value == visit["service"]);
         var number = Enum.Parse<QuorumService>(service.Value ?? throw new RefusedException("Choose what the quorum is for."));
         return new ClusterChange(
             $"require {value} approvals for {service.Text.ToLowerInvariant()}",
@@ -112,7 +87,7 @@ internal static class ClusterUsersTab
         var heir = visit["heir"].ToLowerInvariant();
         var user = $"the {RoleName.Of(role)} {name}";
         var password = Encoding.UTF8.GetBytes(visit.NewPassword());
-        var isOwn = name == login.User && role == login.Role;
+        var isSelf = name == login.User && role == login.Role;
         return visit["do"] switch
         {
             "create" => Of($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),
@@ -120,7 +95,7 @@ internal static class ClusterUsersTab
                 client.ChangePasswordAsync(name, role, password)
             ) with
             {
-                Needed = isOwn && role != Role.Admin ? 1 : needed,
+                Needed = isSelf && role != Role.Admin ? 1 : needed,
             },
             "delete" when heir.Length > 0 => Of($"delete {user} and give its keys to {heir}", ApprovedOperation.DeleteKeyOwner, $"{name} {heir}", () =>
                 client.DeleteUserAsync(name, heir)
@@ -148,8 +123,12 @@ internal static class ClusterUsersTab
     {
         var role = (Role)user.Role;
         var who = Join(Field.Hidden("user", user.Name), Field.Hidden("role", RoleName.Of(role)));
-        var isManaged = login.Role == Role.Admin && role is Role.Admin or Role.CryptoUser;
-        var isOwn = user.Name == login.User && role == login.Role;
+        var isManaged = login.Role == Role.Admin && (role is Role.Admin or Role.CryptoUser);
+        var isSelf = user.Name == login.User && role == login.Role;
+        var password = Field.NewPassword("This also unlocks the user.");
+        var setPassword = Form.Dialog("Set password", $"Set a new password for {user.Name}", cluster.Change("user", "password"), who, password);
+        var heir = When(role == Role.CryptoUser, Field.Optional("New owner of its keys", "heir", hint: "Needed if the user owns keys."));
+        var delete = Form.Danger("Delete", $"Delete the user {user.Name}?", cluster.Change("user", "delete"), who, heir, Field.Confirmation(user.Name));
         return
         [
             user.Name,
@@ -157,29 +136,7 @@ internal static class ClusterUsersTab
             Badge(user.Locked ? "Locked" : "Active"),
             user.MultiFactor ? "Yes" : "No",
             user.Approves ? "Yes" : "No",
-            Actions(
-                When(
-                    isManaged || isOwn,
-                    Form.Dialog(
-                        "Set password",
-                        $"Set a new password for {user.Name}",
-                        cluster.Change("user", "password"),
-                        who,
-                        Field.NewPassword("This also unlocks the user.")
-                    )
-                ),
-                When(
-                    isManaged,
-                    Form.Danger(
-                        "Delete",
-                        $"Delete the user {user.Name}?",
-                        cluster.Change("user", "delete"),
-                        who,
-                        When(role == Role.CryptoUser, Field.Optional("New owner of its keys", "heir", hint: "Needed if the user owns keys.")),
-                        Field.Confirmation(user.Name)
-                    )
-                )
-            ),
+            Actions(When(isManaged || isSelf, setPassword), When(isManaged, delete)),
         ];
     }
 }

@@ -18,18 +18,9 @@ internal static class LastKeyUses
         var answers = await Task.WhenAll(hsms.Select(hsm => AskAsync(cluster, hsm, keys, visit.Cancel)));
         var now = visit.Site.Time.GetUtcNow();
         var missing = answers.Contains(null) ? "An HSM did not answer" : "";
-        return
-        [
-            .. keys.Select(
-                (_, index) =>
-                    Below(
-                        answers.Min(answer => answer?[index].Unused) is { } seconds
-                            ? Time(now.AddSeconds(-(double)seconds))
-                            : Quiet("Not since the HSMs started"),
-                        missing
-                    )
-            ),
-        ];
+        var never = Quiet("Not since the HSMs started");
+        var secondsUnused = keys.Select((_, index) => answers.Min(answer => answer?[index].Unused));
+        return [.. secondsUnused.Select(unused => Below(unused is { } seconds ? Time(now.AddSeconds(-(double)seconds)) : never, missing))];
     }
 
     private static async Task<GetKeyTimesReply[]?> AskAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)

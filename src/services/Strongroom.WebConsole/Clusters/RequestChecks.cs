@@ -13,13 +13,7 @@ internal static class RequestChecks
 
     public static async Task OfUserAsync(Visit visit, HsmClient client, string name, Role role, string heir)
     {
-        if (
-            visit["do"] != "delete"
-            && (
-                Encoding.UTF8.GetByteCount(visit.NewPassword()) is < MinPasswordLength or > MaxPasswordLength
-                || visit.NewPassword().Contains(':', StringComparison.Ordinal)
-            )
-        )
+        if (visit["do"] != "delete" && !IsValidPassword(visit.NewPassword()))
         {
             throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPasswordLength} bytes, and no colon.");
         }
@@ -35,6 +29,9 @@ internal static class RequestChecks
         }
     }
 
+    private static bool IsValidPassword(string password) =>
+        Encoding.UTF8.GetByteCount(password) is >= MinPasswordLength and <= MaxPasswordLength && !password.Contains(':', StringComparison.Ordinal);
+
     public static async Task OfQuorumAsync(Visit visit, HsmClient client, QuorumService service, ulong value)
     {
         var approvers = (await client.ListUsersAsync(visit.Cancel)).Count(user => (Role)user.Role == Role.Admin && user.Approves);
@@ -43,8 +40,8 @@ internal static class RequestChecks
             throw new RefusedException($"Choose 1 to {Math.Max(1, approvers)} approvals. Only admins who have registered a key can approve.");
         }
 
-        var now = await client.GetQuorumSettingsAsync(visit.Cancel);
-        if (service == QuorumService.Quorum ? value < Math.Max(now.User, now.Cluster) : value > now.Quorum)
+        var quorum = await client.GetQuorumSettingsAsync(visit.Cancel);
+        if (service == QuorumService.Quorum ? value < Math.Max(quorum.User, quorum.Cluster) : value > quorum.Quorum)
         {
             throw new RefusedException("Changes of the quorum must need at least as many approvals as other changes.");
         }

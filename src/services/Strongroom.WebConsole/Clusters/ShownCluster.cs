@@ -37,19 +37,8 @@ internal sealed record ShownCluster(JsonNode Details)
 
     /// <param name="what">Clusters or Backups.</param>
     /// <param name="region">Null for the session's region.</param>
-    public static async Task<List<JsonNode>> ListAllAsync(Visit visit, string what, string? region)
-    {
-        List<JsonNode> all = [];
-        string? token = null;
-        do
-        {
-            var page = await visit.CloudHsmAsync("Describe" + what, new() { ["NextToken"] = token }, region);
-            all.AddRange(page.Items(what));
-            token = page.Text("NextToken").OrNull();
-        } while (token is not null);
-
-        return all;
-    }
+    public static Task<List<JsonNode>> ListAllAsync(Visit visit, string what, string? region) =>
+        Answers.ReadPagesAsync(token => visit.CloudHsmAsync("Describe" + what, new() { ["NextToken"] = token }, region), what, "NextToken");
 
     public string Address(string tab = "") => AddressOf(Id, tab);
 

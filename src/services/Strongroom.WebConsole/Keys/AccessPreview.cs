@@ -6,7 +6,6 @@ internal static class AccessPreview
     private const string Seen = "seen";
 
     /// <summary>Returns null if the change can be saved: it affects nobody's access, or the person has confirmed its effect, or may not see it.</summary>
-    /// <param name="input">The input of the KMS's operation.</param>
     public static async Task<Reply?> AskAsync(Visit visit, string operation, JsonObject input)
     {
         var change = ChangeOf(operation, input.DeepClone().AsObject());
@@ -17,7 +16,8 @@ internal static class AccessPreview
         }
 
         // The KMS refuses a policy that locks its author out.
-        if (report.Flag("LocksOut") || (report.Items("Gains"), report.Items("Losses")) is ([], []) || visit[Seen] == MarkOf(report))
+        var affectsNobody = report.Items("Gains") is [] && report.Items("Losses") is [];
+        if (report.Flag("LocksOut") || affectsNobody || visit[Seen] == MarkOf(report))
         {
             return null;
         }

@@ -11,18 +11,9 @@ internal static class KeyAccessTable
     {
         var page = ListPage.Of(visit, PageSize);
         var text = visit["text"];
-        var report = await visit.KmsAsync(
-            "DescribeKeyAccess",
-            new()
-            {
-                ["KeyId"] = key.Name,
-                ["Text"] = text.OrNull(),
-                ["Offset"] = page.Offset,
-                ["Limit"] = PageSize,
-            }
-        );
+        var report = await key.SearchAsync(visit, "DescribeKeyAccess", page);
         var count = (int)report.Number("Count");
-        var rows = report.Items("Access").Select(one => new[] { NameOf(visit, one), one.Text("Through"), Permissions(one) });
+        var rows = report.Items("Access").Select(entry => new[] { NameOf(visit, entry), entry.Text("Through"), Permissions(entry) });
         var isLong = count > PageSize || text.Length > 0 || page.Number > 1;
         var empty = isLong ? "No user or role with access was found." : "No user or role of this account has access.";
         return Join(
@@ -34,30 +25,27 @@ internal static class KeyAccessTable
         );
     }
 
-    /// <summary>Shows who gains and who loses by a change.</summary>
     public static Html OfChange(Visit visit, JsonObject report)
     {
-        var gains = report.Items("Gains").ToLookup(one => NameOf(visit, one));
-        var losses = report.Items("Losses").ToLookup(one => NameOf(visit, one));
+        var gains = report.Items("Gains").ToLookup(entry => NameOf(visit, entry));
+        var losses = report.Items("Losses").ToLookup(entry => NameOf(visit, entry));
         var rows =
-            from name in gains.Select(one => one.Key).Union(losses.Select(one => one.Key)).Order(StringComparer.Ordinal)
+            from name in gains.Select(entry => entry.Key).Union(losses.Select(entry => entry.Key)).Order(StringComparer.Ordinal)
             select new[] { name, Join(gains[name].Select(Permissions)), Join(losses[name].Select(Permissions)) };
         return Join(Table(["User or role", "Gains", "Loses"], rows, "Nobody gains or loses a permission."), NotesOf(report));
     }
 
-    public static Html Warnings(JsonObject report) =>
-        Join(
+    public static Html Warnings(JsonObject report)
+    {
+        var missing = report.Texts("MissingPermissions");
+        var others = report.Items("OtherAccounts");
+        return Join(
             When(report.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
             Join(report.Items("DeletedPrincipals").Select(Deleted)),
-            When(
-                report.Texts("MissingPermissions") is [_, ..],
-                Hint($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", report.Texts("MissingPermissions"))}.")
-            ),
-            When(
-                report.Items("OtherAccounts") is [_, ..],
-                Notice("warn", $"<p>Other accounts can get access:</p>{report.Items("OtherAccounts").Select(OtherAccount)}")
-            )
+            When(missing is [_, ..], Hint($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", missing)}.")),
+            When(others is [_, ..], Notice("warn", $"<p>Other accounts can get access:</p>{others.Select(OtherAccount)}"))
         );
+    }
 
     public static string NameOf(Visit visit, JsonNode entry) => NameOf(visit, entry.Text("Principal"));
 
@@ -81,6 +69,10 @@ internal static class KeyAccessTable
         return Notice("quiet", $"In the policy, {id} is {(name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}")}. It matches no caller.");
     }
 
-    private static Html OtherAccount(JsonNode other) =>
-        $"""<div>{(other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal"))}: {string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains))} {other.Text("Conditions")}</div>""";
+    private static Html OtherAccount(JsonNode other)
+    {
+        var principal = other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal");
+        var actions = string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains));
+        return $"""<div>{principal}: {actions} {other.Text("Conditions")}</div>""";
+    }
 }

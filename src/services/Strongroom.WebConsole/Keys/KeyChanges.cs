@@ -55,7 +55,8 @@ internal static class KeyChanges
     // DeleteAlias names no key, and somebody may have moved the alias since the page was shown.
     private static async Task RequireAliasOfKeyAsync(Visit visit, string alias)
     {
-        if (!(await new ShownKey(visit.Id, new JsonObject()).ListAsync(visit, "ListAliases", "Aliases")).Exists(one => one.Text("AliasName") == alias))
+        var aliases = await new ShownKey(visit.Id, new JsonObject()).ListAsync(visit, "ListAliases", "Aliases");
+        if (!aliases.Exists(entry => entry.Text("AliasName") == alias))
         {
             throw new RefusedException($"Nothing was changed, because {alias} no longer belongs to this key. Load the page again.");
         }

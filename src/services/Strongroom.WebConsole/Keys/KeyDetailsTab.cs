@@ -18,57 +18,23 @@ internal static class KeyDetailsTab
             ("Key store", Id(details.Text("CustomKeyStoreId"))),
             ("Key material expires", Time(details.Moment("ValidTo"))),
             ("Multi-Region", Words(details["MultiRegionConfiguration"].Text("MultiRegionKeyType"))),
-            ("Same key in", Join(key.Relatives.Select(one => H($"<div>{Link(AddressOf(one), one.Text("Region"))}</div>")))),
+            ("Same key in", Join(key.Relatives.Select(replica => H($"<div>{Link(AddressOf(replica), replica.Text("Region"))}</div>")))),
             ("ARN", Id(details.Text("Arn")))
         );
-        var describe = Form.Dialog(
-            "Change description",
-            "Change the description",
-            key.Change("UpdateKeyDescription"),
-            Field.Optional("Description", "description", details.Text("Description"))
-        );
+        var description = Field.Optional("Description", "description", details.Text("Description"));
+        var describe = Form.Dialog("Change description", "Change the description", key.Change("UpdateKeyDescription"), description);
         var names = Card(
             "Aliases",
-            Table(
-                ["Alias", "Action"],
-                aliases.Select(alias =>
-                    new[]
-                    {
-                        Id(alias),
-                        Form.Danger(
-                            "Delete alias",
-                            $"Delete {alias}?",
-                            key.Change("DeleteAlias", alias),
-                            Hint("Programs that use this alias will no longer find the key.")
-                        ),
-                    }
-                ),
-                "No aliases are visible to you."
-            ),
+            Table(["Alias", "Action"], aliases.Select(alias => AliasRow(key, alias)), "No aliases are visible to you."),
             Form.Dialog("Add alias", "Add an alias", key.Change("CreateAlias"), Field.Text("Alias", "alias"))
         );
-        var tags = await CardAsync(
-            "Tags",
-            async () =>
-                !await key.MayAsync(visit, "ListResourceTags")
-                    ? Hint("To see the tags, you need kms:ListResourceTags for this key.")
-                    : Table(
-                        ["Name", "Value", "Action"],
-                        (await key.ListAsync(visit, "ListResourceTags", "Tags")).Select(tag =>
-                            new Html[] { tag.Text("TagKey"), tag.Text("TagValue"), Form.Button("Remove tag", key.Change("UntagResource", tag.Text("TagKey"))) }
-                        ),
-                        "The key has no tags."
-                    ),
-            Form.Dialog("Add tags", "Add or change tags", key.Change("TagResource"), Field.Area("Tags", "tags", hint: "One name=value in each line."))
-        );
+        var newTags = Field.Area("Tags", "tags", hint: "One name=value in each line.");
+        var addTags = Form.Dialog("Add tags", "Add or change tags", key.Change("TagResource"), newTags);
+        var tags = await CardAsync("Tags", () => TagsAsync(visit, key), addTags);
+        var download = Form.Download("Download public key", To("key/public", key.Name));
         var rotates = details.Text("KeySpec") == KmsKeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
         return Join(
-            Card(
-                "Configuration",
-                facts,
-                When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), Form.Download("Download public key", To("key/public", key.Name))),
-                describe
-            ),
+            Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), download), describe),
             Columns(names, tags),
             rotates && await key.MayAsync(visit, "GetKeyRotationStatus") ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
         );
@@ -83,12 +49,33 @@ internal static class KeyDetailsTab
 
     private static string AddressOf(JsonNode relative) => To("key", ("id", relative.Text("Arn")), ("region", relative.Text("Region")));
 
+    private static Html?[] AliasRow(ShownKey key, string alias)
+    {
+        var warning = Hint("Programs that use this alias will no longer find the key.");
+        return [Id(alias), Form.Danger("Delete alias", $"Delete {alias}?", key.Change("DeleteAlias", alias), warning)];
+    }
+
+    private static async Task<Html> TagsAsync(Visit visit, ShownKey key)
+    {
+        if (!await key.MayAsync(visit, "ListResourceTags"))
+        {
+            return Hint("To see the tags, you need kms:ListResourceTags for this key.");
+        }
+
+        var rows = (await key.ListAsync(visit, "ListResourceTags", "Tags")).Select(tag =>
+            new Html[] { tag.Text("TagKey"), tag.Text("TagValue"), Form.Button("Remove tag", key.Change("UntagResource", tag.Text("TagKey"))) }
+        );
+        return Table(["Name", "Value", "Action"], rows, "The key has no tags.");
+    }
+
     private static async Task<Html> RotationAsync(Visit visit, ShownKey key)
     {
         var status = await key.AskAsync(visit, "GetKeyRotationStatus");
         var isOn = status.Flag("KeyRotationEnabled");
         var days = (long)status.Number("RotationPeriodInDays");
         var rotations = (await visit.TryAsync("kms", "ListKeyRotations", new() { ["KeyId"] = key.Name, ["Limit"] = 1000 })).Items("Rotations");
+        var effect = Hint("The key gets new material. It still decrypts everything that it has encrypted.");
+        var period = Field.Number("Days between rotations", "days", isOn ? days : 365, 90, 2560);
         return Join(
             Facts(
                 ("Automatic rotation", isOn ? H($"Every {days} days") : "Off"),
@@ -96,18 +83,8 @@ internal static class KeyDetailsTab
                 ("Last rotation", rotations is [.., var last] ? Below(Time(last.Moment("RotationDate")), $"{rotations.Length} in total") : null)
             ),
             Actions(
-                Form.Dialog(
-                    "Rotate now",
-                    "Rotate the key now?",
-                    key.Change("RotateKeyOnDemand"),
-                    Hint("The key gets new material. It still decrypts everything that it has encrypted.")
-                ),
-                Form.Dialog(
-                    "Set automatic rotation",
-                    "Rotate automatically",
-                    key.Change("EnableKeyRotation"),
-                    Field.Number("Days between rotations", "days", isOn ? days : 365, 90, 2560)
-                ),
+                Form.Dialog("Rotate now", "Rotate the key now?", key.Change("RotateKeyOnDemand"), effect),
+                Form.Dialog("Set automatic rotation", "Rotate automatically", key.Change("EnableKeyRotation"), period),
                 When(isOn, Form.Button("Turn automatic rotation off", key.Change("DisableKeyRotation")))
             )
         );

@@ -5,38 +5,24 @@ internal static class KeyGrantsTab
 {
     private const int PageSize = 25;
 
-    public static async Task<Html> ShowAsync(Visit visit, ShownKey key) =>
-        await CardAsync(
-            "Grants",
-            () => ListAsync(visit, key),
-            Form.Dialog(
-                "Create grant",
-                "Create a grant",
-                key.Change("CreateGrant"),
-                GranteeFields(await PeopleChoice.ReadAsync(visit)),
-                Field.Checks("Operations", "operation", OperationsOf(key).Select(name => (name, name))),
-                Field.Optional("Name", "name"),
-                When(
-                    key.Details.Text("KeySpec") == KmsKeyKind.Symmetric,
-                    Field.Area("Required encryption context", "context", rows: 2, hint: "One name=value in each line.")
-                )
-            )
+    public static async Task<Html> ShowAsync(Visit visit, ShownKey key)
+    {
+        var context = Field.Area("Required encryption context", "context", rows: 2, hint: "One name=value in each line.");
+        var fields = Join(
+            GranteeFields(await PeopleChoice.ReadAsync(visit)),
+            Field.Checks("Operations", "operation", OperationsOf(key).Select(name => (name, name))),
+            Field.Optional("Name", "name"),
+            When(key.Details.Text("KeySpec") == KmsKeyKind.Symmetric, context)
         );
+        var create = Form.Dialog("Create grant", "Create a grant", key.Change("CreateGrant"), fields);
+        return await CardAsync("Grants", () => ListAsync(visit, key), create);
+    }
 
     private static async Task<Html> ListAsync(Visit visit, ShownKey key)
     {
         var page = ListPage.Of(visit, PageSize);
         var text = visit["text"];
-        var found = await visit.KmsAsync(
-            "ListGrantDetails",
-            new()
-            {
-                ["KeyId"] = key.Name,
-                ["Text"] = text.OrNull(),
-                ["Offset"] = page.Offset,
-                ["Limit"] = PageSize,
-            }
-        );
+        var found = await key.SearchAsync(visit, "ListGrantDetails", page);
         var count = (int)found.Number("Count");
         if (count == 0 && text.Length == 0)
         {
@@ -73,29 +59,21 @@ internal static class KeyGrantsTab
         return Join(Quiet(equal is null ? "Must contain" : "Must be exactly"), Join(lines));
     }
 
-    private static string[] OperationsOf(ShownKey key) =>
-        [
-            .. key.Details.Text("KeyUsage") switch
-            {
-                KmsKeyKind.Encryption when key.Details.Text("KeySpec") == KmsKeyKind.Symmetric =>
-                [
-                    "Encrypt",
-                    "Decrypt",
-                    "ReEncryptFrom",
-                    "ReEncryptTo",
-                    "GenerateDataKey",
-                    "GenerateDataKeyWithoutPlaintext",
-                ],
-                KmsKeyKind.Encryption => ["Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo", "GetPublicKey"],
-                "SIGN_VERIFY" => ["Sign", "Verify", "GetPublicKey"],
-                "GENERATE_VERIFY_MAC" => ["GenerateMac", "VerifyMac"],
-                "KEY_AGREEMENT" => ["DeriveSharedSecret", "GetPublicKey"],
-                _ => (string[])["GetPublicKey"],
-            },
-            "DescribeKey",
-            "CreateGrant",
-            "RetireGrant",
-        ];
+    private static string[] OperationsOf(ShownKey key)
+    {
+        var isSymmetric = key.Details.Text("KeySpec") == KmsKeyKind.Symmetric;
+        string[] encryption = ["Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo"];
+        string[] uses = key.Details.Text("KeyUsage") switch
+        {
+            KmsKeyKind.Encryption when isSymmetric => [.. encryption, "GenerateDataKey", "GenerateDataKeyWithoutPlaintext"],
+            KmsKeyKind.Encryption => [.. encryption, "GetPublicKey"],
+            "SIGN_VERIFY" => ["Sign", "Verify", "GetPublicKey"],
+            "GENERATE_VERIFY_MAC" => ["GenerateMac", "VerifyMac"],
+            "KEY_AGREEMENT" => ["DeriveSharedSecret", "GetPublicKey"],
+            _ => ["GetPublicKey"],
+        };
+        return [.. uses, "DescribeKey", "CreateGrant", "RetireGrant"];
+    }
 
     private static Html?[] Row(Visit visit, ShownKey key, JsonNode grant) =>
         [

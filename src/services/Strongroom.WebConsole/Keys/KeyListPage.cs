@@ -74,27 +74,25 @@ internal static class KeyListPage
             var input = FilterOf(visit, ExportPageSize);
             input["NextToken"] = marker.OrNull();
             var found = await visit.KmsAsync("ListKeyDetails", input);
-            rows.AddRange(
-                from key in found.Items("Keys")
-                let details = key["KeyMetadata"]
-                select (string[])
-                    [
-                        key.Text("KeyId"),
-                        string.Join(' ', key.Texts("Aliases")),
-                        details.Text("Description"),
-                        details.Text("KeyState"),
-                        details.Text("KeySpec"),
-                        details.Text("KeyUsage"),
-                        Utc(details.Moment("CreationDate")),
-                        Utc(key["KeyLastUsage"].Moment("Timestamp")),
-                        string.Join(", ", KeyTable.TagsOf(key)),
-                    ]
-            );
+            rows.AddRange(found.Items("Keys").Select(RowOf));
             marker = found.Text("NextToken");
         } while (marker.Length > 0);
 
         string[] headings = ["key id", "aliases", "description", "state", "spec", "usage", "created", "last used", "tags"];
         return new Download("keys.csv", "text/csv", Csv.Of(headings, rows));
+
+        static string[] RowOf(JsonNode key) =>
+            [
+                key.Text("KeyId"),
+                string.Join(' ', key.Texts("Aliases")),
+                key["KeyMetadata"].Text("Description"),
+                key["KeyMetadata"].Text("KeyState"),
+                key["KeyMetadata"].Text("KeySpec"),
+                key["KeyMetadata"].Text("KeyUsage"),
+                Utc(key["KeyMetadata"].Moment("CreationDate")),
+                Utc(key["KeyLastUsage"].Moment("Timestamp")),
+                string.Join(", ", KeyTable.TagsOf(key)),
+            ];
 
         static string Utc(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
     }

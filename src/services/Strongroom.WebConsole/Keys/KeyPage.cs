@@ -28,7 +28,8 @@ internal static class KeyPage
             ("Who used it", "use", await visit.MayAsync("cloudtrail:LookupEvents")),
             ("Encrypt and decrypt", "try", encrypts),
         ];
-        var menu = Tabs(tab, [.. from one in tabs where one.IsOffered || one.Name == tab select (one.Name, To("key", ("id", key.Name), ("tab", one.Tab)))]);
+        var offered = tabs.Where(item => item.IsOffered || item.Name == tab);
+        var menu = Tabs(tab, [.. offered.Select(item => (item.Name, To("key", ("id", key.Name), ("tab", item.Tab))))]);
         var ending = key.Details.Moment("DeletionDate") is { } date
             ? Notice("warn", $"<p>This key will be deleted on {Time(date)}. After that, nobody can decrypt what it has encrypted.</p>")
             : null;
@@ -41,41 +42,34 @@ internal static class KeyPage
         };
     }
 
-    private static Html? OtherRegions(ShownKey key) =>
-        When(
-            key.Relatives is [_, ..],
-            Notice(
-                "warn",
-                $"This does not change the same key in {string.Join(", ", key.Relatives.Select(one => one.Text("Region")))}. It decrypts the same data there."
-            )
-        );
+    private static Html? OtherRegions(ShownKey key)
+    {
+        var regions = string.Join(", ", key.Relatives.Select(replica => replica.Text("Region")));
+        var warning = Notice("warn", $"This does not change the same key in {regions}. It decrypts the same data there.");
+        return When(key.Relatives is [_, ..], warning);
+    }
 
-    private static Html?[] ActionsOf(ShownKey key, string title, Html identity) =>
-        key.State.EndsWith("Deletion", StringComparison.Ordinal)
-            ? [Form.Button("Cancel deletion", key.Change("CancelKeyDeletion"))]
-            :
-            [
-                When(key.State == "Disabled", Form.Button("Enable", key.Change("EnableKey"))),
-                When(
-                    key.State == "Enabled",
-                    Form.Dialog(
-                        "Disable",
-                        $"Disable {title}?",
-                        key.Change("DisableKey"),
-                        identity,
-                        Hint("Programs can't use the key until you enable it again.")
-                    )
-                ),
-                Form.Danger(
-                    "Schedule deletion",
-                    $"Delete {title}?",
-                    key.Change("ScheduleKeyDeletion"),
-                    identity,
-                    Hint(
-                        "Programs can't use the key from now on. You can cancel the deletion during the waiting period. After it, data encrypted under the key is lost."
-                    ),
-                    Field.Number("Waiting period in days", "days", 30, 7, 30),
-                    Field.Confirmation(title)
-                ),
-            ];
+    private static Html?[] ActionsOf(ShownKey key, string title, Html identity)
+    {
+        if (key.State.EndsWith("Deletion", StringComparison.Ordinal))
+        {
+            return [Form.Button("Cancel deletion", key.Change("CancelKeyDeletion"))];
+        }
+
+        var ofDisabling = Hint("Programs can't use the key until you enable it again.");
+        var disable = Form.Dialog("Disable", $"Disable {title}?", key.Change("DisableKey"), identity, ofDisabling);
+        var delete = Form.Danger(
+            "Schedule deletion",
+            $"Delete {title}?",
+            key.Change("ScheduleKeyDeletion"),
+            identity,
+            Hint(
+                "Programs can't use the key from now on. You can cancel the deletion during the waiting period. After it, data encrypted under the key is lost."
+            ),
+            Field.Number("Waiting period in days", "days", 30, 7, 30),
+            Field.Confirmation(title)
+        );
+        var enable = Form.Button("Enable", key.Change("EnableKey"));
+        return [When(key.State == "Disabled", enable), When(key.State == "Enabled", disable), delete];
+    }
 }

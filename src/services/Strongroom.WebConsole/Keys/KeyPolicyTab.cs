@@ -57,14 +57,8 @@ internal static class KeyPolicyTab
     {
         var key = await ShownKey.ReadAsync(visit);
         var current = await ReadAsync(visit, key.Name);
-        var report = await visit.KmsAsync(
-            "DescribeKeyAccess",
-            new()
-            {
-                ["KeyId"] = key.Name,
-                ["Change"] = new JsonObject { ["Policy"] = visit.Exact("policy").OrNull() ?? "{}" },
-            }
-        );
+        var change = new JsonObject { ["Policy"] = visit.Exact("policy").OrNull() ?? "{}" };
+        var report = await visit.KmsAsync("DescribeKeyAccess", new() { ["KeyId"] = key.Name, ["Change"] = change });
         var locksOut = report.Flag("LocksOut");
         return new Fragment(
             Join(

@@ -15,24 +15,21 @@ internal static class KeyStoreChanges
             "delete" => ("Delete", "The key store was deleted."),
             _ => throw new RefusedException($"The console can't do '{operation}'."),
         };
-        await visit.KmsAsync(
-            verb + "CustomKeyStore",
-            new()
-            {
-                ["CustomKeyStoreId"] = visit.Id.OrNull(),
-                ["CustomKeyStoreName"] = visit["name"].OrNull(),
-                ["CloudHsmClusterId"] = visit["cluster"].OrNull(),
-                ["TrustAnchorCertificate"] = visit["anchor"].OrNull(),
-                ["KeyStorePassword"] = visit.Exact("password").OrNull(),
-                ["CustomKeyStoreType"] = operation == "create-external" ? "EXTERNAL_KEY_STORE" : null,
-                ["XksProxyConnectivity"] = operation == "create-external" ? "PUBLIC_ENDPOINT" : null,
-                ["XksProxyUriEndpoint"] = visit["endpoint"].OrNull(),
-                ["XksProxyUriPath"] = visit["path"].OrNull(),
-                ["XksProxyAuthenticationCredential"] = visit.IsSet("key")
-                    ? new JsonObject { ["AccessKeyId"] = visit["key"], ["RawSecretAccessKey"] = visit["secret"] }
-                    : null,
-            }
-        );
+        var credential = new JsonObject { ["AccessKeyId"] = visit["key"], ["RawSecretAccessKey"] = visit["secret"] };
+        var input = new JsonObject
+        {
+            ["CustomKeyStoreId"] = visit.Id.OrNull(),
+            ["CustomKeyStoreName"] = visit["name"].OrNull(),
+            ["CloudHsmClusterId"] = visit["cluster"].OrNull(),
+            ["TrustAnchorCertificate"] = visit["anchor"].OrNull(),
+            ["KeyStorePassword"] = visit.Exact("password").OrNull(),
+            ["CustomKeyStoreType"] = operation == "create-external" ? "EXTERNAL_KEY_STORE" : null,
+            ["XksProxyConnectivity"] = operation == "create-external" ? "PUBLIC_ENDPOINT" : null,
+            ["XksProxyUriEndpoint"] = visit["endpoint"].OrNull(),
+            ["XksProxyUriPath"] = visit["path"].OrNull(),
+            ["XksProxyAuthenticationCredential"] = visit.IsSet("key") ? credential : null,
+        };
+        await visit.KmsAsync(verb + "CustomKeyStore", input);
         return new Done("stores", message);
     }
 }

@@ -36,38 +36,34 @@ internal static class KeyStoresPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var stores = (await visit.KmsAsync("DescribeCustomKeyStores", [])).Items("CustomKeyStores");
-        string[] free =
-        [
-            .. (await visit.TryAsync("cloudhsm", "DescribeClusters", []))
-                .Items("Clusters")
-                .Where(cluster => cluster.Text("State") == "ACTIVE")
-                .Select(cluster => cluster.Text("ClusterId"))
-                .Except(stores.Select(store => store.Text("CloudHsmClusterId"))),
-        ];
+        var clusters = (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters");
+        var active = clusters.Where(item => item.Text("State") == "ACTIVE").Select(item => item.Text("ClusterId"));
+        string[] free = [.. active.Except(stores.Select(store => store.Text("CloudHsmClusterId")))];
         var states = stores.Select(store => store.Text("ConnectionState")).ToArray();
-        var none = Card(
+        var noStores = Card(
             "No key stores yet",
             Hint("The KMS keeps keys in its own HSMs. With a key store, they are in a cluster of yours, or behind an external key store proxy (XKS).")
         );
-        return new Page(Section, Section, stores.Length == 0 ? none : Join(stores.Select(Show)))
+        var createInCluster = Form.Dialog(
+            "Create in a cluster",
+            "Create a key store in a cluster",
+            Change("create-cluster"),
+            Field.Text("Name", "name"),
+            Field.Choice("Cluster", "cluster", free),
+            Field.File("Certificate of your CA", "anchor", "The file customerCA.crt, with which the cluster was initialized."),
+            Field.Password("Password of the crypto user kmsuser", "password")
+        );
+        var createExternal = Form.Dialog(
+            "Create external store",
+            "Create an external key store",
+            Change("create-external"),
+            Field.Text("Name", "name"),
+            ProxyFields(null)
+        );
+        return new Page(Section, Section, stores.Length == 0 ? noStores : Join(stores.Select(Show)))
         {
             Watch = states.Any(state => state.EndsWith("ING", StringComparison.Ordinal)) ? string.Join(' ', states) : "",
-            Actions =
-            [
-                When(
-                    free.Length > 0,
-                    Form.Dialog(
-                        "Create in a cluster",
-                        "Create a key store in a cluster",
-                        Change("create-cluster"),
-                        Field.Text("Name", "name"),
-                        Field.Choice("Cluster", "cluster", free),
-                        Field.File("Certificate of your CA", "anchor", "The file customerCA.crt, with which the cluster was initialized."),
-                        Field.Password("Password of the crypto user kmsuser", "password")
-                    )
-                ),
-                Form.Dialog("Create external store", "Create an external key store", Change("create-external"), Field.Text("Name", "name"), ProxyFields(null)),
-            ],
+            Actions = [When(free.Length > 0, createInCluster), createExternal],
             Commands = ["aws kms describe-custom-key-stores", "aws kms connect-custom-key-store --custom-key-store-id STORE"],
         };
     }
@@ -89,35 +85,21 @@ internal static class KeyStoresPage
         var state = store.Text("ConnectionState");
         var proxy = store["XksProxyConfiguration"];
         var isOff = state == "DISCONNECTED";
+        var facts = Facts(
+            ("State", Badge(state)),
+            ("Id", Id(id)),
+            ("Cluster", proxy is null ? Link(ShownCluster.AddressOf(store.Text("CloudHsmClusterId")), store.Text("CloudHsmClusterId")) : null),
+            ("Proxy", proxy.Text("UriEndpoint") + proxy.Text("UriPath")),
+            ("Created", Time(store.Moment("CreationDate")))
+        );
+        var warning = Hint("No key of this store can be used until you connect it again.");
+        var disconnect = Form.Danger("Disconnect", $"Disconnect {name}?", Change("disconnect", id), warning);
+        var settings = proxy is null ? Field.Password("Password of kmsuser", "password") : ProxyFields(proxy);
         return Card(
             name,
-            Join(
-                When(state == "FAILED", Notice("bad", Below(CureOf(store), store.Text("ConnectionErrorCode")))),
-                Facts(
-                    ("State", Badge(state)),
-                    ("Id", Id(id)),
-                    ("Cluster", proxy is null ? Link(ShownCluster.AddressOf(store.Text("CloudHsmClusterId")), store.Text("CloudHsmClusterId")) : null),
-                    ("Proxy", proxy.Text("UriEndpoint") + proxy.Text("UriPath")),
-                    ("Created", Time(store.Moment("CreationDate")))
-                )
-            ),
-            isOff
-                ? Form.Button("Connect", Change("connect", id))
-                : Form.Danger(
-                    "Disconnect",
-                    $"Disconnect {name}?",
-                    Change("disconnect", id),
-                    Hint("No key of this store can be used until you connect it again.")
-                ),
-            When(
-                isOff || proxy is not null,
-                Form.Dialog(
-                    "Change",
-                    $"Change {name}",
-                    Change("update", id),
-                    proxy is null ? Field.Password("Password of kmsuser", "password") : ProxyFields(proxy)
-                )
-            ),
+            Join(When(state == "FAILED", Notice("bad", Below(CureOf(store), store.Text("ConnectionErrorCode")))), facts),
+            isOff ? Form.Button("Connect", Change("connect", id)) : disconnect,
+            When(isOff || proxy is not null, Form.Dialog("Change", $"Change {name}", Change("update", id), settings)),
             When(isOff, Form.Danger("Delete", $"Delete {name}?", Change("delete", id), Hint("Only a store without keys can be deleted.")))
         );
     }

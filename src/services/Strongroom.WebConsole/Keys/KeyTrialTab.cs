@@ -50,15 +50,15 @@ internal static class KeyTrialTab
         );
     }
 
-    private static Task<JsonObject> CallAsync(Visit visit, string operation, string member, string data) =>
-        visit.KmsAsync(
-            operation,
-            new()
-            {
-                ["KeyId"] = visit.Id,
-                [member] = data,
-                ["EncryptionAlgorithm"] = visit["algorithm"].OrNull(),
-                ["EncryptionContext"] = ContextOf(visit),
-            }
-        );
+    private static Task<JsonObject> CallAsync(Visit visit, string operation, string member, string data)
+    {
+        var input = new JsonObject
+        {
+            ["KeyId"] = visit.Id,
+            [member] = data,
+            ["EncryptionAlgorithm"] = visit["algorithm"].OrNull(),
+            ["EncryptionContext"] = ContextOf(visit),
+        };
+        return visit.KmsAsync(operation, input);
+    }
 }

@@ -40,11 +40,9 @@ internal static class KeyUsers
     /// <summary>Returns the principals that were typed into the <see cref="Fields"/>.</summary>
     public static string[] Typed(Visit visit) => visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Returns all principals of the <see cref="Fields"/>.</summary>
     public static string[] Chosen(Visit visit) => [.. visit.All("user").Union(Typed(visit))];
 
     /// <summary>Returns a question if the <see cref="Fields"/> name other accounts, until the person has confirmed them.</summary>
-    /// <param name="address">The address of the form.</param>
     public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
     {
         var account = visit.Session.Person.Account;
@@ -55,13 +53,11 @@ internal static class KeyUsers
         }
 
         var values = visit.Form.Where(field => field.Key != "seen").SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
-        var who = outsiders.Contains("*") ? "every account" : string.Join(", ", outsiders);
-        return new Fragment(
-            Join(
-                Notice(outsiders.Contains("*") ? "bad" : "warn", $"{state} This key's policy gives access to {who}."),
-                Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden("seen", string.Join(' ', outsiders)))
-            )
-        );
+        var isPublic = outsiders.Contains("*");
+        var who = isPublic ? "every account" : string.Join(", ", outsiders);
+        var warning = Notice(isPublic ? "bad" : "warn", $"{state} This key's policy gives access to {who}.");
+        var confirm = Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden("seen", string.Join(' ', outsiders)));
+        return new Fragment(Join(warning, confirm));
     }
 
     /// <summary>Returns a policy with more key users. A statement that somebody has edited may give other rights, so it stays as it is.</summary>

@@ -16,31 +16,29 @@ internal static class KmipPage
             from client in page.Items("Clients")
             from certificate in client.Items("Certificates")
             select ClientRow(client, certificate, visit.Site.Time.GetUtcNow()),
-            "There are no KMIP clients yet. To add one, run: strongroom kmip create-client --user USER"
+            "There are no KMIP clients yet. To add one, run: strongroom kmip client create --user USER"
         );
         var hint = Hint("Databases and storage systems store their keys here through KMIP. Unlike KMS keys, these keys leave the HSMs: clients fetch them.");
-        return Show("Clients", Join(hint, table, Links(visit, page)), "strongroom kmip list-clients", "strongroom kmip renew-client --name NAME");
+        return Show("Clients", Join(hint, table, Links(visit, page)), "strongroom kmip client list", "strongroom kmip client renew NAME");
     }
 
     public static async Task<Reply> ShowObjectsAsync(Visit visit)
     {
-        var page = await visit.KmsAsync(
-            "ListKmipObjects",
-            new()
-            {
-                ["Scope"] = visit["scope"].OrNull(),
-                ["OnlyDestroyed"] = visit["show"] == "destroyed",
-                ["Limit"] = PageSize,
-                ["Marker"] = visit["after"].OrNull(),
-            }
-        );
+        var input = new JsonObject
+        {
+            ["Scope"] = visit["scope"].OrNull(),
+            ["OnlyDestroyed"] = visit["show"] == "destroyed",
+            ["Limit"] = PageSize,
+            ["Marker"] = visit["after"].OrNull(),
+        };
+        var page = await visit.KmsAsync("ListKmipObjects", input);
         var filter = Form.Filter(
             "kmip/objects",
             Field.Optional("Scope", "scope", visit["scope"]),
             Field.Choice("Show", "show", [("", "All objects"), ("destroyed", "Only destroyed objects")], visit["show"])
         );
         var table = Table(["Object", "Scope", "Type", "State", "Created", "Action"], page.Items("Objects").Select(ObjectRow), "No objects match.");
-        return Show("Objects", Join(filter, table, Links(visit, page)), "strongroom kmip list-objects", "strongroom kmip restore --id ID");
+        return Show("Objects", Join(filter, table, Links(visit, page)), "strongroom kmip object list", "strongroom kmip object restore ID");
     }
 
     public static async Task<Reply> RevokeAsync(Visit visit)
@@ -52,16 +50,14 @@ internal static class KmipPage
 
     public static async Task<Reply> RestoreAsync(Visit visit)
     {
-        var restored = await visit.KmsAsync(
-            "RestoreKmipObject",
-            new()
-            {
-                ["ObjectId"] = visit.Id,
-                ["Scope"] = visit["item"] is { Length: > 0 } scope ? scope : null,
-                ["Activate"] = visit.IsSet("activate"),
-                ["KeepNames"] = true,
-            }
-        );
+        var input = new JsonObject
+        {
+            ["ObjectId"] = visit.Id,
+            ["Scope"] = visit["item"].OrNull(),
+            ["Activate"] = visit.IsSet("activate"),
+            ["KeepNames"] = true,
+        };
+        var restored = await visit.KmsAsync("RestoreKmipObject", input);
         var locked = restored.Flag("ForbidsGet") ? " Clients can't fetch it, because it is sensitive or not extractable." : "";
         return new Done(ObjectsOf(restored), "The object was restored." + locked);
     }
@@ -87,41 +83,37 @@ internal static class KmipPage
             client.Items("Certificates").Length == 1
                 ? "This is the client's only certificate, so the client is deleted and can't fetch its keys. Its objects are kept."
                 : "The client's other certificates continue to work.";
+        var revoke = To("kmip/revoke", ("id", name), ("item", fingerprint));
+        var expiresSoon = end - now < DatedCertificate.Notice;
         return
         [
             name,
             Below(client.Text("UserName"), client.Flag("UserExists") ? "" : "Deleted, so the client is refused"),
             Link(ObjectsOf(client), client.Text("Scope")),
             ShortId(fingerprint),
-            Join(Time(end), " ", end < now ? Badge("Expired", "bad") : When(end - now < DatedCertificate.Notice, Badge("Expires soon", "warn"))),
-            Form.Danger(
-                "Revoke",
-                $"Revoke this certificate of {name}?",
-                To("kmip/revoke", ("id", name), ("item", fingerprint)),
-                Hint(effect),
-                Field.Confirmation(name)
-            ),
+            Join(Time(end), " ", end < now ? Badge("Expired", "bad") : When(expiresSoon, Badge("Expires soon", "warn"))),
+            Form.Danger("Revoke", $"Revoke this certificate of {name}?", revoke, Hint(effect), Field.Confirmation(name)),
         ];
     }
 
-    private static Html?[] ObjectRow(JsonNode one)
+    private static Html?[] ObjectRow(JsonNode item)
     {
-        var id = one.Text("ObjectId");
-        var deletion = one.Moment("DeletionDate");
+        var id = item.Text("ObjectId");
+        var deletion = item.Moment("DeletionDate");
         var restore = Form.Dialog(
             "Restore",
             "Restore this object?",
-            To("kmip/restore", ("id", id), ("item", one.Text("Scope"))),
-            Hint($"Clients of the scope {one.Text("Scope")} can then fetch it again."),
+            To("kmip/restore", ("id", id), ("item", item.Text("Scope"))),
+            Hint($"Clients of the scope {item.Text("Scope")} can then fetch it again."),
             Field.Check("Also activate it, even if it was revoked", "activate")
         );
         return
         [
-            Below(ShortId(id), string.Join(", ", one.Texts("Names"))),
-            one.Text("Scope"),
-            Below(Words(one.Text("ObjectType")), one.Text("Algorithm")),
-            Join(Badge(one.Text("State")), When(deletion is not null, $"""<div class="muted">Restorable until {Time(deletion)}</div>""")),
-            Time(one.Moment("CreationDate")),
+            Below(ShortId(id), string.Join(", ", item.Texts("Names"))),
+            item.Text("Scope"),
+            Below(Words(item.Text("ObjectType")), item.Text("Algorithm")),
+            Join(Badge(item.Text("State")), When(deletion is not null, $"""<div class="muted">Restorable until {Time(deletion)}</div>""")),
+            Time(item.Moment("CreationDate")),
             Actions(Link(To("activity", ("key", id)), "Events"), When(deletion is not null, restore)),
         ];
     }

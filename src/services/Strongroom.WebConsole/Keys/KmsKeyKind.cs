@@ -19,13 +19,13 @@ internal static class KmsKeyKind
 
     /// <summary>Each value is a spec and a usage, separated by a space.</summary>
     public static IEnumerable<(string Value, string Text)> Choices =>
-        from one in Usages
+        from row in Usages
         from spec in KmsKeySpec.All
-        where spec.Usages.Contains(one.Usage)
-        select ($"{spec.Name} {one.Usage}", NameOf(spec.Name, one.Usage));
+        where spec.Usages.Contains(row.Usage)
+        select ($"{spec.Name} {row.Usage}", NameOf(spec.Name, row.Usage));
 
     public static string NameOf(string spec, string usage) =>
-        $"{Array.Find(Usages, one => one.Usage == usage).Purpose ?? usage} · {(spec == Symmetric ? "symmetric" : spec)}";
+        $"{Array.Find(Usages, row => row.Usage == usage).Purpose ?? usage} · {(spec == Symmetric ? "symmetric" : spec)}";
 
     public static bool HasPublicKey(string spec) => KmsKeySpec.Find(spec) is { SecretLength: null };
 }

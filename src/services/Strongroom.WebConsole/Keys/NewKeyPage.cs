@@ -63,11 +63,8 @@ internal static class NewKeyPage
     {
         var (spec, usage) = KindOf(visit);
         var alias = new JsonObject { ["AliasName"] = KeyChanges.Alias(visit) };
-        if (
-            visit.IsSet("alias")
-            && await visit.MayAsync("kms:CreateKey")
-            && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless
-        )
+        var mayCreateWithAlias = visit.IsSet("alias") && await visit.MayAsync("kms:CreateKey");
+        if (mayCreateWithAlias && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless)
         {
             throw new RefusedException($"No key was created. {hopeless.Message}");
         }
@@ -78,22 +75,19 @@ internal static class NewKeyPage
             return question;
         }
 
-        var made = await visit.KmsAsync(
-            "CreateKey",
-            new()
-            {
-                ["Description"] = visit["description"].OrNull(),
-                ["KeySpec"] = spec,
-                ["KeyUsage"] = usage,
-                ["Policy"] = PolicyOf(visit),
-                ["MultiRegion"] = visit.IsSet("multi-region"),
-                ["Tags"] = visit.IsSet("tags") ? KeyChanges.Tags(visit) : null,
-                ["CustomKeyStoreId"] = visit["store"].OrNull(),
-                ["XksKeyId"] = visit["external"].OrNull(),
-                ["Origin"] = OriginOf(visit),
-            }
-        );
-        var id = made["KeyMetadata"].Text("KeyId");
+        var input = new JsonObject
+        {
+            ["Description"] = visit["description"].OrNull(),
+            ["KeySpec"] = spec,
+            ["KeyUsage"] = usage,
+            ["Policy"] = PolicyOf(visit),
+            ["MultiRegion"] = visit.IsSet("multi-region"),
+            ["Tags"] = visit.IsSet("tags") ? KeyChanges.Tags(visit) : null,
+            ["CustomKeyStoreId"] = visit["store"].OrNull(),
+            ["XksKeyId"] = visit["external"].OrNull(),
+            ["Origin"] = OriginOf(visit),
+        };
+        var id = (await visit.KmsAsync("CreateKey", input))["KeyMetadata"].Text("KeyId");
         try
         {
             if (visit.IsSet("alias"))
@@ -101,12 +95,9 @@ internal static class NewKeyPage
                 await visit.KmsAsync("CreateAlias", new() { ["AliasName"] = KeyChanges.Alias(visit), ["TargetKeyId"] = id });
             }
 
-            return new Done(
-                To("key", id),
-                visit.IsSet("alias") || visit.IsSet("tags")
-                    ? "The key was created. An alias or a tag can give more people access. Its tab Policy lists them."
-                    : "The key was created."
-            );
+            const string Reminder = " An alias or a tag can give more people access. Its tab Policy lists them.";
+            var isLabelled = visit.IsSet("alias") || visit.IsSet("tags");
+            return new Done(To("key", id), "The key was created." + (isLabelled ? Reminder : ""));
         }
         catch (RefusedException refusal)
         {
@@ -131,18 +122,15 @@ internal static class NewKeyPage
     {
         var person = visit.Session.Person;
         var (spec, usage) = KindOf(visit);
+        string[] root = visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [];
+        string[] author = visit.IsSet("account") ? [] : [person.Arn];
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [
-            ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),
-            ("Allow access for Key Administrators", [.. visit.All("administrator").Union(visit.IsSet("account") ? [] : [person.Arn])], Administration),
+            ("Enable IAM User Permissions", root, ["kms:*"]),
+            ("Allow access for Key Administrators", [.. visit.All("administrator").Union(author)], Administration),
             (KeyUsers.Sid, KeyUsers.Chosen(visit), KeyUsers.ActionsFor(spec, usage)),
         ];
-        return new JsonObject
-        {
-            ["Version"] = "2012-10-17",
-            ["Statement"] = new JsonArray([
-                .. statements.Where(one => one.Principals.Length > 0).Select(one => KeyUsers.Statement(one.Sid, one.Principals, one.Actions)),
-            ]),
-        }.Indented();
+        var written = statements.Where(row => row.Principals.Length > 0).Select(row => KeyUsers.Statement(row.Sid, row.Principals, row.Actions));
+        return new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray([.. written]) }.Indented();
     }
 }

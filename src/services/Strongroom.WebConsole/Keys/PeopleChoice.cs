@@ -47,12 +47,12 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
     // A whole name comes first, because no longer text would find it among the names that contain it.
     private Html Matches(string name, string type, string text)
     {
-        var found = all.Where(one => one.Name.Contains(text, StringComparison.OrdinalIgnoreCase) || one.Arn == text)
-            .OrderByDescending(one => one.Arn.EndsWith($"/{text}", StringComparison.OrdinalIgnoreCase))
+        var found = all.Where(user => user.Name.Contains(text, StringComparison.OrdinalIgnoreCase) || user.Arn == text)
+            .OrderByDescending(person => person.Arn.EndsWith($"/{text}", StringComparison.OrdinalIgnoreCase))
             .ToArray();
         var choices = found
             .Take(MaxShown)
-            .Select(one => H($"""<label class="check"><input type="{type}" name="{name}" value="{one.Arn}">{one.Name}</label>"""));
+            .Select(person => H($"""<label class="check"><input type="{type}" name="{name}" value="{person.Arn}">{person.Name}</label>"""));
         return Join(
             Join(choices),
             When(found is [], Hint("No user or role matches.")),

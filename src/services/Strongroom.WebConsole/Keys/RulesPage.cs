@@ -30,27 +30,24 @@ internal static class RulesPage
         List<Html> cards = [];
         if (rules.OfAccount(visit.Session.Person.Account) is { } rule)
         {
-            cards.Add(await CardAsync("KMS keys in " + visit.Region, async () => Join(RuleTexts.Of(rule), await KmsKeysAsync(visit, rules))));
+            cards.Add(await CardAsync("KMS keys in " + visit.Region, async () => Join(Describe(rule), await KmsKeysAsync(visit, rules))));
         }
 
         var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];
-        foreach (
-            var cluster in clusters
-                .Where(one => one.Text("State") is "ACTIVE" or "DEGRADED")
-                .Select(one => one.Text("ClusterId"))
-                .Where(id => rules.OfCluster(id) is not null)
-        )
+        var serving = clusters.Where(item => item.Text("State") is "ACTIVE" or "DEGRADED");
+        foreach (var cluster in serving.Select(item => item.Text("ClusterId")))
         {
-            cards.Add(
-                await CardAsync("Keys in " + cluster, async () => Join(RuleTexts.Of(rules.OfCluster(cluster)!), await ClusterKeysAsync(visit, rules, cluster)))
-            );
+            if (rules.OfCluster(cluster) is { } ofCluster)
+            {
+                cards.Add(await CardAsync("Keys in " + cluster, async () => Join(Describe(ofCluster), await ClusterKeysAsync(visit, rules, cluster))));
+            }
         }
 
-        var none = Card(
+        var noRules = Card(
             "No rules apply",
             Hint("An operator can demand rotation, non-extractable keys or a second approver in DIR/key-rules.json. This page then lists the violations.")
         );
-        return new Page(Section, Section, cards.Count == 0 ? none : Join(cards)) { Commands = ["strongroom evidence --out FOLDER --kms"] };
+        return new Page(Section, Section, cards.Count == 0 ? noRules : Join(cards)) { Commands = ["strongroom evidence create --out FOLDER --kms"] };
     }
 
     /// <summary>Returns a sentence for the overview if KMS keys violate the rules or were not checked, and otherwise null.</summary>
@@ -64,14 +61,14 @@ internal static class RulesPage
                 return null;
             }
 
-            var (findings, next, seen, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeysOfOverview);
-            var count = findings.Count(one => one.IsViolation);
+            var (findings, next, listed, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeysOfOverview);
+            var count = findings.Count(finding => finding.IsViolation);
             if (count > 0)
             {
                 return $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules.";
             }
 
-            return hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(seen - hidden, "key")}." : null;
+            return hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(listed - hidden, "key")}." : null;
         }
         catch (RefusedException)
         {
@@ -91,11 +88,11 @@ internal static class RulesPage
         }
     }
 
-    private static async Task<(List<RuleFinding> Findings, string Next, int Seen, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules, int maxKeys)
+    private static async Task<(List<RuleFinding> Findings, string Next, int Listed, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules, int maxKeys)
     {
         var findings = new List<RuleFinding>();
         var marker = visit["after"];
-        var seen = 0;
+        var listed = 0;
         var hidden = 0;
         do
         {
@@ -112,18 +109,18 @@ internal static class RulesPage
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             marker = page.Text("NextToken");
-            seen += keys.Length;
+            listed += keys.Length;
             hidden += keys.Length - facts.Length;
-        } while (marker.Length > 0 && findings.Count < MaxFindings && seen < maxKeys);
-        return (findings, marker, seen, hidden);
+        } while (marker.Length > 0 && findings.Count < MaxFindings && listed < maxKeys);
+        return (findings, marker, listed, hidden);
     }
 
     private static async Task<Html> KmsKeysAsync(Visit visit, KeyRuleFile rules)
     {
-        var (findings, marker, seen, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeys);
+        var (findings, marker, listed, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeys);
         return Join(
             When(hidden > 0, Notice("warn", $"To check {Count(hidden, "more key")}, you need kms:DescribeKey.")),
-            TableOf(findings, seen - hidden, key => Link(To("key", key.Id), key.Name)),
+            TableOf(findings, listed - hidden, key => Link(To("key", key.Id), key.Name)),
             Pager(visit.IsSet("after") ? "rules" : null, marker.Length > 0 ? To("rules", ("after", marker)) : null)
         );
     }
@@ -145,10 +142,9 @@ internal static class RulesPage
 
             var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);
             var findings = RuleCheck.OfCluster(rules, cluster, quorum, keys, visit.Site.Time.GetUtcNow());
-            return Join(
-                When(findings.Count > MaxFindings, Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence lists all.")),
-                TableOf(findings.Take(MaxFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"))
-            );
+            var cut = Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence create lists all.");
+            var table = TableOf(findings.Take(MaxFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"));
+            return Join(When(findings.Count > MaxFindings, cut), table);
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
         {
@@ -169,17 +165,32 @@ internal static class RulesPage
         }
     }
 
-    private static Html TableOf(IEnumerable<RuleFinding> findings, int keys, Func<KeyFacts, Html> name) =>
-        Table(
-            ["Key", "Rule", "Finding"],
-            findings.Select(one =>
-                new Html?[]
-                {
-                    one.Key is { } key ? name(key) : "The cluster",
-                    RuleTexts.NameOf(one.Rule),
-                    Below(one.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), one.Reason),
-                }
-            ),
-            $"No violation was found in {Count(keys, "key")}."
+    private static Html TableOf(IEnumerable<RuleFinding> findings, int keys, Func<KeyFacts, Html> name)
+    {
+        return Table(["Key", "Rule", "Finding"], findings.Select(Row), $"No violation was found in {Count(keys, "key")}.");
+
+        Html?[] Row(RuleFinding finding) =>
+            [
+                finding.Key is { } key ? name(key) : "The cluster",
+                NameOf(finding.Rule),
+                Below(finding.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), finding.Reason),
+            ];
+    }
+
+    private static string NameOf(string demand) =>
+        demand switch
+        {
+            KeyRule.RotationName => "Rotation",
+            KeyRule.NonExtractableName => "Only in the HSMs",
+            KeyRule.SecondApproverName => "Second approver",
+            _ => demand,
+        };
+
+    private static Html Describe(KeyRule rule) =>
+        Facts(
+            (NameOf(KeyRule.RotationName), rule.RotateWithinDays is { } days ? H($"Key material must be at most {Count(days, "day")} old.") : null),
+            (NameOf(KeyRule.NonExtractableName), When(rule.NonExtractable, "Keys must never exist outside the HSMs.")),
+            (NameOf(KeyRule.SecondApproverName), When(rule.SecondApprover, "Changes to keys, users and settings must need two approvals.")),
+            ("Exceptions", Join(rule.Except.Select(Id)))
         );
 }

@@ -3,7 +3,6 @@ using Strongroom.Crypto;
 namespace Strongroom.WebConsole.Keys;
 
 /// <summary>The simplest call of an operation, from which <see cref="Snippets"/> writes code.</summary>
-/// <param name="Texts">The parameters that are texts.</param>
 /// <param name="Blobs">The binary parameters, each with its file. Without a file, the value is a short greeting.</param>
 /// <param name="Result">The member of the answer that the code prints.</param>
 internal sealed record SampleCall(string Operation, (string Name, string Value)[] Texts, (string Name, string? File)[] Blobs, string Result)
@@ -28,12 +27,8 @@ internal sealed record SampleCall(string Operation, (string Name, string Value)[
         };
 
         (string, string)[] With(string kind, string usage) =>
-            spec == KmsKeySpec.Symmetric
-                ? [("KeyId", key)]
-                :
-                [
-                    ("KeyId", key),
-                    (kind + "Algorithm", KmsKeySpec.Find(spec)!.AlgorithmsFor(usage).First(name => !name.EndsWith("SHA_1", StringComparison.Ordinal))),
-                ];
+            spec == KmsKeySpec.Symmetric ? [("KeyId", key)] : [("KeyId", key), (kind + "Algorithm", Algorithm(usage))];
+
+        string Algorithm(string usage) => KmsKeySpec.Find(spec)!.AlgorithmsFor(usage).First(name => !name.EndsWith("SHA_1", StringComparison.Ordinal));
     }
 }

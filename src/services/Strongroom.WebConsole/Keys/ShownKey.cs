@@ -24,12 +24,11 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     /// <summary>The key's name on its page. People type it to confirm a deletion.</summary>
     public string TitleOf(string[] aliases) => aliases.FirstOrDefault()?.ShortName() ?? Name.ShortName();
 
-    public async Task<string[]> AliasesAsync(Visit visit) =>
-        [
-            .. (await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = Name, ["Limit"] = 100 }))
-                .Items("Aliases")
-                .Select(alias => alias.Text("AliasName")),
-        ];
+    public async Task<string[]> AliasesAsync(Visit visit)
+    {
+        var found = await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = Name, ["Limit"] = 100 });
+        return [.. found.Items("Aliases").Select(alias => alias.Text("AliasName"))];
+    }
 
     /// <summary>Returns null if the person may not know it.</summary>
     public async Task<Html?> LastUseAsync(Visit visit)
@@ -51,10 +50,8 @@ internal sealed record ShownKey(string Name, JsonNode Details)
         return new ShownKey(details.Text(details.Text("AWSAccountId") == visit.Session.Person.Account ? "KeyId" : "Arn"), details);
     }
 
-    /// <summary>The search of a tab's list.</summary>
     public Html Filter(string tab, Html field) => Form.Filter("key", Field.Hidden("id", Name), Field.Hidden("tab", tab), field);
 
-    /// <summary>Returns the address of a page of a tab's list.</summary>
     public string AddressOf(string tab, string text, string page) => To("key", ("id", Name), ("tab", tab), ("text", text), ("page", page));
 
     /// <summary>Returns the address of a form that calls an operation from <see cref="KeyChanges"/>.</summary>
@@ -66,18 +63,20 @@ internal sealed record ShownKey(string Name, JsonNode Details)
 
     public Task<JsonObject> AskAsync(Visit visit, string operation) => visit.KmsAsync(operation, new() { ["KeyId"] = Name });
 
-    /// <summary>Returns the items of all pages of a list.</summary>
-    public async Task<List<JsonNode>> ListAsync(Visit visit, string operation, string member)
+    /// <summary>Returns one page of the items that match the search of a tab's list.</summary>
+    public Task<JsonObject> SearchAsync(Visit visit, string operation, ListPage page)
     {
-        List<JsonNode> items = [];
-        string? marker = null;
-        do
+        var input = new JsonObject
         {
-            var page = await visit.KmsAsync(operation, new() { ["KeyId"] = Name, ["Marker"] = marker });
-            items.AddRange(page.Items(member));
-            marker = page.Text("NextMarker").OrNull();
-        } while (marker is not null);
-
-        return items;
+            ["KeyId"] = Name,
+            ["Text"] = visit["text"].OrNull(),
+            ["Offset"] = page.Offset,
+            ["Limit"] = page.Size,
+        };
+        return visit.KmsAsync(operation, input);
     }
+
+    /// <summary>Returns the items of all pages of a list.</summary>
+    public Task<List<JsonNode>> ListAsync(Visit visit, string operation, string member) =>
+        Answers.ReadPagesAsync(marker => visit.KmsAsync(operation, new() { ["KeyId"] = Name, ["Marker"] = marker }), member, "NextMarker");
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Deployment;
 
 namespace Strongroom.WebConsole.Keys;
 
@@ -23,25 +24,23 @@ internal sealed class Snippets(string url, string region, SampleCall call)
     private static string Kebab(string name) => JsonNamingPolicy.KebabCaseLower.ConvertName(name);
 
     private IEnumerable<(string Name, string Value)> Arguments(Func<string?, string> blob) =>
-        call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(one => (one.Name, blob(one.File))));
+        call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(binary => (binary.Name, blob(binary.File))));
 
     private string Cli()
     {
-        var options = string.Join(' ', Arguments(file => $"fileb://{file ?? "/dev/stdin"}").Select(one => $"--{Kebab(one.Name)} {one.Value}"));
-        var input = call.Blobs.Any(one => one.File is null) ? "printf hello | " : "";
+        var options = string.Join(' ', Arguments(file => $"fileb://{file ?? "/dev/stdin"}").Select(arg => $"--{Kebab(arg.Name)} {arg.Value}"));
+        var input = call.Blobs.Any(blob => blob.File is null) ? "printf hello | " : "";
         return $"""
             {input}aws kms {Kebab(call.Operation)} {options} \
-              --endpoint-url {Shell.Word(url)} --region {region} --ca-bundle {AuthorityFile} \
+              --endpoint-url {ShellWord.Quote(url)} --region {region} --ca-bundle {AuthorityFile} \
               --query {call.Result} --output text
             """;
     }
 
     private string Python()
     {
-        var arguments = string.Join(
-            ", ",
-            Arguments(file => file is null ? "b\"hello\"" : $"open(\"{file}\", \"rb\").read()").Select(one => $"{one.Name}={one.Value}")
-        );
+        var values = Arguments(file => file is null ? "b\"hello\"" : $"open(\"{file}\", \"rb\").read()");
+        var arguments = string.Join(", ", values.Select(arg => $"{arg.Name}={arg.Value}"));
         var result = call.HasBinaryResult ? $"base64.b64encode(answer[\"{call.Result}\"]).decode()" : $"answer[\"{call.Result}\"]";
         return $"""
             import base64
@@ -58,7 +57,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
         var arguments = Arguments(file =>
             file is null ? "SdkBytes.fromUtf8String(\"hello\")" : $"SdkBytes.fromInputStream(new java.io.FileInputStream(\"{file}\"))"
         );
-        var setters = string.Concat(arguments.Select(one => $".{Camel(one.Name)}({one.Value})"));
+        var setters = string.Concat(arguments.Select(arg => $".{Camel(arg.Name)}({arg.Value})"));
         var result = call.HasBinaryResult
             ? $"Base64.getEncoder().encodeToString(answer.{Camel(call.Result)}().asByteArray())"
             : $"answer.{Camel(call.Result)}()";
@@ -86,7 +85,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
     private string DotNet()
     {
         var arguments = Arguments(file => file is null ? "new MemoryStream(\"hello\"u8.ToArray())" : $"new MemoryStream(File.ReadAllBytes(\"{file}\"))");
-        var members = string.Join(", ", arguments.Select(one => $"{one.Name} = {one.Value}"));
+        var members = string.Join(", ", arguments.Select(arg => $"{arg.Name} = {arg.Value}"));
         var result = call.HasBinaryResult ? $"Convert.ToBase64String(answer.{call.Result}.ToArray())" : $"answer.{call.Result}";
         return $$"""
             // On Linux: SSL_CERT_FILE={{AuthorityFile}} dotnet run sample.cs

@@ -15,12 +15,11 @@ internal static class UseKeyPage
 
     public static async Task<Reply> ShowAsync(Visit visit) => new Page(Section, Section, await CardsAsync(visit));
 
-    public static async Task<Reply> DownloadAuthorityAsync(Visit visit) =>
-        new Download(
-            Snippets.AuthorityFile,
-            "application/x-pem-file",
-            Encoding.UTF8.GetBytes(await visit.Site.Control.AskAsync(ControlRequests.ReadEndpointCa, visit.Cancel))
-        );
+    public static async Task<Reply> DownloadAuthorityAsync(Visit visit)
+    {
+        var pem = await visit.Site.Control.AskAsync(ControlRequests.ReadEndpointCa, visit.Cancel);
+        return new Download(Snippets.AuthorityFile, "application/x-pem-file", Encoding.UTF8.GetBytes(pem));
+    }
 
     public static async Task<Html> CardsAsync(Visit visit)
     {
@@ -29,17 +28,15 @@ internal static class UseKeyPage
         JsonNode? chosen = null;
         var list = await CardAsync("Keys that you can use", async () =>
         {
-            var found = await visit.KmsAsync(
-                "ListKeyDetails",
-                new()
-                {
-                    ["OnlyUsable"] = true,
-                    ["Text"] = visit["text"].OrNull(),
-                    ["SortBy"] = "Name",
-                    ["Offset"] = page.Offset,
-                    ["Limit"] = PageSize,
-                }
-            );
+            var input = new JsonObject
+            {
+                ["OnlyUsable"] = true,
+                ["Text"] = visit["text"].OrNull(),
+                ["SortBy"] = "Name",
+                ["Offset"] = page.Offset,
+                ["Limit"] = PageSize,
+            };
+            var found = await visit.KmsAsync("ListKeyDetails", input);
             var keys = found.Items("Keys");
             var count = (int)found.Number("Count");
             chosen = Array.Find(keys, key => key.Text("KeyId") == visit.Id) ?? keys.FirstOrDefault();

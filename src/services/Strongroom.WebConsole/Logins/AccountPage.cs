@@ -33,13 +33,7 @@ internal static class AccountPage
         }
 
         PasswordLogins.RequireStrong(password);
-        if (
-            NeedsCurrent(visit)
-            && !(
-                visit.Site.Attempts.TryCount(session.Person.Id, "")
-                && await LoginPages.IsRightAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"])
-            )
-        )
+        if (NeedsCurrent(visit) && !await ProvesCurrentAsync(visit, session.Person.Id))
         {
             throw LoginPages.Refuse(visit, BrowserSession.ByPassword, LoginPages.WrongLogin, session.Person.Arn);
         }
@@ -47,10 +41,8 @@ internal static class AccountPage
         visit.Site.Passwords.Set(session.Person.Id, password, visit.IsSet("code") ? session.NewTotpKey : null, visit["code"]);
         session.NewTotpKey = Totp.NewKey();
         await visit.Site.Sessions.EndAsync(other => other.Person == session.Person && other != session);
-        return new Done(
-            "account",
-            $"Your password is set. Your app's key is {(visit.IsSet("code") ? "the new one" : "unchanged")}. Your other sessions have ended."
-        );
+        var keyState = visit.IsSet("code") ? "the new one" : "unchanged";
+        return new Done("account", $"Your password is set. Your app's key is {keyState}. Your other sessions have ended.");
     }
 
     private static Html? OtherRoles(BrowserSession session)
@@ -64,6 +56,9 @@ internal static class AccountPage
 
     // A one-time address is also the way to replace a forgotten password.
     private static bool NeedsCurrent(Visit visit) => visit.Session.Method != BrowserSession.ByAddress;
+
+    private static async Task<bool> ProvesCurrentAsync(Visit visit, string userId) =>
+        visit.Site.Attempts.TryCount(userId, "") && await LoginPages.IsRightAsync(visit, userId, visit.Exact("current"), visit["current-code"]);
 
     private static Html LoginForm(Visit visit)
     {

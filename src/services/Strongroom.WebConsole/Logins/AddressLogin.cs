@@ -56,5 +56,5 @@ internal static class AddressLogin
         Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id) is { } found ? Person.Of(found) : null;
 
     private static RefusedException Unusable(Visit visit) =>
-        LoginPages.Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");
+        LoginPages.Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console login");
 }

@@ -6,7 +6,6 @@ namespace Strongroom.WebConsole.Logins;
 
 /// <summary>A browser's login. Requests of several tabs use it at the same time, so each field is replaced as a whole.</summary>
 /// <param name="method">How the person logged in, for the trail.</param>
-/// <param name="began">When the person logged in.</param>
 /// <param name="life">The session ends after this time, even if it is used.</param>
 internal sealed class BrowserSession(Person person, string method, DateTimeOffset began, TimeSpan life)
 {
@@ -43,7 +42,6 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
 
     public bool HasChangedRegion => _chosenRegion is not null;
 
-    /// <summary>The TOTP key that the account page offers.</summary>
     public byte[] NewTotpKey { get; set; } = Totp.NewKey();
 
     /// <summary>The logins to clusters, by cluster id.</summary>
@@ -51,7 +49,6 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
 
     public void ChangeRegion(string region) => _chosenRegion = region;
 
-    /// <summary>Keeps a message for the next page.</summary>
     public void Tell(Html message) => _message = message;
 
     public Html? TakeMessage() => Interlocked.Exchange(ref _message, null);

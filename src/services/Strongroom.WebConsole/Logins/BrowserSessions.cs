@@ -48,7 +48,7 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
 
     private async Task RemoveAsync(Func<Entry, bool> isMeant)
     {
-        var removed = _all.Where(one => isMeant(one.Value) && _all.TryRemove(one)).Select(one => one.Value.Session).ToArray();
+        var removed = _all.Where(pair => isMeant(pair.Value) && _all.TryRemove(pair)).Select(pair => pair.Value.Session).ToArray();
         await Task.WhenAll(removed.SelectMany(session => session.Clusters.Keys.Select(session.LeaveAsync)));
     }
 

@@ -6,20 +6,23 @@ internal static class Claims
     private const int MaxNameLength = 64;
 
     /// <summary>Finds a claim by its name, or by a path such as realm_access.roles. Names can contain dots too.</summary>
-    public static JsonNode? Find(JsonNode? claims, string path) =>
-        claims is not JsonObject members
-            ? null
-            : members[path]
-                ?? members
-                    .Where(member => path.StartsWith(member.Key + ".", StringComparison.Ordinal))
-                    .Select(member => Find(member.Value, path[(member.Key.Length + 1)..]))
-                    .FirstOrDefault(found => found is not null);
+    public static JsonNode? Find(JsonNode? claims, string path)
+    {
+        if (claims is not JsonObject members)
+        {
+            return null;
+        }
+
+        var parents = members.Where(member => path.StartsWith(member.Key + ".", StringComparison.Ordinal));
+        var nested = parents.Select(parent => Find(parent.Value, path[(parent.Key.Length + 1)..]));
+        return members[path] ?? nested.FirstOrDefault(found => found is not null);
+    }
 
     public static string[] Values(JsonObject claims, string path) =>
         Find(claims, path) switch
         {
-            JsonValue one => [one.ToString()],
-            JsonArray many => [.. many.OfType<JsonValue>().Select(one => one.ToString())],
+            JsonValue value => [value.ToString()],
+            JsonArray many => [.. many.OfType<JsonValue>().Select(value => value.ToString())],
             _ => [],
         };
 
@@ -56,7 +59,8 @@ internal static class Claims
         );
 
         // Two names must not become one.
-        return plain == name && name.Length <= MaxNameLength ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
+        var fits = plain == name && name.Length <= MaxNameLength;
+        return fits ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
     }
 
     private static string RequireName(JsonObject claims, string claim) =>

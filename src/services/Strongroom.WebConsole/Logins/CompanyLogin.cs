@@ -52,18 +52,19 @@ internal static class CompanyLogin
         var claims = await ReadClaimsAsync(visit, settings, secret);
         var groups = Claims.Values(claims, settings.GroupsClaim);
         var roles = visit.Site.Identities.Read().Record.AllRoles();
-        var mapped = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).Distinct().ToArray();
-        var role = mapped.FirstOrDefault()
-            ?? throw await RefuseAsync(
-                visit,
-                NameOrDefault(claims, settings),
-                Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null
-                    ? $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
-                    : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application."
-            );
+        var ofGroups = settings.Roles.Where(mapping => groups.Contains(mapping.Group));
+        var mapped = ofGroups.SelectMany(mapping => roles.Where(role => role.Id == mapping.RoleId)).Distinct().ToArray();
+        if (mapped is not [var first, ..])
+        {
+            var cause = Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null
+                ? $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
+                : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application.";
+            throw await RefuseAsync(visit, NameOrDefault(claims, settings), cause);
+        }
+
         var name = await RequireNameAsync(visit, claims, settings);
-        var session = await LoginPages.BeginAsync(visit, Person.Of(role, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
-        session.Roles = [.. mapped.Select(one => (Person.Of(one, name), session.Began.AddSeconds(one.LongestSession)))];
+        var session = await LoginPages.BeginAsync(visit, Person.Of(first, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(first.LongestSession));
+        session.Roles = [.. mapped.Select(role => (Person.Of(role, name), session.Began.AddSeconds(role.LongestSession)))];
         Cookies.LoggedOut.Delete(visit);
         return new Done(LoginPages.Inside(visit, next));
     }
@@ -78,7 +79,8 @@ internal static class CompanyLogin
             throw new RefusedException("Your login does not give you this role, or no longer does. Log in again.");
         }
 
-        (await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, end - now)).Roles = roles;
+        var session = await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, end - now);
+        session.Roles = roles;
         return new Done("./");
     }
 
@@ -94,8 +96,11 @@ internal static class CompanyLogin
         return LoginPages.Refuse(visit, BrowserSession.ByProvider, cause, name);
     }
 
-    private static string NameOrDefault(JsonObject claims, ProviderSettings settings) =>
-        Claims.NameOf(claims, settings.NameClaim is { } claim && Claims.Values(claims, claim) is [{ Length: > 0 }] ? claim : null);
+    private static string NameOrDefault(JsonObject claims, ProviderSettings settings)
+    {
+        var hasNameClaim = settings.NameClaim is { } claim && Claims.Values(claims, claim) is [{ Length: > 0 }];
+        return Claims.NameOf(claims, hasNameClaim ? settings.NameClaim : null);
+    }
 
     private static async Task<string> RequireNameAsync(Visit visit, JsonObject claims, ProviderSettings settings)
     {
@@ -150,5 +155,5 @@ internal static class CompanyLogin
     private static string Callback(Visit visit) => new Uri(visit.Site.Settings.PublicAddress, "login/callback").AbsoluteUri;
 
     private static ProviderSettings SettingsOf(Visit visit) =>
-        visit.Site.Settings.Provider ?? throw new RefusedException("This console has no identity provider. To add one, run: strongroom console oidc");
+        visit.Site.Settings.Provider ?? throw new RefusedException("This console has no identity provider. To add one, run: strongroom console oidc set");
 }

@@ -30,15 +30,18 @@ internal static class IdToken
             SignatureValidator = string.IsNullOrEmpty(provider.JwksUri) ? (text, _) => new JsonWebToken(text) : null,
         };
         var result = await new JsonWebTokenHandler().ValidateTokenAsync(token, rules);
-        if (
-            result is not { IsValid: true, SecurityToken: JsonWebToken valid }
-            || Provider.Parse(Base64UrlEncoder.Decode(valid.EncodedPayload)) is not { } claims
-        )
+        if (result is not { IsValid: true, SecurityToken: JsonWebToken valid })
         {
             return ([], Explain(result.Exception));
         }
 
-        if ((claims["azp"] is not null || valid.Audiences.Count() > 1) && claims.Text("azp") != settings.ClientId)
+        if (Provider.Parse(Base64UrlEncoder.Decode(valid.EncodedPayload)) is not { } claims)
+        {
+            return ([], Explain(result.Exception));
+        }
+
+        var mustNameClient = claims["azp"] is not null || valid.Audiences.Count() > 1;
+        if (mustNameClient && claims.Text("azp") != settings.ClientId)
         {
             return (claims, "another client requested it");
         }

@@ -20,7 +20,7 @@ internal sealed class IssuedCredentials(ConsoleCredentials credentials)
     {
         try
         {
-            foreach (var issued in _newest.Where(one => !sessions.All.Contains(one.Key)))
+            foreach (var issued in _newest.Where(entry => !sessions.All.Contains(entry.Key)))
             {
                 if (issued.Value.Expires > now)
                 {

@@ -13,7 +13,6 @@ public sealed class LoginAddresses(Layout layout, TimeProvider time)
 
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
 
-    /// <param name="Hash">The hash of its code.</param>
     internal sealed record Address(string Hash, string UserId, DateTimeOffset Created);
 
     public Uri Create(ConsoleSettings settings, string userId)
@@ -26,7 +25,6 @@ public sealed class LoginAddresses(Layout layout, TimeProvider time)
         return new Uri(settings.PublicAddress, $"login/once?code={code}");
     }
 
-    /// <summary>Makes all unused addresses of a user invalid.</summary>
     public void Revoke(string userId) => _records.Change(all => all.Without(Addresses, address => address.UserId == userId));
 
     /// <summary>Returns the id of the user, or null if the code is unknown, used or expired.</summary>
@@ -36,10 +34,18 @@ public sealed class LoginAddresses(Layout layout, TimeProvider time)
     internal string? Use(string code)
     {
         Address? found = null;
-        _records.Change(all => (found = Find(all, code)) is { } used ? all.Without(Addresses, address => address == used) : all);
+        _records.Change(all =>
+        {
+            found = Find(all, code);
+            return found is null ? all : all.Without(Addresses, address => address == found);
+        });
         return found?.UserId;
     }
 
-    private Address? Find(RecordSet all, string code) =>
-        all.Find(Addresses, Secrets.Hash(code)) is { } address && (time.GetUtcNow() - address.Created).Duration().TotalMinutes < ValidMinutes ? address : null;
+    private Address? Find(RecordSet all, string code)
+    {
+        var address = all.Find(Addresses, Secrets.Hash(code));
+        var isValid = address is not null && (time.GetUtcNow() - address.Created).Duration().TotalMinutes < ValidMinutes;
+        return isValid ? address : null;
+    }
 }

@@ -23,7 +23,9 @@ internal sealed class LoginAttempts(TimeProvider time)
                 _since = time.GetTimestamp();
             }
 
-            return (_attempts[key] = _attempts.GetValueOrDefault(key) + 1) <= PasswordLogins.MaxFailures;
+            var count = _attempts.GetValueOrDefault(key) + 1;
+            _attempts[key] = count;
+            return count <= PasswordLogins.MaxFailures;
         }
     }
 
@@ -38,7 +40,8 @@ internal sealed class LoginAttempts(TimeProvider time)
     // One IPv6 client can use a whole /64.
     private static string KeyOf(string name, string address)
     {
-        var source = IPAddress.TryParse(address, out var ip) && !ip.IsIPv4MappedToIPv6 ? Convert.ToHexString([.. ip.GetAddressBytes().Take(8)]) : address;
+        var prefix = IPAddress.TryParse(address, out var ip) && !ip.IsIPv4MappedToIPv6 ? ip.GetAddressBytes().Take(8) : null;
+        var source = prefix is null ? address : Convert.ToHexString([.. prefix]);
         return Secrets.Hash($"{source} {name.ToUpperInvariant()}");
     }
 }

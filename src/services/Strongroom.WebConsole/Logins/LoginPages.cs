@@ -41,7 +41,7 @@ internal static class LoginPages
                 Field.OneTimeCode("Code from your authenticator app", "code")
             ),
             Hint("No password yet? Ask an administrator for a one-time address, or run this on the server:"),
-            Code("strongroom console")
+            Code("strongroom console login")
         );
         return Task.FromResult<Reply>(new Page("", "Log in", body));
     }
@@ -49,7 +49,9 @@ internal static class LoginPages
     public static async Task<Reply> WithPasswordAsync(Visit visit)
     {
         var record = visit.Site.Identities.Read().Record;
-        var (account, name) = visit["user"].Split('/', 2) is [var first, var second] ? (first, second) : (record.Accounts[0], visit["user"]);
+        var parts = visit["user"].Split('/', 2);
+        var account = parts.Length == 2 ? parts[0] : record.Accounts[0];
+        var name = parts[^1];
         var user = Array.Find(record.Users, user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         var person = user is null ? null : Person.Of(user);
         if (!visit.Site.Attempts.TryCount($"{account}/{name}", visit.Client))
@@ -62,13 +64,7 @@ internal static class LoginPages
             // The answer does not wait for this event, so that its time does not show which names exist. An unknown name could be a password.
             if (person is not null)
             {
-                var calls = visit.CallsOf(NewSession(visit, person, BrowserSession.ByPassword, TimeSpan.Zero));
-                var outcome = Task.FromResult(
-                    new OperationOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait.")
-                );
-                _ = Task.Run(() =>
-                    calls.RunOperationAsync("signin:ConsoleLogin", null, new() { ["Method"] = BrowserSession.ByPassword }, visit.Site.Region, () => outcome)
-                );
+                LogRefusalLater(visit, person);
             }
 
             throw Refuse(visit, BrowserSession.ByPassword, WrongLogin, person?.Arn);
@@ -77,6 +73,14 @@ internal static class LoginPages
         visit.Site.Attempts.Forget($"{account}/{name}", visit.Client);
         await BeginAsync(visit, person!, BrowserSession.ByPassword);
         return new Done(Inside(visit, visit["next"]));
+    }
+
+    private static void LogRefusalLater(Visit visit, Person person)
+    {
+        var calls = visit.CallsOf(NewSession(visit, person, BrowserSession.ByPassword, TimeSpan.Zero));
+        var outcome = new OperationOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait.");
+        var input = new JsonObject { ["Method"] = BrowserSession.ByPassword };
+        _ = Task.Run(() => calls.RunOperationAsync("signin:ConsoleLogin", null, input, visit.Site.Region, () => Task.FromResult(outcome)));
     }
 
     public static async Task<Reply> LogOutAsync(Visit visit)
@@ -141,10 +145,10 @@ internal static class LoginPages
     /// <summary>Returns the address at which a login ends. An address outside the console is replaced by that of the overview.</summary>
     public static string Inside(Visit visit, string next)
     {
-        var own = visit.Site.Settings.PublicAddress;
-        return Uri.TryCreate(own, next, out var wanted) && wanted.AbsoluteUri.StartsWith(own.AbsoluteUri, StringComparison.Ordinal)
+        var console = visit.Site.Settings.PublicAddress;
+        return Uri.TryCreate(console, next, out var wanted) && wanted.AbsoluteUri.StartsWith(console.AbsoluteUri, StringComparison.Ordinal)
             ? wanted.AbsoluteUri
-            : own.AbsoluteUri;
+            : console.AbsoluteUri;
     }
 
     public static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) =>

@@ -57,10 +57,13 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         _records.Change(all =>
         {
             var old = Find(all, userId).MaxBy(login => login.LastStep); // the one with which the user has last logged in
-            return step != 0 && (totpKey ?? old?.TotpKey) is { } key
-                ? all.Without(Logins, login => login.UserId == userId)
-                    .With(Logins, new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default) { Machine = _records.Machine })
-                : throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
+            if (step == 0 || (totpKey ?? old?.TotpKey) is not { } key)
+            {
+                throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
+            }
+
+            var created = new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default) { Machine = _records.Machine };
+            return all.Without(Logins, login => login.UserId == userId).With(Logins, created);
         });
     }
 
@@ -73,11 +76,11 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         }
 
         // A character is predictable if it forms a known sequence with the two before it.
-        const string Known = "ABCDEFGHIJKLMNOPQRSTUVWXYZ 01234567890 09876543210 QWERTYUIOP ASDFGHJKL ZXCVBNM PASSWORD STRONGROOM";
+        const string Sequences = "ABCDEFGHIJKLMNOPQRSTUVWXYZ 01234567890 09876543210 QWERTYUIOP ASDFGHJKL ZXCVBNM PASSWORD STRONGROOM";
         var text = password.ToUpperInvariant();
         var predictable = Enumerable
             .Range(2, text.Length - 2)
-            .Count(end => $"{Known}\n{text[..end]}".Contains(text[(end - 2)..(end + 1)], StringComparison.Ordinal));
+            .Count(end => $"{Sequences}\n{text[..end]}".Contains(text[(end - 2)..(end + 1)], StringComparison.Ordinal));
         if (text.Length - predictable < MinUnpredictable)
         {
             throw new RefusedException("This password is easy to guess, because it consists of repetitions or sequences. Choose several unrelated words.");
@@ -90,20 +93,18 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     /// stored before its result is returned, so the limit also applies to parallel attempts and across restarts.
     /// </summary>
     /// <param name="userId">Null for an unknown name. The password is hashed anyway, so that the time does not show which names exist.</param>
-    /// <param name="password">As typed.</param>
-    /// <param name="code">As typed.</param>
     internal bool Check(string? userId, string password, string code) =>
-        Find(_records.ReadNewest(), userId).DefaultIfEmpty(Nobody).Any(known => Check(known, password, code));
+        Find(_records.ReadNewest(), userId).DefaultIfEmpty(Nobody).Any(stored => Check(stored, password, code));
 
     // Only attempts with a right factor are written. So neither the time nor a failure of that write may show in a refusal.
-    private bool Check(Login known, string password, string code)
+    private bool Check(Login stored, string password, string code)
     {
-        var hashes = Array.ConvertAll(TypedText.FormsOf(System.Text.Encoding.UTF8.GetBytes(password)), form => Hash(form, known.Salt, known.Iterations));
-        var hash = Array.Find(hashes, one => CryptographicOperations.FixedTimeEquals(one, known.Hash)) ?? hashes[0];
+        var hashes = Array.ConvertAll(TypedText.FormsOf(System.Text.Encoding.UTF8.GetBytes(password)), form => Hash(form, stored.Salt, stored.Iterations));
+        var hash = Array.Find(hashes, form => CryptographicOperations.FixedTimeEquals(form, stored.Hash)) ?? hashes[0];
         var began = Stopwatch.GetTimestamp();
         try
         {
-            if (Count(known, hash, code))
+            if (CountAttempt(stored, hash, code))
             {
                 return true;
             }
@@ -117,14 +118,14 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         return false;
     }
 
-    private bool Count(Login known, byte[] hash, string code)
+    private bool CountAttempt(Login stored, byte[] hash, string code)
     {
         var now = time.GetUtcNow();
         var isRight = false;
         _records.Change(all =>
         {
             isRight = false;
-            var login = all.Find(Logins, Logins.NameOf(known));
+            var login = all.Find(Logins, Logins.NameOf(stored));
             if (login is null || (login.Failures >= MaxFailures && (now - login.Failed).Duration() < TimeSpan.FromMinutes(PauseMinutes)))
             {
                 return all;

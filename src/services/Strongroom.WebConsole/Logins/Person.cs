@@ -4,7 +4,6 @@ namespace Strongroom.WebConsole.Logins;
 
 /// <summary>The user or role as which a session calls the APIs.</summary>
 /// <param name="Id">The unique id of the user or role.</param>
-/// <param name="Name">The name that the console shows.</param>
 /// <param name="Account">12 digits.</param>
 /// <param name="Arn">The ARN by which policies name the user or role.</param>
 /// <param name="SessionName">The person's name at the identity provider. Null for a user.</param>

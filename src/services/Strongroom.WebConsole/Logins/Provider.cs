@@ -55,7 +55,6 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
         return await SendAsync(request, cancel);
     }
 
-    /// <summary>Returns the tokens for an authorization code.</summary>
     public async Task<(string Id, string Access)> RedeemAsync(OpenIdConnectConfiguration found, OpenIdConnectMessage grant, CancellationToken cancel)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, Protected(found.TokenEndpoint));
@@ -93,11 +92,13 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
         {
             using var response = await _http.SendAsync(request, cancel);
             var answer = Parse(Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancel)));
-            return response.IsSuccessStatusCode && answer is not null
-                ? answer
-                : throw new RefusedException(
-                    $"The identity provider answered {request.RequestUri} with status {(int)response.StatusCode}. {answer.Text("error")}"
-                );
+            if (!response.IsSuccessStatusCode || answer is null)
+            {
+                var status = (int)response.StatusCode;
+                throw new RefusedException($"The identity provider answered {request.RequestUri} with status {status}. {answer.Text("error")}");
+            }
+
+            return answer;
         }
         catch (Exception failed) when (failed is HttpRequestException || (failed is TaskCanceledException && !cancel.IsCancellationRequested))
         {

@@ -6,18 +6,13 @@ internal static class SessionCredentials
     public const string Permission = "strongroom:CreateSessionCredentials";
 
     /// <summary>Returns null for a user.</summary>
-    public static Html? Offer(Visit visit) =>
-        When(
-            visit.Session.Person.SessionName is not null,
-            Card(
-                "Credentials",
-                Form.Of(
-                    "account/credentials",
-                    Form.Submit("Get temporary credentials"),
-                    Hint($"With these credentials, your programs act as {visit.Session.Person.Name}. They end when you log out or switch your role.")
-                )
-            )
-        );
+    public static Html? Offer(Visit visit)
+    {
+        var person = visit.Session.Person;
+        var hint = Hint($"With these credentials, your programs act as {person.Name}. They end when you log out or switch your role.");
+        var form = Form.Of("account/credentials", Form.Submit("Get temporary credentials"), hint);
+        return When(person.SessionName is not null, Card("Credentials", form));
+    }
 
     public static async Task<Reply> CreateAsync(Visit visit)
     {

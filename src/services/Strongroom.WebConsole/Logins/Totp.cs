@@ -13,14 +13,11 @@ internal static class Totp
     public static byte[] NewKey() => RandomNumberGenerator.GetBytes(20);
 
     /// <summary>Returns a key from <see cref="NewKey"/> in base32 (RFC 4648).</summary>
-    public static string TextOf(byte[] key) =>
-        string.Concat(
-            Enumerable
-                .Range(0, key.Length * 8)
-                .Select(bit => (key[bit / 8] >> (7 - (bit % 8))) & 1)
-                .Chunk(5)
-                .Select(bits => Base32[bits.Aggregate((value, bit) => (value * 2) + bit)])
-        );
+    public static string TextOf(byte[] key)
+    {
+        var bits = Enumerable.Range(0, key.Length * 8).Select(bit => (key[bit / 8] >> (7 - (bit % 8))) & 1);
+        return string.Concat(bits.Chunk(5).Select(five => Base32[five.Aggregate((value, bit) => (value * 2) + bit)]));
+    }
 
     public static long StepOf(DateTimeOffset time) => time.ToUnixTimeSeconds() / 30;
 
@@ -31,7 +28,8 @@ internal static class Totp
 #pragma warning disable CA5350 // Authenticator apps support only SHA-1, whose collisions do not affect HMAC.
         var mac = HMACSHA1.HashData(key, counter);
 #pragma warning restore CA5350
-        return ((BinaryPrimitives.ReadInt32BigEndian(mac.AsSpan(mac[^1] & 15)) & int.MaxValue) % 1_000_000).ToString("D6", CultureInfo.InvariantCulture);
+        var truncated = BinaryPrimitives.ReadInt32BigEndian(mac.AsSpan(mac[^1] & 15)) & int.MaxValue; // RFC 4226 5.3
+        return (truncated % 1_000_000).ToString("D6", CultureInfo.InvariantCulture);
     }
 
     /// <summary>

@@ -17,7 +17,8 @@ internal static partial class Csv
     private static string Cell(string text)
     {
         var isFormula = text is ['\t' or '\r' or '\n', ..] || text.TrimStart() is ['=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠', ..];
-        return $"\"{(isFormula ? "'" : "")}{LaterFormula().Replace(text, "'").Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        var escaped = LaterFormula().Replace(text, "'").Replace("\"", "\"\"", StringComparison.Ordinal);
+        return isFormula ? $"\"'{escaped}\"" : $"\"{escaped}\"";
     }
 
     // A spreadsheet that expects another separator ignores our quotation marks, and begins a cell after each of its own separators.

@@ -4,7 +4,6 @@ namespace Strongroom.WebConsole.Markup;
 /// <remarks>The attribute data-needs names a button's action for <see cref="ForbiddenActions"/>. If it is empty, the form names the action.</remarks>
 internal static class Form
 {
-    /// <param name="action">The address that receives the form.</param>
     /// <param name="buttons">From <see cref="Submit"/>.</param>
     public static Html Of(string action, Html buttons, params Html?[] fields) =>
         $"""<form method="post" action="{action}">{fields}<div class="actions">{buttons}</div></form><div class="result" aria-live="polite"></div>""";
@@ -23,7 +22,6 @@ internal static class Form
 
     public static Html Download(string text, string address) => $"""<a data-needs="{address}" class="button" href="{address}">{text}</a>""";
 
-    /// <summary>A button that opens a form in a dialog.</summary>
     public static Html Dialog(string text, string title, string action, params Html?[] fields) => Dialog(text, "", title, action, fields);
 
     /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>

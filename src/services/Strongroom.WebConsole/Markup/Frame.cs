@@ -19,14 +19,13 @@ internal static class Frame
 
     public static async Task<Html> OfAsync(Page page, Visit visit)
     {
-        var section = Array.Find(Sections, one => one.Name == page.Section).Address;
-        return Around(
-            visit.IsLoggedIn && page.Section.Length > 0
-                ? Inside(page, visit, await RegionMenu.OfAsync(visit, section), await MenuAsync(page, visit))
-                : Outside(page),
-            page,
-            visit
-        );
+        if (!visit.IsLoggedIn || page.Section.Length == 0)
+        {
+            return Around(Outside(page), page, visit);
+        }
+
+        var regions = await RegionMenu.OfAsync(visit, Array.Find(Sections, row => row.Name == page.Section).Address);
+        return Around(Inside(page, visit, regions, await MenuAsync(page, visit)), page, visit);
     }
 
     public static bool IsSection(string address) => Array.Exists(Sections, section => section.Address == address);
@@ -34,11 +33,11 @@ internal static class Frame
     private static Task<Html?[]> MenuAsync(Page page, Visit visit) =>
         Task.WhenAll(
             Sections.Select(async section =>
-                When(
-                    section.Permission is null || section.Name == page.Section || await visit.MayAsync(section.Permission),
-                    NavigationLink(section.Address, section.Name, section.Name == page.Section)
-                )
-            )
+            {
+                var isCurrent = section.Name == page.Section;
+                var isOffered = section.Permission is null || isCurrent || await visit.MayAsync(section.Permission);
+                return When(isOffered, NavigationLink(section.Address, section.Name, isCurrent));
+            })
         );
 
     private static Html Around(Html body, Page page, Visit visit) =>

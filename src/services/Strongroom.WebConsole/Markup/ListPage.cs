@@ -13,13 +13,12 @@ internal readonly record struct ListPage(int Number, int Size)
     public static ListPage Of(Visit visit, int size) => new(visit.IsSet("page") ? Math.Clamp(visit.Number("page"), 1, MaxNumber) : 1, size);
 
     /// <summary>Returns the count, and links to the first, the last and the neighbouring pages.</summary>
-    /// <param name="addressOf">Returns the address of the page with a number.</param>
     public Html Links(int count, string thing, Func<string, string> addressOf)
     {
         var current = Number;
         var last = Math.Max(1, (count + Size - 1) / Size);
         var range = last > 1 && current <= last ? $"{Count(Offset + 1)} to {Count(Math.Min(count, Offset + Size))} of " : "";
-        int[] numbers = [.. Enumerable.Range(current - 2, 5).Concat([1, last]).Where(one => one >= 1 && one <= last).Distinct().Order()];
+        int[] numbers = [.. Enumerable.Range(current - 2, 5).Concat([1, last]).Where(page => page >= 1 && page <= last).Distinct().Order()];
         var links = Join(
             When(current > 1, LinkButton(Address(Math.Min(current - 1, last)), "Previous page")),
             When(last > 1, Join(numbers.Select(Numbered))),

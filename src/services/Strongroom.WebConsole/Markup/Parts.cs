@@ -54,11 +54,12 @@ internal static partial class Parts
     public static Html LinkButton(string address, string text, string style = "") => $"""<a class="button {style}" href="{address}">{text}</a>""";
 
     /// <summary>Returns an address relative to the console's public address. Empty parameters are left out.</summary>
-    public static string To(string path, params (string Name, string? Value)[] query) =>
-        string.Join('&', query.Where(one => !string.IsNullOrEmpty(one.Value)).Select(one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}"))
-            is { Length: > 0 } text
-            ? path + "?" + text
-            : path;
+    public static string To(string path, params (string Name, string? Value)[] query)
+    {
+        var given = query.Where(pair => !string.IsNullOrEmpty(pair.Value));
+        var text = string.Join('&', given.Select(pair => $"{pair.Name}={Uri.EscapeDataString(pair.Value!)}"));
+        return text.Length > 0 ? path + "?" + text : path;
+    }
 
     public static string To(string path, string id) => To(path, ("id", id));
 
@@ -109,7 +110,6 @@ internal static partial class Parts
     /// <summary>Spells the APIs' states in one way: both PendingDeletion and PENDING_DELETION become "Pending deletion".</summary>
     public static string Words(string state) => state.Length <= 2 ? state : state[0] + WordBreak().Replace(state[1..], " ").ToLowerInvariant();
 
-    /// <summary>A state with its colour.</summary>
     public static Html Badge(string state) =>
         Badge(
             Words(state),

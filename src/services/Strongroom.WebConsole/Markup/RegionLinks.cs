@@ -6,7 +6,6 @@ namespace Strongroom.WebConsole.Markup;
 internal static partial class RegionLinks
 {
     /// <summary>The patterns find only markup, because <see cref="Html"/> escapes quotes and angle brackets in all other text.</summary>
-    /// <param name="page">A page or a part of it.</param>
     /// <param name="region">A valid name of a region. Such a name needs no escaping.</param>
     public static string Add(Html page, string region) =>
         OwnAddress()

@@ -24,9 +24,12 @@ internal static class RegionMenu
     public static Task<Reply> ChangeAsync(Visit visit)
     {
         var region = visit["to"].OrNull() ?? visit.Exact("region").Trim();
-        visit.Session.ChangeRegion(
-            RegionName.IsValid(region) ? region : throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.")
-        );
+        if (!RegionName.IsValid(region))
+        {
+            throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.");
+        }
+
+        visit.Session.ChangeRegion(region);
         return Task.FromResult<Reply>(new Done(To(Frame.IsSection(visit["next"]) ? visit["next"] : "./", ("region", region))));
     }
 }

@@ -5,32 +5,28 @@ namespace Strongroom.WebConsole.Overview;
 /// <summary>The problems that need a person, each as one sentence and a link. Faults come first.</summary>
 internal static class Attention
 {
-    public static async Task<Html?> OfAsync(Visit visit, OverviewData seen)
+    public static async Task<Html?> OfAsync(Visit visit, OverviewData data)
     {
-        var problems = Find(visit, seen, seen.Keys is null ? null : await RulesPage.SummarizeAsync(visit))
-            .DistinctBy(one => one.Text)
-            .OrderByDescending(one => one.IsFault);
+        var ruleSummary = data.Keys is null ? null : await RulesPage.SummarizeAsync(visit);
+        var problems = Find(visit, data, ruleSummary).DistinctBy(item => item.Text).OrderByDescending(item => item.IsFault);
         Html[] items =
         [
-            .. problems.Select(one => H($"""<li class="{(one.IsFault ? "bad" : "warn")}"><span>{one.Text}</span>{Link(one.Address, one.Link)}</li>""")),
+            .. problems.Select(item => H($"""<li class="{(item.IsFault ? "bad" : "warn")}"><span>{item.Text}</span>{Link(item.Address, item.Link)}</li>""")),
         ];
         return Join(
-            seen.Outage is { } outage ? Refusal(outage) : null,
+            data.Outage is { } outage ? Refusal(outage) : null,
             items.Length > 0
                 ? Card("Needs attention", $"""<ul class="attention">{items}</ul>""")
-                : When(seen is { Report: not null, Outage: null }, Notice("good", "Nothing needs your attention."))
+                : When(data is { Report: not null, Outage: null }, Notice("good", "Nothing needs your attention."))
         );
     }
 
-    private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData seen, string? violations)
+    private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData data, string? violations)
     {
         // The HSM of a new cluster does not serve yet, and that is normal.
-        var clusters = seen.Clusters ?? [];
-        foreach (
-            var finding in seen
-                .Report.Items("Findings")
-                .Where(one => !one.Flag("IsNote") && !clusters.Any(cluster => cluster.IsNew && cluster.Id == one.Text("NewCluster")))
-        )
+        var clusters = data.Clusters ?? [];
+        var findings = data.Report.Items("Findings").Where(item => !item.Flag("IsNote"));
+        foreach (var finding in findings.Where(item => !clusters.Any(cluster => cluster.IsNew && cluster.Id == item.Text("NewCluster"))))
         {
             yield return (finding.Flag("IsFault"), finding.Text("Summary"), "See what to do", "health");
         }
@@ -48,12 +44,12 @@ internal static class Attention
             }
         }
 
-        foreach (var store in (seen.Stores ?? []).Where(store => store.Text("ConnectionState") == "FAILED"))
+        foreach (var store in (data.Stores ?? []).Where(store => store.Text("ConnectionState") == "FAILED"))
         {
             yield return (true, $"The key store {store.Text("CustomKeyStoreName")} can't connect.", "See what to do", "stores");
         }
 
-        if (seen.EndingKeys is > 0 and int ending)
+        if (data.EndingKeys is > 0 and int ending)
         {
             yield return (false, $"{Count(ending, "key")} will be deleted.", "See the keys", To("keys", ("state", "PendingDeletion")));
         }

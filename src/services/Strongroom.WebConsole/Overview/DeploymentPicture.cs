@@ -5,27 +5,22 @@ namespace Strongroom.WebConsole.Overview;
 /// <summary>The deployment as a picture: servers, clusters with their zones and stores, and regions. Each part has its state and a link.</summary>
 internal static class DeploymentPicture
 {
-    public static async Task<Html> OfAsync(Visit visit, OverviewData seen)
+    public static async Task<Html> OfAsync(Visit visit, OverviewData data)
     {
-        var clusters = seen.Clusters ?? [];
-        var others = seen.PartsOf("store").Select(store => store.Text("Cluster")).Except(clusters.Select(cluster => cluster.Id));
+        var clusters = data.Clusters ?? [];
+        var others = data.PartsOf("store").Select(store => store.Text("Cluster")).Except(clusters.Select(cluster => cluster.Id));
         List<Html> regions = [];
         foreach (var region in await RegionMenu.ListAsync(visit))
         {
-            regions.Add(Region(region, seen, region == visit.Region ? seen.Keys : await OverviewData.CountKeysAsync(visit, region)));
+            regions.Add(Region(region, data, region == visit.Region ? data.Keys : await OverviewData.CountKeysAsync(visit, region)));
         }
 
+        Html[] boxes = [.. clusters.Select(cluster => Cluster(cluster, data)), .. others.Select(id => OtherCluster(id, data))];
+        var noClusters = Link("clusters", "There are no clusters yet for your account in this region.");
         Html?[] tiers =
         [
-            Tier("Servers", [.. seen.PartsOf("server").Select(server => Node(server))]),
-            Tier(
-                "Clusters",
-                [
-                    .. seen.Clusters is [] ? [Link("clusters", "There are no clusters yet for your account in this region.")] : Array.Empty<Html>(),
-                    .. clusters.Select(cluster => Cluster(cluster, seen)),
-                    .. others.Select(id => OtherCluster(id, seen)),
-                ]
-            ),
+            Tier("Servers", [.. data.PartsOf("server").Select(server => Node(server))]),
+            Tier("Clusters", data.Clusters is [] ? [noClusters, .. boxes] : boxes),
             Tier("Regions", [.. regions]),
         ];
         return $"""<div class="picture">{tiers}</div>""";
@@ -39,10 +34,10 @@ internal static class DeploymentPicture
 
     private static Html Box(Html heading, Html content) => $"""<div class="box"><div class="actions">{heading}</div>{content}</div>""";
 
-    private static Html Store(string cluster, OverviewData seen) =>
-        Join(seen.PartsOf("store").Where(store => store.Text("Cluster") == cluster).Select(store => Node(store, store.Text("Detail"))));
+    private static Html Store(string cluster, OverviewData data) =>
+        Join(data.PartsOf("store").Where(store => store.Text("Cluster") == cluster).Select(store => Node(store, store.Text("Detail"))));
 
-    private static Html Cluster(ShownCluster cluster, OverviewData seen)
+    private static Html Cluster(ShownCluster cluster, OverviewData data)
     {
         var zones = cluster
             .Hsms.GroupBy(hsm => hsm.Text("AvailabilityZone"))
@@ -50,24 +45,25 @@ internal static class DeploymentPicture
             .Select(zone => H($"""<div class="zone">{Quiet("Zone " + zone.Key)}{zone.Select(Hsm)}</div>"""));
         return Box(
             Join(Link(cluster.Address(), cluster.Name), Badge(cluster.State)),
-            cluster.Hsms.Length == 0 ? Quiet("No HSM") : H($"""<div class="zones">{zones}</div>{When(!cluster.IsNew, Store(cluster.Id, seen))}""")
+            cluster.Hsms.Length == 0 ? Quiet("No HSM") : H($"""<div class="zones">{zones}</div>{When(!cluster.IsNew, Store(cluster.Id, data))}""")
         );
 
         // The API reports a failed HSM only after a while.
         Html Hsm(JsonNode hsm)
         {
-            var now = cluster.IsNew ? null : seen.PartsOf("hsm").FirstOrDefault(part => part.Text("Name") == hsm.Text("HsmId"));
-            return Node(cluster.Address(), hsm.Text("HsmId"), Badge((hsm.Text("State") == "ACTIVE" ? now ?? hsm : hsm).Text("State")));
+            var live = cluster.IsNew ? null : data.PartsOf("hsm").FirstOrDefault(part => part.Text("Name") == hsm.Text("HsmId"));
+            var source = hsm.Text("State") == "ACTIVE" ? live ?? hsm : hsm;
+            return Node(cluster.Address(), hsm.Text("HsmId"), Badge(source.Text("State")));
         }
     }
 
     // The API does not show the person this cluster, for example because it belongs to another account or region.
-    private static Html OtherCluster(string id, OverviewData seen) =>
-        Box(id, $"""<div class="zones">{seen.PartsOf("hsm").Where(hsm => hsm.Text("Cluster") == id).Select(hsm => Node(hsm))}</div>{Store(id, seen)}""");
+    private static Html OtherCluster(string id, OverviewData data) =>
+        Box(id, $"""<div class="zones">{data.PartsOf("hsm").Where(hsm => hsm.Text("Cluster") == id).Select(hsm => Node(hsm))}</div>{Store(id, data)}""");
 
-    private static Html Region(string region, OverviewData seen, int? keys)
+    private static Html Region(string region, OverviewData data, int? keys)
     {
-        var backups = seen.PartsOf("backups").Where(part => part.Text("Name") == region).ToArray();
+        var backups = data.PartsOf("backups").Where(part => part.Text("Name") == region).ToArray();
         var states = backups.Select(part => part.Text("State")).Distinct();
         var notes = backups.Select(part => part.Text("Note")).Where(note => note.Length > 0);
         return Box(

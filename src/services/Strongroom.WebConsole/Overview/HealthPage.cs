@@ -6,7 +6,7 @@ internal static class HealthPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var report = await visit.CallAsync("strongroom", "DescribeDeployment", []);
-        var problems = report.Items("Findings").OrderByDescending(one => one.Flag("IsFault")).Select(Problem);
+        var problems = report.Items("Findings").OrderByDescending(finding => finding.Flag("IsFault")).Select(Problem);
         var rows = report
             .Items("Parts")
             .Select(part => new[] { NameOf(part), Badge(part.Text("State")), Id(part.Text("Cluster")), Below(part.Text("Detail"), part.Text("Note")) });

@@ -32,7 +32,8 @@ internal static class LoadCharts
         var top = TopOf(values.DefaultIfEmpty().Max());
         var end = minutes.LastOrDefault().Moment("Time") ?? now;
         var summary = values is [.., var last] ? $"last {Count(last)}, highest {Count(values.Max())}" : "no whole minute yet";
-        var times = ((int[])[60, 40, 20, 0]).Select(ago => Time(minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago), "clock"));
+        int[] minutesAgo = [60, 40, 20, 0];
+        var times = minutesAgo.Select(ago => Time(minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago), "clock"));
         return $"""
             <figure class="chart {member}"><figcaption><strong>{title}</strong>{Quiet(summary)}</figcaption>
             <div class="scale">{Quiet(Count(top))}{Quiet(Count(top / 2))}{Quiet("0")}</div>

@@ -42,21 +42,17 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
         }
     }
 
-    public static async Task<int?> CountKeysAsync(Visit visit, string region, string? state = null) =>
-        (int?)
-            (
-                await visit.TryAsync(
-                    "kms",
-                    "ListKeyDetails",
-                    new()
-                    {
-                        ["KeyState"] = state,
-                        ["SortBy"] = "Name",
-                        ["Offset"] = int.MaxValue,
-                    },
-                    region
-                )
-            )?.Number("Count");
+    public static async Task<int?> CountKeysAsync(Visit visit, string region, string? state = null)
+    {
+        var input = new JsonObject
+        {
+            ["KeyState"] = state,
+            ["SortBy"] = "Name",
+            ["Offset"] = int.MaxValue,
+        };
+        var found = await visit.TryAsync("kms", "ListKeyDetails", input, region);
+        return (int?)found?.Number("Count");
+    }
 
     /// <param name="kind">server, hsm, store, member or backups.</param>
     public IEnumerable<JsonNode> PartsOf(string kind) => Report.Items("Parts").Where(part => part.Text("Kind") == kind);

@@ -10,23 +10,18 @@ internal static class OverviewPage
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var seen = await OverviewData.ReadAsync(visit);
-        var tasks = seen.Outage is null ? await Tasks.OfAsync(visit) : null;
-        var hasPicture = seen.Report is not null || seen.Clusters is not null;
+        var data = await OverviewData.ReadAsync(visit);
+        var tasks = data.Outage is null ? await Tasks.OfAsync(visit) : null;
+        var hasPicture = data.Report is not null || data.Clusters is not null;
         var body = Join(
-            await Attention.OfAsync(visit, seen),
+            await Attention.OfAsync(visit, data),
             tasks,
-            When(hasPicture || tasks is not null, Tiles(seen)),
-            seen is { Report: null, Outage: null } ? await WorkAsync(visit, tasks is not null) : null,
-            hasPicture ? Card("Deployment", await DeploymentPicture.OfAsync(visit, seen)) : null,
-            seen.Report is { } report
-                ? Join(
-                    Card("The last hour", LoadCharts.Of(report.Items("Load"), visit.Site.Time.GetUtcNow())),
-                    Card("This month", Usage(report.Items("Usage")))
-                )
-                : null
+            When(hasPicture || tasks is not null, Tiles(data)),
+            data is { Report: null, Outage: null } ? await WorkAsync(visit, tasks is not null) : null,
+            hasPicture ? Card("Deployment", await DeploymentPicture.OfAsync(visit, data)) : null,
+            data.Report is { } report ? Measurements(report, visit.Site.Time.GetUtcNow()) : null
         );
-        return new Page(Section, Section, body) { Commands = seen.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage"] };
+        return new Page(Section, Section, body) { Commands = data.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage show"] };
     }
 
     private static async Task<Html?> WorkAsync(Visit visit, bool hasTasks)
@@ -39,21 +34,17 @@ internal static class OverviewPage
         return await visit.MayAsync("cloudtrail:LookupEvents") ? await ActivityPage.RecentChangesAsync(visit) : null;
     }
 
-    private static Html Tiles(OverviewData seen)
+    private static Html Tiles(OverviewData data)
     {
-        var clusters = seen.Clusters;
-        var stores = seen.Stores;
+        var clusters = data.Clusters;
+        var stores = data.Stores;
         var hsms = clusters?.SelectMany(cluster => cluster.Hsms).ToArray();
+        var zones = hsms?.DistinctBy(hsm => hsm.Text("AvailabilityZone")).Count() ?? 0;
         Html?[] tiles =
         [
             Tile("Clusters", "clusters", clusters?.Length, $"{clusters?.Count(cluster => cluster.State == "ACTIVE")} active"),
-            Tile(
-                "HSMs",
-                clusters is [var only] ? only.Address() : "clusters",
-                hsms?.Length,
-                "in " + Count(hsms?.DistinctBy(hsm => hsm.Text("AvailabilityZone")).Count() ?? 0, "zone")
-            ),
-            Tile("KMS keys", "keys", seen.Keys, seen.EndingKeys is > 0 and int ending ? $"{Count(ending)} pending deletion" : "in this region"),
+            Tile("HSMs", clusters is [var only] ? only.Address() : "clusters", hsms?.Length, "in " + Count(zones, "zone")),
+            Tile("KMS keys", "keys", data.Keys, data.EndingKeys > 0 ? $"{Count(data.EndingKeys.Value)} pending deletion" : "in this region"),
             Tile("Key stores", "stores", stores?.Length, $"{stores?.Count(store => store.Text("ConnectionState") == "CONNECTED")} connected"),
         ];
         return $"""<div class="tiles">{tiles}</div>""";
@@ -62,19 +53,19 @@ internal static class OverviewPage
             When(count is not null, $"""<a class="card" href="{address}">{Quiet(name)}<strong>{Count(count ?? 0)}</strong>{Quiet(detail)}</a>""");
     }
 
-    private static Html Usage(JsonNode[] clusters) =>
-        Table(
-            ["Cluster", "HSM-hours", "Operations", "Backup GiB-hours", "Cost"],
-            clusters.Select(used =>
-                new Html?[]
-                {
-                    Id(used.Text("Cluster")),
-                    Count(used.Number("HsmHours")),
-                    Count(used.Number("Operations")),
-                    Count(used.Number("BackupGibHours")),
-                    used["Cost"] is null ? Quiet("No price list") : used.Text("Cost"),
-                }
-            ),
-            "Nothing has been measured this month."
-        );
+    private static Html Measurements(JsonNode report, DateTimeOffset now)
+    {
+        string[] headings = ["Cluster", "HSM-hours", "Operations", "Backup GiB-hours", "Cost"];
+        var usage = Table(headings, report.Items("Usage").Select(UsageRow), "Nothing has been measured this month.");
+        return Join(Card("The last hour", LoadCharts.Of(report.Items("Load"), now)), Card("This month", usage));
+    }
+
+    private static Html?[] UsageRow(JsonNode used) =>
+        [
+            Id(used.Text("Cluster")),
+            Count(used.Number("HsmHours")),
+            Count(used.Number("Operations")),
+            Count(used.Number("BackupGibHours")),
+            used["Cost"] is null ? Quiet("No price list") : used.Text("Cost"),
+        ];
 }

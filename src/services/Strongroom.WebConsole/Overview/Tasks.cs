@@ -18,14 +18,10 @@ internal static class Tasks
     /// <summary>Returns null if the person can do none of them.</summary>
     public static async Task<Html?> OfAsync(Visit visit)
     {
-        var answers = await Task.WhenAll(
-            All.SelectMany(task => task.Permissions).Distinct().Select(async name => KeyValuePair.Create(name, await visit.MayAsync(name)))
-        );
-        var may = answers.ToDictionary();
-        Html[] items =
-        [
-            .. from task in All where task.Permissions.All(name => may[name]) select H($"<li>{Below(Link(task.Address, task.Name), task.Detail)}</li>"),
-        ];
+        var permissions = All.SelectMany(task => task.Permissions).Distinct();
+        var may = (await Task.WhenAll(permissions.Select(async name => KeyValuePair.Create(name, await visit.MayAsync(name))))).ToDictionary();
+        var allowed = All.Where(task => task.Permissions.All(name => may[name]));
+        Html[] items = [.. allowed.Select(task => H($"<li>{Below(Link(task.Address, task.Name), task.Detail)}</li>"))];
         return When(items.Length > 0, Card("Your tasks", $"""<ul class="tasks">{items}</ul>"""));
     }
 }

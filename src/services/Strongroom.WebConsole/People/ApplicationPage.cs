@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Keys;
@@ -22,12 +23,12 @@ internal static class ApplicationPage
             ("KMS keys", "kms", application["IamUser"] is not null && await visit.MayAsync("kms:ListKeyAccess"), KmsKeysAsync),
             ("HSM keys", "hsm", application["CryptoUser"] is not null, HsmKeysAsync),
         ];
-        var shown = tabs.FirstOrDefault(one => one.Tab == visit["tab"], tabs[0]);
-        var menu = Tabs(shown.Name, [.. from one in tabs where one.IsOffered || one.Tab == shown.Tab select (one.Name, AddressOf(visit, one.Tab))]);
+        var shown = tabs.FirstOrDefault(tab => tab.Tab == visit["tab"], tabs[0]);
+        var menu = Tabs(shown.Name, [.. from tab in tabs where tab.IsOffered || tab.Tab == shown.Tab select (tab.Name, AddressOf(visit, tab.Tab))]);
         return new Page(PeoplePage.Section, name, Join(menu, await CardAsync(shown.Name, () => shown.Show(visit, application))))
         {
             Parent = ("Applications", "applications"),
-            Commands = [$"strongroom app show {Shell.Word(name)}"],
+            Commands = [$"strongroom app show {ShellWord.Quote(name)}"],
         };
     }
 
@@ -41,30 +42,26 @@ internal static class ApplicationPage
         var ofHsm = await AskHsmAsync(visit, application);
         List<Credential> credentials = [.. ofHsm?.Credentials ?? [], .. application.Items("Credentials").Select(Read)];
         var isIncomplete = application["CryptoUser"] is not null && ofHsm is null;
-        var rows = credentials.Select(one =>
+        var rows = credentials.Select(entry =>
             new[]
             {
-                char.ToUpperInvariant(one.Kind[0]) + one.Kind[1..],
-                Id(one.Name),
-                Badge(one.State.ToUpperInvariant()),
-                Time(one.LastUsed) ?? Quiet("No use is known"),
-                Time(one.Ends) ?? Quiet("Never"),
+                char.ToUpperInvariant(entry.Kind[0]) + entry.Kind[1..],
+                Id(entry.Name),
+                Badge(entry.State.ToUpperInvariant()),
+                Time(entry.LastUsed) ?? Quiet("No use is known"),
+                Time(entry.Ends) ?? Quiet("Never"),
             }
         );
-        return Join(
-            When(isIncomplete, LoginHint(application, "The application also has a crypto user. To see its credentials")),
-            When(
-                credentials.Count > 0 || !isIncomplete,
-                Table(["Credential", "Name", "State", "Last used", "Ends"], rows, "The application has no credential.")
-            )
-        );
+        var table = Table(["Credential", "Name", "State", "Last used", "Ends"], rows, "The application has no credential.");
+        var hint = LoginHint(application, "The application also has a crypto user. To see its credentials");
+        return Join(When(isIncomplete, hint), When(credentials.Count > 0 || !isIncomplete, table));
 
-        static Credential Read(JsonNode one) =>
-            new(one.Text("Kind"), one.Text("Name"))
+        static Credential Read(JsonNode entry) =>
+            new(entry.Text("Kind"), entry.Text("Name"))
             {
-                State = one.Text("State"),
-                LastUsed = one.Moment("LastUsed"),
-                Ends = one.Moment("Ends"),
+                State = entry.Text("State"),
+                LastUsed = entry.Moment("LastUsed"),
+                Ends = entry.Moment("Ends"),
             };
     }
 
@@ -73,14 +70,9 @@ internal static class ApplicationPage
         var described = await DescribeAsync(visit, withKeys: true);
         var keys = described.Items("Keys");
         var hidden = (int?)described["HiddenKeys"] ?? 0;
+        var empty = hidden > 0 ? "You may not see any of its keys." : "The application can use no KMS key.";
         return Join(
-            Paged(
-                visit,
-                keys,
-                ["Key", "State", "Through", "Permissions"],
-                Row,
-                hidden > 0 ? "You may not see any of its keys." : "The application can use no KMS key."
-            ),
+            Paged(visit, keys, ["Key", "State", "Through", "Permissions"], Row, empty),
             When(hidden > 0, Hint($"Hidden keys: {Count(hidden)}. You need kms:GetKeyPolicy and kms:ListGrants for each key, and it must be in your account.")),
             Hint("The list lacks the keys of the roles that the application can assume.")
         );
@@ -138,7 +130,7 @@ internal static class ApplicationPage
             var users = (await client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name && (Role)user.Role == Role.CryptoUser);
             return ([.. users.SelectMany(user => AppDescription.OfCryptoUser(user, details, application.Moment("Revoked")))], details.Keys);
         }
-        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or Deployment.RefusalException)
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or RefusalException)
         {
             throw new RefusedException($"The crypto user could not be read: {failed.Message}");
         }

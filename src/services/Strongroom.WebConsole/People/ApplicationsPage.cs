@@ -12,7 +12,7 @@ internal static class ApplicationsPage
             var page = ListPage.Of(visit, PageSize);
             var text = visit["text"];
             var all = (await visit.CallAsync("strongroom", "ListApplications", [])).Items("Applications");
-            var found = Array.FindAll(all, one => one.Text("Name").Contains(text, StringComparison.OrdinalIgnoreCase));
+            var found = Array.FindAll(all, app => app.Text("Name").Contains(text, StringComparison.OrdinalIgnoreCase));
             var rows = found.Skip(page.Offset).Take(PageSize).Select(Row);
             var empty = all is [] ? "There are no applications yet. To create one, run: strongroom app create NAME" : "No application matches.";
             return Join(

@@ -40,13 +40,14 @@ internal static class DeletionPreview
         }
 
         var mark = Logins.Secrets.Hash($"{string.Concat(keys)}{gaps.Count}");
-        if ((keys, gaps) is ([], []) || visit["seen"] == mark)
+        if ((keys is [] && gaps is []) || visit["seen"] == mark)
         {
             return null;
         }
 
         var rows = keys.OrderByDescending(key => NamedIn(key).Length > 0).Take(MaxShown).Select(key => Row(visit, key));
-        var effect = keys is [] ? "may affect keys" : $"affects {(gaps is [] ? "" : "at least ")}{Count(keys.Count, "key")}";
+        var atLeast = gaps is [] ? "" : "at least ";
+        var effect = keys is [] ? "may affect keys" : $"affects {atLeast}{Count(keys.Count, "key")}";
         return new Fragment(
             Join(
                 Notice("warn", $"Nothing is deleted yet. This deletion {effect} of this account."),
@@ -96,7 +97,7 @@ internal static class DeletionPreview
         [
             Below((key.Text("Alias").OrNull() ?? arn).ShortName(), region),
             NamedIn(key),
-            Join(key.Items("Access").Select(one => Join(When(IsSession(one), Quiet(KeyAccessTable.NameOf(visit, one))), KeyAccessTable.Permissions(one)))),
+            Join(key.Items("Access").Select(item => Join(When(IsSession(item), Quiet(KeyAccessTable.NameOf(visit, item))), KeyAccessTable.Permissions(item)))),
         ];
 
         static bool IsSession(JsonNode entry) => entry.Text("Principal").Contains(":assumed-role/", StringComparison.Ordinal);

@@ -49,12 +49,8 @@ internal static class PeopleChanges
                 visit.Session.Tell(Notice("good", $"<p>Copy the secret now. It is not shown again.</p>{Code(variables)}"));
                 break;
             case "CreateLoginProfile":
-                visit.Session.Tell(
-                    Notice(
-                        "good",
-                        $"<p>Give this address to {visit.Id}. It is valid once, for {LoginAddresses.ValidMinutes} minutes.</p>{Code(answer.Text("Address"))}"
-                    )
-                );
+                var advice = $"Give this address to {visit.Id}. It is valid once, for {LoginAddresses.ValidMinutes} minutes.";
+                visit.Session.Tell(Notice("good", $"<p>{advice}</p>{Code(answer.Text("Address"))}"));
                 break;
             case "DeleteLoginProfile":
                 await visit.Site.Sessions.EndAsync(session => session.Person.Id == answer.Text("Id"));

@@ -40,12 +40,12 @@ internal static class PeoplePage
         {
             var all = (await visit.IamAsync($"List{kind}s", []))
                 .Items("Items")
-                .Where(one => one.Text("Name").Contains(visit["text"], StringComparison.OrdinalIgnoreCase))
+                .Where(item => item.Text("Name").Contains(visit["text"], StringComparison.OrdinalIgnoreCase))
                 .ToArray();
             var skip = visit.IsSet("skip") ? visit.Number("skip") : 0;
             var rows = all.Skip(skip)
                 .Take(PageSize)
-                .Select(one => new[] { Link(AddressOf(kind, one.Text("Name")), one.Text("Name")), Id(one.Text("Arn")), Time(one.Moment("Created")) });
+                .Select(item => new[] { Link(AddressOf(kind, item.Text("Name")), item.Text("Name")), Id(item.Text("Arn")), Time(item.Moment("Created")) });
             return Join(
                 Form.Filter("people", Field.Hidden("kind", kind), Field.Optional("Name", "text", visit["text"])),
                 Table(kind == "Group" ? ["Name", "ARN"] : ["Name", "ARN", "Created"], rows, $"No {word}s were found."),

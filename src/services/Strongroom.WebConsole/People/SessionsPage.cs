@@ -7,25 +7,7 @@ internal static class SessionsPage
 {
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var rows =
-            from session in OfAccount(visit)
-            orderby session.Began descending
-            select new[]
-            {
-                Below(session.Person.Name, session == visit.Session ? "this session" : ""),
-                Below(Time(session.Began), $"with {session.Method}"),
-                Id(session.Client),
-                Join(session.Clusters.Where(one => one.Value.Challenge is null).Select(one => H($"<div>{one.Value.User} in {one.Key}</div>"))),
-                When(
-                    session != visit.Session,
-                    Form.Danger(
-                        "End session",
-                        $"End this session of {session.Person.Name}?",
-                        To("sessions/end", session.Id),
-                        Hint("Its cluster logins and waiting changes end too. The person can log in again.")
-                    )
-                ),
-            };
+        var rows = OfAccount(visit).OrderByDescending(session => session.Began).Select(session => Row(visit, session));
         var list = Card($"Sessions of account {visit.Session.Person.Account}", Table(["Person", "Logged in", "From", "Cluster logins", "Action"], rows, ""));
         return new Page(PeoplePage.Section, PeoplePage.Section, Join(await PeoplePage.MenuAsync(visit, "Sessions"), list));
     }
@@ -36,6 +18,20 @@ internal static class SessionsPage
         visit.EventDetails["UserName"] = session.Person.Name;
         await visit.Site.Sessions.EndAsync(other => other == session);
         return new Done("sessions", $"The session of {session.Person.Name} has ended.");
+    }
+
+    private static Html?[] Row(Visit visit, BrowserSession session)
+    {
+        var effect = Hint("Its cluster logins and waiting changes end too. The person can log in again.");
+        var end = Form.Danger("End session", $"End this session of {session.Person.Name}?", To("sessions/end", session.Id), effect);
+        return
+        [
+            Below(session.Person.Name, session == visit.Session ? "this session" : ""),
+            Below(Time(session.Began), $"with {session.Method}"),
+            Id(session.Client),
+            Join(session.Clusters.Where(login => login.Value.Challenge is null).Select(login => H($"<div>{login.Value.User} in {login.Key}</div>"))),
+            When(session != visit.Session, end),
+        ];
     }
 
     private static IEnumerable<BrowserSession> OfAccount(Visit visit) =>

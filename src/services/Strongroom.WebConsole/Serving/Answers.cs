@@ -22,6 +22,21 @@ internal static class Answers
 
     public static string[] Texts(this JsonNode? node, string name) => [.. node.Items(name).Select(item => item.ToString())];
 
+    /// <param name="readPage">Gets the member <paramref name="next"/> of the previous page, or null at first.</param>
+    public static async Task<List<JsonNode>> ReadPagesAsync(Func<string?, Task<JsonObject>> readPage, string member, string next)
+    {
+        List<JsonNode> items = [];
+        string? marker = null;
+        do
+        {
+            var page = await readPage(marker);
+            items.AddRange(page.Items(member));
+            marker = page.Text(next).OrNull();
+        } while (marker is not null);
+
+        return items;
+    }
+
     public static JsonArray ToJson(this IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
 
     public static string Indented(this JsonNode node) => node.ToJsonString(Readable);

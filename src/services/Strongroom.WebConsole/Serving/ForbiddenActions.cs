@@ -13,32 +13,31 @@ internal static partial class ForbiddenActions
     /// <summary>The pattern finds only markup, because <see cref="Html"/> escapes quotes and angle brackets in all other text.</summary>
     public static async Task<string> DisableAsync(string page, Visit visit)
     {
-        Dictionary<string, string?> known = [];
+        Dictionary<string, string?> reasons = [];
         Queue<string> replacements = [];
         var form = "";
         foreach (Match found in FormOrButton().Matches(page))
         {
             var needs = found.Groups["needs"];
-            var text = found.Groups["text"].Value;
             form = needs.Success ? form : found.Groups["form"].Value;
-            replacements.Enqueue(
-                needs.Success && visit.IsInRegion && await ReasonAsync(visit, WebUtility.HtmlDecode(needs.Value.OrNull() ?? form), known) is { } reason
-                    ? H(
-                            $"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(text)}</button><span role="note">{reason}</span></span>"""
-                        )
-                        .ToString()
-                    : found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal)
-            );
+            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? form);
+            var reason = needs.Success && visit.IsInRegion ? await ReasonAsync(visit, address, reasons) : null;
+            var enabled = found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
+            replacements.Enqueue(reason is null ? enabled : Disabled(found.Groups["text"].Value, reason).ToString());
         }
 
         return FormOrButton().Replace(page, _ => replacements.Dequeue());
     }
 
-    private static async Task<string?> ReasonAsync(Visit visit, string address, Dictionary<string, string?> known)
+    private static Html Disabled(string encodedText, string reason) =>
+        $"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(encodedText)}</button><span role="note">{reason}</span></span>""";
+
+    private static async Task<string?> ReasonAsync(Visit visit, string address, Dictionary<string, string?> reasons)
     {
         var path = address.Split('?')[0];
         var query = QueryHelpers.ParseQuery(address[path.Length..]);
-        if ((Routes.Find("POST", path, Value("do") ?? "") ?? Routes.Find("GET", path, ""))?.Access.Permissions is not [var permission, ..])
+        var route = Routes.Find("POST", path, Value("do") ?? "") ?? Routes.Find("GET", path, "");
+        if (route?.Access.Permissions is not [var permission, ..])
         {
             return null;
         }
@@ -54,11 +53,11 @@ internal static partial class ForbiddenActions
         };
         var region = Value("in") ?? visit.Region;
         var question = $"{permission} {region} {name}";
-        if (!known.TryGetValue(question, out var reason))
+        if (!reasons.TryGetValue(question, out var reason))
         {
             var refusal = await visit.Calls.ForecastAsync(permission, new() { [member] = name }, region, visit.Cancel);
             reason = refusal is { IsDenial: true } ? Explain(refusal, permission) : null;
-            known[question] = reason;
+            reasons[question] = reason;
         }
 
         return reason;

@@ -110,10 +110,8 @@ internal sealed class Gate(Site site)
     // RequestBody limits the memory for all unfinished forms together. The script sends no multipart forms.
     private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isOpen)
     {
-        if (
-            HttpMethods.IsGet(request.Method)
-            || request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) != true
-        )
+        var isForm = request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase);
+        if (HttpMethods.IsGet(request.Method) || isForm != true)
         {
             return FormCollection.Empty;
         }
@@ -129,7 +127,6 @@ internal sealed class Gate(Site site)
         return new FormCollection(reader.ReadForm());
     }
 
-    // Some proxies remove the sub-path of the public address, and others pass it on.
     // A proxy may remove the public path or not. That path can have the name of a page, such as /keys/.
     private string PathOf(HttpRequest request)
     {
@@ -145,12 +142,12 @@ internal sealed class Gate(Site site)
     private async Task<Reply> ReplyAsync(Visit visit, ConsoleRoute? route)
     {
         var request = visit.Http.Request;
-        var own = _public.GetLeftPart(UriPartial.Authority);
+        var origin = _public.GetLeftPart(UriPartial.Authority);
         var isGet = HttpMethods.IsGet(request.Method);
-        if (!isGet && request.Headers.Origin != own)
+        if (!isGet && request.Headers.Origin != origin)
         {
             var cause =
-                $"This form came from '{request.Headers.Origin}', but the console's address is {own}. Open the console there, or run: strongroom console enable --public-url URL";
+                $"This form came from '{request.Headers.Origin}', but the console's address is {origin}. Open the console there, or run: strongroom console enable --public-url URL";
             return Problem(visit, StatusCodes.Status403Forbidden, "", Notice("bad", cause));
         }
 

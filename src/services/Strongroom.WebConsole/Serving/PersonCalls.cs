@@ -5,7 +5,6 @@ namespace Strongroom.WebConsole.Serving;
 
 /// <summary>Sends a person's calls to the server of the APIs, which checks the person's permissions.</summary>
 /// <param name="address">The browser's IP address.</param>
-/// <param name="userAgent">The browser's header User-Agent.</param>
 internal sealed class PersonCalls(Site site, BrowserSession session, string address, string? userAgent)
 {
     /// <summary>Calls an API. Members that are null are left out.</summary>
@@ -20,11 +19,12 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
 
     /// <summary>Returns the refusal that a call would certainly get, or else null. Nothing is logged.</summary>
     /// <param name="resource">Only the member that names the resource.</param>
-    public async Task<RefusedException?> ForecastAsync(string permission, JsonObject resource, string region, CancellationToken cancel) =>
-        await DelegationSocket.AskAsync(site.Files.Socket, CallOf(permission, resource, region) with { Kind = DelegatedKind.Forecast }, null, cancel)
-            is { Output: null } answer
-            ? new RefusedException(answer.Message, answer.Code)
-            : null;
+    public async Task<RefusedException?> ForecastAsync(string permission, JsonObject resource, string region, CancellationToken cancel)
+    {
+        var call = CallOf(permission, resource, region) with { Kind = DelegatedKind.Forecast };
+        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, null, cancel);
+        return answer is { Output: null } ? new RefusedException(answer.Message, answer.Code) : null;
+    }
 
     /// <summary>Runs an operation if the person has its permission, and logs its outcome or the refusal. This continues if the browser leaves.</summary>
     /// <exception cref="RefusedException">The operation was refused, or the server did not confirm its event.</exception>

@@ -58,7 +58,6 @@ internal sealed class RouteAccess
     /// </summary>
     public string? Logged { get; }
 
-    /// <summary>Whether the region decides what the route acts on.</summary>
     public bool IsRegional => Permissions.Any(permission => permission.Split(':')[0] is "kms" or "cloudhsm");
 
     public static RouteAccess Open(string reason) => new(Guard.Open, [], null, reason, null);

@@ -11,7 +11,6 @@ namespace Strongroom.WebConsole.Serving;
 /// <param name="Settings">The console's settings. The console starts again when they change.</param>
 /// <param name="Identities">Only for logins. Pages get users and roles from the API, which checks the person's rights.</param>
 /// <param name="Region">The region in which sessions begin.</param>
-/// <param name="Time">The clock for sessions and codes.</param>
 internal sealed record Site(Layout Layout, ConsoleSettings Settings, IdentityStore Identities, string Region, TimeProvider Time, ILogger Log)
 {
     public ConsoleFiles Files { get; } = new(Layout);

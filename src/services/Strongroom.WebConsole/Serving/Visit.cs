@@ -34,7 +34,6 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
     /// <summary>The region in the request's address, which may be invalid. Null if there is none.</summary>
     public string? NamedRegion => http.Request.Query["region"].FirstOrDefault();
 
-    /// <summary>The region that the request is about.</summary>
     public string Region => NamedRegion is { } named && RegionName.IsValid(named) ? named : Session.Region;
 
     /// <summary>Whether the request has a region. The steps of a login have none.</summary>
@@ -96,16 +95,16 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
             : throw new RefusedException($"'{this[name]}' is not a whole number.");
 
     /// <summary>Reads a field with one NAME=VALUE in each line.</summary>
-    public (string Name, string Value)[] Pairs(string name) =>
-        [
-            .. this[name]
-                .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .Select(line =>
-                    line.Split('=', 2, StringSplitOptions.TrimEntries) is [var key, var value]
-                        ? (key, value)
-                        : throw new RefusedException($"The line '{line}' does not have the form name=value.")
-                ),
-        ];
+    public (string Name, string Value)[] Pairs(string name)
+    {
+        var lines = this[name].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return Array.ConvertAll(lines, ParsePair);
+
+        static (string, string) ParsePair(string line) =>
+            line.Split('=', 2, StringSplitOptions.TrimEntries) is [var key, var value]
+                ? (key, value)
+                : throw new RefusedException($"The line '{line}' does not have the form name=value.");
+    }
 
     public string NewPassword() => Exact("password") == Exact("repeat") ? Exact("password") : throw new RefusedException("The two passwords differ.");
 

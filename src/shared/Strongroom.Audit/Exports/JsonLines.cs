@@ -11,12 +11,10 @@ namespace Strongroom.Audit.Exports;
 /// </summary>
 public static class JsonLines
 {
-    private static readonly JsonWriterOptions Options = new() { SkipValidation = false };
-
     /// <summary>Writes one event in UTF-8, followed by a line feed.</summary>
     public static void Write(IBufferWriter<byte> to, AuditEntry entry)
     {
-        using (var json = new Utf8JsonWriter(to, Options))
+        using (var json = new Utf8JsonWriter(to))
         {
             Write(json, entry);
         }
@@ -45,59 +43,39 @@ public static class JsonLines
         json.WriteNumber("reboot", log.Reboot);
         json.WriteString("operation", e.Operation.ToString());
         json.WriteString("result", StandardNames.OfResult(e.Result));
-        Optional(json, "user", subject.User);
-        Optional(json, "role", StandardNames.OfRole(subject.Role));
-        Optional(json, "address", subject.Address);
-        if (subject.Instance != default)
-        {
-            json.WriteString("instance", subject.Instance.ToString());
-        }
-
-        Number(json, "session", e.Session == 0 ? null : e.Session);
-        if (e.Mechanism is { } mechanism)
-        {
-            json.WriteString("mechanism", StandardNames.OfMechanism(mechanism));
-        }
-
-        Key(json, "key", e.Key);
-        Key(json, "secondKey", e.SecondKey);
-        if (e.Digest is { } digest)
-        {
-            json.WriteString("sha256", digest.ToString());
-        }
-
+        WriteIfNotEmpty(json, "user", subject.User);
+        WriteIfNotEmpty(json, "role", StandardNames.OfRole(subject.Role));
+        WriteIfNotEmpty(json, "address", subject.Address);
+        WriteIfNotEmpty(json, "instance", subject.Instance == default ? null : subject.Instance.ToString());
+        WriteIfNotEmpty(json, "session", e.Session == 0 ? null : e.Session.ToString(CultureInfo.InvariantCulture));
+        WriteIfNotEmpty(json, "mechanism", e.Mechanism is { } mechanism ? StandardNames.OfMechanism(mechanism) : null);
+        WriteKey(json, "key", e.Key);
+        WriteKey(json, "secondKey", e.SecondKey);
+        WriteIfNotEmpty(json, "sha256", e.Digest?.ToString());
         if (e.Target is { } target)
         {
             json.WriteString("targetUser", target.Name);
-            Optional(json, "targetRole", StandardNames.OfRole(target.Role));
+            WriteIfNotEmpty(json, "targetRole", StandardNames.OfRole(target.Role));
         }
 
-        Optional(json, "detail", e.Detail);
+        WriteIfNotEmpty(json, "detail", e.Detail);
         json.WriteEndObject();
     }
 
-    private static void Optional(Utf8JsonWriter json, string name, string value)
+    private static void WriteIfNotEmpty(Utf8JsonWriter json, string name, string? value)
     {
-        if (value.Length > 0)
+        if (!string.IsNullOrEmpty(value))
         {
             json.WriteString(name, value);
         }
     }
 
-    private static void Key(Utf8JsonWriter json, string name, ulong? handle)
+    private static void WriteKey(Utf8JsonWriter json, string name, ulong? handle)
     {
-        Number(json, name, handle);
         if (handle is { } key)
         {
+            json.WriteString(name, key.ToString(CultureInfo.InvariantCulture));
             json.WriteString(name + "Reference", $"0x{key:x16}");
-        }
-    }
-
-    private static void Number(Utf8JsonWriter json, string name, ulong? value)
-    {
-        if (value is { } number)
-        {
-            json.WriteString(name, number.ToString(CultureInfo.InvariantCulture));
         }
     }
 }

@@ -10,14 +10,13 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 {
     private SegmentTail _tail = new();
     private SegmentEntries _entries = new();
-    private SegmentReader? _whole; // the rest of a segment that was compressed meanwhile
+    private SegmentReader? _compressed; // the rest of a segment that was compressed meanwhile
     private long _offset;
     private AuditFormatException? _damage; // of the segment that is being read
     private bool _isDamageReported;
-    private ulong _lastHead = after;
+    private ulong _lastHeadSequence = after;
     private bool _isNewSegment;
 
-    /// <summary>The segment that is being read.</summary>
     public uint Segment { get; private set; } = segment;
 
     /// <summary>Number of the last returned event.</summary>
@@ -28,7 +27,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     /// <exception cref="AuditFormatException">The log is damaged at this place. Later calls continue with the next segment, when this one is finished.</exception>
     public async ValueTask<IReadOnlyList<FollowedItem>> NextAsync(int most, CancellationToken cancel)
     {
-        if (_isDamageReported && await feed.ReadAsync(Segment, _offset, cancel) is null or { IsFinished: true } && await GoOnAsync(cancel))
+        if (_isDamageReported && await IsSegmentFinishedAsync(cancel) && await TryNextSegmentAsync(cancel))
         {
             _damage = null;
             _isDamageReported = false;
@@ -45,7 +44,11 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         throw new AuditFormatException(_damage.Message);
     }
 
-    public void Dispose() => _whole?.Dispose();
+    public void Dispose() => _compressed?.Dispose();
+
+    // A segment that was compressed or deleted has no part to read, and is finished too.
+    private async ValueTask<bool> IsSegmentFinishedAsync(CancellationToken cancel) =>
+        await feed.ReadAsync(Segment, _offset, cancel) is null or { IsFinished: true };
 
     // Returns the damage that has ended the reading, or null.
     private async ValueTask<AuditFormatException?> FillAsync(List<FollowedItem> items, int most, CancellationToken cancel)
@@ -54,11 +57,11 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         {
             while (items.Count < most)
             {
-                if (Record() is { } record)
+                if (ReadBufferedRecord() is { } record)
                 {
-                    Take(record, items);
+                    Collect(record, items);
                 }
-                else if (!await TryReadOnAsync(items.Count > 0, cancel))
+                else if (!await TryFetchMoreAsync(items.Count > 0, cancel))
                 {
                     break;
                 }
@@ -72,25 +75,25 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         }
     }
 
-    private AuditRecord? Record()
+    private AuditRecord? ReadBufferedRecord()
     {
-        if (_whole is not null)
+        if (_compressed is not null)
         {
-            return _whole.Next() == SegmentStep.Record ? RecordReader.Read(_whole.Record) : null;
+            return _compressed.Next() == SegmentStep.Record ? RecordReader.Read(_compressed.Record) : null;
         }
 
         var record = _tail.Next();
         return record.IsEmpty ? null : RecordReader.Read(record);
     }
 
-    private void Take(AuditRecord record, List<FollowedItem> items)
+    private void Collect(AuditRecord record, List<FollowedItem> items)
     {
         // After a power failure, a new segment can use the numbers of lost events again.
         if (_isNewSegment && record is OpeningRecord opening)
         {
             _isNewSegment = false;
             Last = Math.Min(Last, opening.FirstSequence - 1);
-            _lastHead = Math.Min(_lastHead, Last);
+            _lastHeadSequence = Math.Min(_lastHeadSequence, Last);
         }
 
         if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
@@ -98,19 +101,19 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
             Last = entry.Event.Sequence;
             items.Add(new FollowedItem(entry, null));
         }
-        else if (record is HeadRecord head && head.Sequence > _lastHead && _entries.Opening is { } log)
+        else if (record is HeadRecord head && head.Sequence > _lastHeadSequence && _entries.Opening is { } log)
         {
-            _lastHead = head.Sequence;
+            _lastHeadSequence = head.Sequence;
             items.Add(new FollowedItem(null, new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature)));
         }
     }
 
     // If reading fails after some items were found, these are returned first. The next call then fails again, or continues.
-    private async ValueTask<bool> TryReadOnAsync(bool hasItems, CancellationToken cancel)
+    private async ValueTask<bool> TryFetchMoreAsync(bool hasItems, CancellationToken cancel)
     {
         try
         {
-            return await ReadOnAsync(cancel);
+            return await FetchMoreAsync(cancel);
         }
         catch (Exception e) when (hasItems && e is not AuditFormatException)
         {
@@ -119,19 +122,19 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     }
 
     // Returns false if there is nothing more for now.
-    private async ValueTask<bool> ReadOnAsync(CancellationToken cancel)
+    private async ValueTask<bool> FetchMoreAsync(CancellationToken cancel)
     {
-        if (_whole is not null)
+        if (_compressed is not null)
         {
-            return await GoOnAsync(cancel);
+            return await TryNextSegmentAsync(cancel);
         }
 
         if (await feed.ReadAsync(Segment, _offset, cancel) is not { } part)
         {
             // Read the compressed segment from its start. Events that were already returned are skipped by their numbers.
             _entries = new SegmentEntries();
-            _whole = await feed.OpenAsync(Segment, cancel);
-            return _whole is not null || await GoOnAsync(cancel);
+            _compressed = await feed.OpenAsync(Segment, cancel);
+            return _compressed is not null || await TryNextSegmentAsync(cancel);
         }
 
         if (part.Data.Length > 0)
@@ -141,20 +144,20 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
             return true;
         }
 
-        return part.IsFinished && await GoOnAsync(cancel);
+        return part.IsFinished && await TryNextSegmentAsync(cancel);
     }
 
-    private async ValueTask<bool> GoOnAsync(CancellationToken cancel)
+    private async ValueTask<bool> TryNextSegmentAsync(CancellationToken cancel)
     {
         if (await feed.NextAsync(Segment, cancel) is not { } next)
         {
             return false;
         }
 
-        _whole?.Dispose();
+        _compressed?.Dispose();
         _isNewSegment = true;
         Segment = next;
-        _whole = null;
+        _compressed = null;
         _tail = new SegmentTail();
         _entries = new SegmentEntries();
         _offset = 0;

@@ -36,7 +36,7 @@ internal sealed class SegmentTail
                 throw new AuditFormatException("a segment does not start with the correct bytes");
             }
 
-            _start = _start + RecordLayout.Magic.Length;
+            _start += RecordLayout.Magic.Length;
             _magicRead = true;
         }
 

@@ -1,6 +1,5 @@
 namespace Strongroom.Audit.Records;
 
-/// <summary>A decoded record of the log.</summary>
 public abstract record AuditRecord;
 
 /// <summary>The first record of a segment. It names the HSM of the log, and the value with which the hash chain continues.</summary>

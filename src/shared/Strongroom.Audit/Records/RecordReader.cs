@@ -8,11 +8,22 @@ public static class RecordReader
 {
     private static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
-    /// <summary>Returns the kind of a complete record.</summary>
     public static RecordKind KindOf(ReadOnlySpan<byte> record) => (RecordKind)record[RecordLayout.LengthSize];
 
-    /// <summary>Returns the tag of a complete record.</summary>
     public static ReadOnlySpan<byte> TagOf(ReadOnlySpan<byte> record) => record[^RecordLayout.TagSize..];
+
+    /// <summary>Like <see cref="Read"/>, but returns null if the record has the wrong format.</summary>
+    public static AuditRecord? TryRead(ReadOnlySpan<byte> record)
+    {
+        try
+        {
+            return Read(record);
+        }
+        catch (AuditFormatException)
+        {
+            return null;
+        }
+    }
 
     /// <param name="record">A complete record with length and tag, as <see cref="SegmentReader"/> returns it.</param>
     /// <exception cref="AuditFormatException">The record does not have the correct format.</exception>
@@ -24,7 +35,7 @@ public static class RecordReader
         }
 
         var at = new Cursor(record[RecordLayout.PrefixSize..^RecordLayout.TagSize]);
-        AuditRecord read = KindOf(record) switch
+        AuditRecord decoded = KindOf(record) switch
         {
             RecordKind.Opening => Opening(ref at),
             RecordKind.Subject => new SubjectRecord(at.U32(), at.U8(), at.Digest(), at.Text(), at.Text()),
@@ -36,7 +47,7 @@ public static class RecordReader
             RecordKind.Closing => new ClosingRecord(at.Bool(), at.Time()),
             _ => throw new AuditFormatException("a record has an unknown kind"),
         };
-        return at.Left == 0 ? read : throw new AuditFormatException("a record has too many bytes");
+        return at.Left == 0 ? decoded : throw new AuditFormatException("a record has too many bytes");
     }
 
     private static OpeningRecord Opening(ref Cursor at)

@@ -16,7 +16,7 @@ public static class RecordWriter
         at.U32(record.Segment);
         at.U32(record.Reboot);
         at.U64(record.FirstSequence);
-        at.I64(AuditTime.ToMicroseconds(record.Time));
+        at.Time(record.Time);
         at.Digest(record.Before);
         at.Digest(record.SignerSha256);
         at.Bytes(record.HostBoot.ToByteArray());
@@ -41,7 +41,7 @@ public static class RecordWriter
     {
         var at = new Cursor(to, RecordKind.Event);
         at.U64(fields.Sequence);
-        at.I64(fields.Time);
+        at.U64((ulong)fields.Time);
         at.U16((ushort)fields.Operation);
         at.U32(fields.Subject);
         at.U32(fields.Result);
@@ -93,7 +93,7 @@ public static class RecordWriter
     {
         var at = new Cursor(to, RecordKind.Mark);
         at.U64(sequence);
-        at.I64(AuditTime.ToMicroseconds(time));
+        at.Time(time);
         at.Digest(default);
         return at.End();
     }
@@ -105,7 +105,7 @@ public static class RecordWriter
     {
         var at = new Cursor(to, RecordKind.Head);
         at.U64(record.Sequence);
-        at.I64(AuditTime.ToMicroseconds(record.Time));
+        at.Time(record.Time);
         at.Digest(record.Chain);
         at.U16((ushort)record.Signature.Length);
         at.Bytes(record.Signature.Span);
@@ -118,7 +118,7 @@ public static class RecordWriter
         at.U32(record.Segment);
         at.U64(record.Through);
         at.Digest(record.Chain);
-        at.I64(AuditTime.ToMicroseconds(record.Time));
+        at.Time(record.Time);
         at.Text(record.Reason);
         return at.End();
     }
@@ -130,16 +130,16 @@ public static class RecordWriter
         at.U64(record.Known);
         at.Digest(record.KnownChain);
         at.U32(record.TornBytes);
-        at.U8(record.HostRestarted ? (byte)1 : (byte)0);
-        at.I64(AuditTime.ToMicroseconds(record.Time));
+        at.Bool(record.HostRestarted);
+        at.Time(record.Time);
         return at.End();
     }
 
     public static int Closing(Span<byte> to, ClosingRecord record)
     {
         var at = new Cursor(to, RecordKind.Closing);
-        at.U8(record.Stopped ? (byte)1 : (byte)0);
-        at.I64(AuditTime.ToMicroseconds(record.Time));
+        at.Bool(record.Stopped);
+        at.Time(record.Time);
         return at.End();
     }
 
@@ -157,31 +157,17 @@ public static class RecordWriter
 
         public void U8(byte value) => _to[_at++] = value;
 
-        public void U16(ushort value)
-        {
-            BinaryPrimitives.WriteUInt16LittleEndian(_to[_at..], value);
-            _at += 2;
-        }
+        public void Bool(bool value) => U8(value ? (byte)1 : (byte)0);
 
-        public void U32(uint value)
-        {
-            BinaryPrimitives.WriteUInt32LittleEndian(_to[_at..], value);
-            _at += 4;
-        }
+        public void U16(ushort value) => BinaryPrimitives.WriteUInt16LittleEndian(Reserve(2), value);
 
-        public void U64(ulong value)
-        {
-            BinaryPrimitives.WriteUInt64LittleEndian(_to[_at..], value);
-            _at += 8;
-        }
+        public void U32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Reserve(4), value);
 
-        public void I64(long value) => U64((ulong)value);
+        public void U64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Reserve(8), value);
 
-        public void Bytes(scoped ReadOnlySpan<byte> value)
-        {
-            value.CopyTo(_to[_at..]);
-            _at += value.Length;
-        }
+        public void Time(DateTimeOffset time) => U64((ulong)AuditTime.ToMicroseconds(time));
+
+        public void Bytes(scoped ReadOnlySpan<byte> value) => value.CopyTo(Reserve(value.Length));
 
         public void Digest(AuditDigest value) => Bytes(value);
 
@@ -203,6 +189,12 @@ public static class RecordWriter
             var length = _at + RecordLayout.TagSize;
             BinaryPrimitives.WriteUInt16LittleEndian(_to, (ushort)length);
             return length;
+        }
+
+        private Span<byte> Reserve(int count)
+        {
+            _at += count;
+            return _to.Slice(_at - count, count);
         }
     }
 }

@@ -17,37 +17,22 @@ public enum SegmentStep
 }
 
 /// <summary>Reads the records of a segment without decoding them. It needs one buffer of 64 KiB, however long the segment is.</summary>
-public sealed class SegmentReader : IDisposable
+/// <param name="stream">The segment, plain or compressed with gzip (RFC 1952). This object takes ownership of it.</param>
+public sealed class SegmentReader(Stream stream) : IDisposable
 {
     private const int BufferSize = 1 << 16;
     private static readonly byte[] GzipMagic = [0x1F, 0x8B]; // RFC 1952
 
-    private readonly Stream _stream;
     private readonly byte[] _buffer = new byte[BufferSize];
     private int _start;
     private int _end;
-    private int _record;
+    private int _recordLength;
     private bool _magicRead;
-
-    /// <param name="stream">The segment, plain or compressed with gzip (RFC 1952). This object takes ownership of it.</param>
-    public SegmentReader(Stream stream)
-    {
-        _stream = stream;
-    }
 
     /// <summary>Opens the file of a segment, compressed or not. The HSM may be writing to it.</summary>
     public static SegmentReader Open(string path)
     {
-        var file = new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Open,
-                Access = FileAccess.Read,
-                Share = FileShare.ReadWrite | FileShare.Delete,
-                BufferSize = 0,
-            }
-        );
+        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         try
         {
             return Of(file);
@@ -73,38 +58,37 @@ public sealed class SegmentReader : IDisposable
     public long Offset { get; private set; }
 
     /// <summary>The current record with length and tag. Valid until the next call of <see cref="Next"/>.</summary>
-    public ReadOnlySpan<byte> Record => _buffer.AsSpan(_start, _record);
+    public ReadOnlySpan<byte> Record => _buffer.AsSpan(_start, _recordLength);
 
-    /// <summary>Advances to the next record.</summary>
     public SegmentStep Next()
     {
         if (!_magicRead)
         {
             if (!Fill(RecordLayout.Magic.Length))
             {
-                return _end == 0 || IsZero() ? SegmentStep.End : SegmentStep.Broken;
+                return _end == 0 ? SegmentStep.End : EndIfRestIsZero();
             }
 
             if (!_buffer.AsSpan(0, RecordLayout.Magic.Length).SequenceEqual(RecordLayout.Magic))
             {
-                return IsZero() ? SegmentStep.End : SegmentStep.Broken;
+                return EndIfRestIsZero();
             }
 
             _magicRead = true;
             Skip(RecordLayout.Magic.Length);
         }
 
-        Skip(_record);
-        _record = 0;
+        Skip(_recordLength);
+        _recordLength = 0;
         if (!Fill(RecordLayout.LengthSize))
         {
-            return _start == _end || IsZero() ? SegmentStep.End : SegmentStep.Broken;
+            return _start == _end ? SegmentStep.End : EndIfRestIsZero();
         }
 
         int length = BinaryPrimitives.ReadUInt16LittleEndian(_buffer.AsSpan(_start));
         if (length == 0)
         {
-            return IsZero() ? SegmentStep.End : SegmentStep.Broken;
+            return EndIfRestIsZero();
         }
 
         if (length is < RecordLayout.MinSize or > RecordLayout.MaxSize || !Fill(length))
@@ -112,11 +96,11 @@ public sealed class SegmentReader : IDisposable
             return SegmentStep.Broken;
         }
 
-        _record = length;
+        _recordLength = length;
         return SegmentStep.Record;
     }
 
-    public void Dispose() => _stream.Dispose();
+    public void Dispose() => stream.Dispose();
 
     private void Skip(int count)
     {
@@ -137,7 +121,7 @@ public sealed class SegmentReader : IDisposable
         _start = 0;
         try
         {
-            _end += _stream.ReadAtLeast(_buffer.AsSpan(_end), count - _end, throwOnEndOfStream: false);
+            _end += stream.ReadAtLeast(_buffer.AsSpan(_end), count - _end, throwOnEndOfStream: false);
         }
         catch (InvalidDataException)
         {
@@ -147,18 +131,17 @@ public sealed class SegmentReader : IDisposable
         return _end >= count;
     }
 
-    // Whether there are only zeros until the end.
-    private bool IsZero()
+    private SegmentStep EndIfRestIsZero()
     {
         do
         {
-            if (_buffer.AsSpan(_start, _end - _start).IndexOfAnyExcept((byte)0) >= 0)
+            if (_buffer.AsSpan(_start, _end - _start).ContainsAnyExcept((byte)0))
             {
-                return false;
+                return SegmentStep.Broken;
             }
 
             _start = _end;
         } while (Fill(1));
-        return true;
+        return SegmentStep.End;
     }
 }

@@ -29,9 +29,8 @@ public static class AwsText
         switch (opcode.LogType)
         {
             case AwsLogType.User:
-                var (role, name) = e.Target is { } target ? (target.Role, target.Name) : (entry.Subject.Role, entry.Subject.User);
-                Line(to, $"User Name : {name}");
-                Line(to, $"User Type : {UserType(role)}");
+                Line(to, $"User Name : {e.Target?.Name ?? entry.Subject.User}");
+                Line(to, $"User Type : {UserType(e.Target?.Role ?? entry.Subject.Role)}");
                 break;
             case AwsLogType.Key or AwsLogType.Use:
                 Line(to, $"Priv/Secret Key Handle : {e.Key ?? 0}");
@@ -57,7 +56,7 @@ public static class AwsText
 
         if (e.Detail.Length > 0)
         {
-            Line(to, $"Detail : {Plain(e.Detail)}");
+            Line(to, $"Detail : {Printable(e.Detail)}");
         }
 
         to.Write('\n');
@@ -93,7 +92,7 @@ public static class AwsText
         };
 
     // Control characters are replaced. Otherwise text in one event could look like another event.
-    private static string Plain(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
+    private static string Printable(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
 
     private static void Line(TextWriter to, FormattableString line)
     {

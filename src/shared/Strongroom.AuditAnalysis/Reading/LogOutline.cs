@@ -8,7 +8,7 @@ public sealed class LogOutline
     // An erased HSM ends within seconds. If its log goes on for longer, the erasure has failed.
     private static readonly TimeSpan MaxLifeAfterErasure = TimeSpan.FromMinutes(1);
 
-    private readonly SortedDictionary<ulong, AuditEntry> _kept = [];
+    private readonly SortedDictionary<ulong, AuditEntry> _notable = [];
     private AuditEntry? _previous;
 
     /// <summary>The entry with the highest number.</summary>
@@ -16,7 +16,7 @@ public sealed class LogOutline
 
     /// <summary>Only an erasure proves that no events follow. After a stop, the HSM may have run again.</summary>
     public bool EndsWithErasure =>
-        _kept.Values.Any(entry =>
+        _notable.Values.Any(entry =>
             entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 }
             && entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal)
             && Last!.Log.Reboot == entry.Log.Reboot
@@ -43,10 +43,9 @@ public sealed class LogOutline
             Keep(_previous);
         }
 
-        if (
-            isInOtherSegment
-            || entry.Event.Operation is AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery or AuditOperation.EraseHsm
-        )
+        var isNotable =
+            entry.Event.Operation is AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery or AuditOperation.EraseHsm;
+        if (isInOtherSegment || isNotable)
         {
             Keep(entry);
         }
@@ -64,57 +63,57 @@ public sealed class LogOutline
     {
         Keep(_previous);
         AuditEntry? previous = null;
-        AuditEntry? alarm = null;
+        AuditEntry? openAlarm = null;
         DateTimeOffset? earlierRunEnded = null;
-        foreach (var entry in _kept.Values)
+        foreach (var entry in _notable.Values)
         {
             if (entry.Log.Reboot != previous?.Log.Reboot)
             {
                 // A restart loses the count of the operations that were not logged.
-                if (alarm is not null)
+                if (openAlarm is not null)
                 {
-                    yield return Unlogged(alarm, entry.Event.Time);
+                    yield return UnloggedPeriod(openAlarm, entry.Event.Time);
                 }
 
-                alarm = null;
+                openAlarm = null;
                 earlierRunEnded = previous?.Event.Time;
             }
 
-            var isCount = entry.Event.Operation == AuditOperation.AuditRefusals;
+            var isRefusalCount = entry.Event.Operation == AuditOperation.AuditRefusals;
             if (ReportsLoss(entry))
             {
-                yield return Reported(entry, isCount ? FullSince(entry) : earlierRunEnded);
+                yield return GapOfReport(entry, isRefusalCount ? FullSince(entry) : earlierRunEnded);
             }
 
-            if (isCount)
+            if (isRefusalCount)
             {
-                alarm = null;
+                openAlarm = null;
             }
             else if (entry.Event.Operation == AuditOperation.AuditAlarm && entry.Event.Detail.EndsWith("without being logged", StringComparison.Ordinal))
             {
-                alarm = entry;
+                openAlarm = entry;
             }
 
             previous = entry;
         }
 
-        if (alarm is not null)
+        if (openAlarm is not null)
         {
-            yield return Unlogged(alarm, left ?? DateTimeOffset.MaxValue);
+            yield return UnloggedPeriod(openAlarm, left ?? DateTimeOffset.MaxValue);
         }
     }
 
-    private static LogGap Reported(AuditEntry entry, DateTimeOffset? since)
+    private static LogGap GapOfReport(AuditEntry entry, DateTimeOffset? since)
     {
-        var after = since is { } time ? $"between {Text(time)} and" : "before";
-        return new(entry.Log.Hsm, GapCause.Lost, $"The log of {entry.Log.Hsm} lacks events {after} {Text(entry.Event.Time)}: {entry.Event.Detail}.")
+        var period = since is { } time ? $"between {Text(time)} and {Text(entry.Event.Time)}" : $"before {Text(entry.Event.Time)}";
+        return new(entry.Log.Hsm, GapCause.Lost, $"The log of {entry.Log.Hsm} lacks events {period}: {entry.Event.Detail}.")
         {
             Since = since ?? DateTimeOffset.MinValue,
             Until = entry.Event.Time,
         };
     }
 
-    private static LogGap Unlogged(AuditEntry alarm, DateTimeOffset until) =>
+    private static LogGap UnloggedPeriod(AuditEntry alarm, DateTimeOffset until) =>
         new(alarm.Log.Hsm, GapCause.Lost, $"The log of {alarm.Log.Hsm} was full at {Text(alarm.Event.Time)}, and operations continued without being logged.")
         {
             Since = alarm.Event.Time,
@@ -130,7 +129,7 @@ public sealed class LogOutline
     {
         if (entry is not null)
         {
-            _kept[entry.Event.Sequence] = entry;
+            _notable[entry.Event.Sequence] = entry;
         }
     }
 }

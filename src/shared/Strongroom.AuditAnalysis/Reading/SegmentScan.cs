@@ -28,7 +28,7 @@ public sealed class SegmentScan
         using (reader)
         {
             var scan = new SegmentScan();
-            _ = scan.Read(reader).LastOrDefault();
+            _ = scan.Read(reader).LastOrDefault(); // Reading sets the properties.
             return scan;
         }
     }
@@ -64,7 +64,8 @@ public sealed class SegmentScan
         try
         {
             var record = RecordReader.Read(reader.Record);
-            if (!RecordChain.Follows(record is OpeningRecord opening ? opening.Before : Chain, reader.Record, out var chain))
+            var before = record is OpeningRecord opening ? opening.Before : Chain;
+            if (!RecordChain.Follows(before, reader.Record, out var chain))
             {
                 return false;
             }

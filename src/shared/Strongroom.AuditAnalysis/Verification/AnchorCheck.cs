@@ -9,41 +9,37 @@ namespace Strongroom.Audit.Verification;
 /// </summary>
 internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, IReadOnlyList<AuditHead> anchors)
 {
-    private readonly HashSet<AuditHead> _met = [];
+    private readonly HashSet<AuditHead> _matched = [];
 
     /// <summary>Called after each record. Notes the anchors whose hash chain value is the same as that of the log.</summary>
-    public void Meet(AuditDigest chain)
+    public void NoteMatches(AuditDigest chain)
     {
         for (var i = 0; i < anchors.Count; i++)
         {
             if (anchors[i].Chain == chain)
             {
-                _met.Add(anchors[i]);
+                _matched.Add(anchors[i]);
             }
         }
     }
 
     /// <summary>Called after the last record. Reports anchors that do not match the log.</summary>
-    public void Judge(VerifierState state)
+    public void Report(VerifierState state)
     {
         foreach (var anchor in anchors)
         {
-            if (Fault(anchor, state) is { } fault)
+            if (FindFault(anchor, state) is { } fault)
             {
                 state.Fault(fault);
             }
-            else if (IsInHole(anchor, state))
-            {
-                state.Notes.Add(Invariant($"the anchor (event {anchor.Sequence}) is in a gap of this copy"));
-            }
             else
             {
-                state.Notes.Add(Note(anchor, state));
+                state.Notes.Add(DescribeAccepted(anchor, state));
             }
         }
     }
 
-    private string? Fault(AuditHead anchor, VerifierState state)
+    private string? FindFault(AuditHead anchor, VerifierState state)
     {
         if (!certificates.Any(anchor.IsSignedBy))
         {
@@ -62,13 +58,19 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
             );
         }
 
-        return _met.Contains(anchor) || IsInHole(anchor, state) || WasRemoved(anchor, state) || WasLost(anchor, state)
+        var isMissingFromCopy = IsInHole(anchor, state) || WasRemoved(anchor, state) || WasLost(anchor, state);
+        return _matched.Contains(anchor) || isMissingFromCopy
             ? null
             : Invariant($"the anchor was signed for another log: the events up to {anchor.Sequence} are different");
     }
 
-    private static string Note(AuditHead anchor, VerifierState state)
+    private static string DescribeAccepted(AuditHead anchor, VerifierState state)
     {
+        if (IsInHole(anchor, state))
+        {
+            return Invariant($"the anchor (event {anchor.Sequence}) is in a gap of this copy");
+        }
+
         if (WasRemoved(anchor, state))
         {
             return Invariant($"the anchor (event {anchor.Sequence}) is older than the first event in the log");

@@ -19,37 +19,41 @@ internal sealed class GapCheck(VerifierState state)
     }
 
     /// <summary>Compares a recovery record with the content of the log.</summary>
-    public void Explain(RecoveryRecord r)
+    public void Explain(RecoveryRecord recovery)
     {
-        var lost = r.Known > r.Recovered;
-        if (state.GapFrom is { } from && (r.Recovered != from - 1 || (lost ? r.Known : r.Recovered) != state.Expected - 1))
+        var hasLostEvents = recovery.Known > recovery.Recovered;
+        var lastKnown = Math.Max(recovery.Known, recovery.Recovered);
+        var fitsGap = recovery.Recovered == state.GapFrom - 1 && lastKnown == state.Expected - 1;
+        if (state.GapFrom is not null && !fitsGap)
         {
-            Unexplained();
+            ReportUnexplained();
         }
-        else if (state.Break is not null && state.Break.SegmentEnd - state.Break.Offset == r.TornBytes)
+        else if (state.Break is not null && state.Break.SegmentEnd - state.Break.Offset == recovery.TornBytes)
         {
             state.Findings.RemoveRange(state.Break.Findings, state.Findings.Count - state.Break.Findings);
         }
 
         state.GapFrom = null;
         state.Break = null;
-        if (lost)
+        if (hasLostEvents)
         {
-            state.Lost.Add((r.Recovered + 1, r.Known));
+            state.Lost.Add((recovery.Recovered + 1, recovery.Known));
             state.Notes.Add(
-                Invariant($"events {r.Recovered + 1} to {r.Known} are lost: the HSM noticed and logged this when it started at {r.Time:yyyy-MM-ddTHH:mm:ssZ}")
+                Invariant(
+                    $"events {recovery.Recovered + 1} to {recovery.Known} are lost: the HSM noticed and logged this when it started at {recovery.Time:yyyy-MM-ddTHH:mm:ssZ}"
+                )
             );
         }
 
         state.Notes.Add(
-            Invariant($"the HSM was not stopped cleanly before {r.Time:yyyy-MM-ddTHH:mm:ssZ}; its log was recovered up to event {r.Recovered}")
-                + (r.HostRestarted ? "; the host had restarted, so events of the last second before it may be missing" : "")
-                + (r.TornBytes > 0 ? Invariant($"; the following {r.TornBytes} bytes were unreadable") : "")
+            Invariant($"the HSM was not stopped cleanly before {recovery.Time:yyyy-MM-ddTHH:mm:ssZ}; its log was recovered up to event {recovery.Recovered}")
+                + (recovery.HostRestarted ? "; the host had restarted, so events of the last second before it may be missing" : "")
+                + (recovery.TornBytes > 0 ? Invariant($"; the following {recovery.TornBytes} bytes were unreadable") : "")
         );
     }
 
     /// <summary>Reports a gap without a recovery record.</summary>
-    public void Unexplained()
+    public void ReportUnexplained()
     {
         if (state.GapFrom < state.Expected)
         {

@@ -28,24 +28,22 @@ internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certifica
     }
 
     /// <summary>Processes a head. The HSM must have signed it for the same hash chain that was read.</summary>
-    public void Take(HeadRecord read)
+    public void Take(HeadRecord record)
     {
-        var head = new AuditHead(state.Log!.Cluster, state.Log.Hsm, state.Log.Reboot, read.Sequence, read.Chain, read.Time, read.Signature);
+        var head = new AuditHead(state.Log!.Cluster, state.Log.Hsm, state.Log.Reboot, record.Sequence, record.Chain, record.Time, record.Signature);
         if (!certificates.Any(head.IsSignedBy))
         {
-            state.Fault(Invariant($"the head for event {read.Sequence} was not signed by this HSM"));
+            state.Fault(Invariant($"the head for event {record.Sequence} was not signed by this HSM"));
         }
-        else if (state.Mark is not null && (state.Mark.Sequence != read.Sequence || state.Mark.Chain != read.Chain))
+        else if (state.Mark is not null && (state.Mark.Sequence != record.Sequence || state.Mark.Chain != record.Chain))
         {
-            state.Fault(
-                Invariant(
-                    $"events {(state.Good?.Sequence ?? 0) + 1} to {read.Sequence} are not those that the HSM has signed: at least one was changed, removed or inserted, and the following hash chain was rewritten"
-                )
-            );
+            var first = (state.LastGoodHead?.Sequence ?? 0) + 1;
+            const string Cause = "at least one was changed, removed or inserted, and the following hash chain was rewritten";
+            state.Fault(Invariant($"events {first} to {record.Sequence} are not those that the HSM has signed: {Cause}"));
         }
         else if (state.Findings.Count == 0 && state.Mark is not null)
         {
-            state.Good = head;
+            state.LastGoodHead = head;
             state.Cuts.Sign();
         }
 

@@ -8,14 +8,13 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
 {
     /// <summary>Returns the excerpt for the first record that matches. This does not check the head's signature.</summary>
     /// <param name="segments">Consecutive segments of one log.</param>
-    /// <param name="matches">Selects the record.</param>
     /// <returns>Null if no record matches, if no head follows it, or if the hash chain is broken.</returns>
     public static LogExcerpt? Find(IEnumerable<SegmentFile> segments, Predicate<AuditRecord> matches)
     {
         var chain = default(AuditDigest);
-        var before = default(AuditDigest);
+        var chainAtExcerpt = default(AuditDigest);
         var records = new List<byte[]>();
-        var marks = new Dictionary<AuditDigest, int>(); // number of records before each mark
+        var countsByMark = new Dictionary<AuditDigest, int>(); // number of records before each mark
         OpeningRecord? log = null;
         foreach (var file in segments)
         {
@@ -34,20 +33,20 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
                     return null;
                 }
 
-                if (record is HeadRecord head && marks.TryGetValue(head.Chain, out var count))
+                if (record is HeadRecord head && countsByMark.TryGetValue(head.Chain, out var count))
                 {
-                    var signed = new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature);
-                    return new LogExcerpt(before, records[..count], signed);
+                    var signedHead = new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature);
+                    return new LogExcerpt(chainAtExcerpt, records[..count], signedHead);
                 }
 
                 if (record is MarkRecord && records.Count > 0)
                 {
-                    marks[chain] = records.Count;
+                    countsByMark[chain] = records.Count;
                 }
 
                 if (records.Count > 0 || matches(record))
                 {
-                    before = records.Count == 0 ? chain : before;
+                    chainAtExcerpt = records.Count == 0 ? chain : chainAtExcerpt;
                     records.Add(reader.Record[..^RecordLayout.TagSize].ToArray());
                 }
 

@@ -19,6 +19,6 @@ public sealed record LogHole(AuditHead? Before, OpeningRecord After)
             FindingText.Invariant($"The events {First} to {Last} of {After.Hsm}"),
             Before?.Time,
             After.Time,
-            "they were never copied to this folder, or were deleted from it. The backup repository may have them: run `strongroom evidence` on a machine of the cluster"
+            "they were never copied to this folder, or were deleted from it. The backup repository may have them: run `strongroom evidence create` on a machine of the cluster"
         );
 }

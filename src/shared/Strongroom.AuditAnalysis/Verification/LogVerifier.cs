@@ -35,7 +35,7 @@ public sealed class LogVerifier
     public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors)
     {
         var strict = new LogVerifier(certificates, anchors);
-        var report = Run(strict, directory);
+        var report = strict.Run(directory);
         if (report.IsIntact || !strict._state.Cuts.HasAny)
         {
             return report;
@@ -44,7 +44,7 @@ public sealed class LogVerifier
         // A repeated export lacks the segments that the HSM has moved to the repository in between. Only later records show that.
         var lenient = new LogVerifier(certificates, anchors);
         lenient._state.AllowsHoles = true;
-        var withHoles = Run(lenient, directory);
+        var withHoles = lenient.Run(directory);
         return withHoles.Holes.All(lenient._state.Cuts.IsInRepository) ? withHoles : report;
     }
 
@@ -52,29 +52,28 @@ public sealed class LogVerifier
     public static VerificationReport VerifyFromAnySegment(string directory, IReadOnlyList<X509Certificate2> certificates, IReadOnlyList<AuditHead> anchors)
     {
         var verifier = new LogVerifier(certificates, anchors);
-        verifier._state.CutMet = true;
+        verifier._state.IsMissingExplained = true;
         verifier._state.AllowsHoles = true;
-        return Run(verifier, directory);
+        return verifier.Run(directory);
     }
 
-    private static VerificationReport Run(LogVerifier verifier, string directory)
+    private VerificationReport Run(string directory)
     {
         var files = LogFiles.Segments(directory);
         for (var i = 0; i < files.Count; i++)
         {
             // The HSM creates the file of the next segment in advance, and deletes it when it stops. So the last file can be empty or gone.
-            if (i < files.Count - 1 || i == 0 || new FileInfo(files[i].Path) is { Exists: true, Length: > 0 })
+            var mayBeReserved = i > 0 && i == files.Count - 1;
+            if (!mayBeReserved || new FileInfo(files[i].Path) is { Exists: true, Length: > 0 })
             {
-                verifier.Segment(files[i]);
+                CheckSegment(files[i]);
             }
         }
 
-        return verifier.Finish();
+        return Finish();
     }
 
-    // ---- segments ----
-
-    private void Segment(SegmentFile file)
+    private void CheckSegment(SegmentFile file)
     {
         _state.Segment = file.Number;
         _state.Offset = 0;
@@ -86,46 +85,43 @@ public sealed class LogVerifier
             return;
         }
 
-        for (var first = true; step == SegmentStep.Record; first = false)
+        var isFirst = true;
+        while (step == SegmentStep.Record)
         {
             _state.Offset = reader.Offset;
             var record = reader.Record.ToArray();
             step = reader.Next();
-            Record(record, step == SegmentStep.Record ? reader.Record : default, first);
+            CheckRecord(record, step == SegmentStep.Record ? reader.Record : default, isFirst);
+            isFirst = false;
         }
 
         _state.Offset = reader.Offset;
         if (step == SegmentStep.Broken)
         {
             _state.MarkBreak();
-            _state.Fault(
-                _state.Closed
-                    ? "there are bytes after the end of a finished segment"
-                    : Invariant($"the bytes after event {_state.Expected - 1} are not a record")
-            );
+            var noRecord = Invariant($"the bytes after event {_state.Expected - 1} are not a record");
+            _state.Fault(_state.Closed ? "there are bytes after the end of a finished segment" : noRecord);
             _state.ChainKnown = false;
         }
 
-        _state.Break = _state.Break is null
-            ? null
-            : _state.Break with
-            {
-                SegmentEnd = file.Compressed || !File.Exists(file.Path) ? reader.Offset : new FileInfo(file.Path).Length,
-            };
+        if (_state.Break is not null)
+        {
+            var end = file.Compressed || !File.Exists(file.Path) ? reader.Offset : new FileInfo(file.Path).Length;
+            _state.Break = _state.Break with { SegmentEnd = end };
+        }
     }
 
-    // ---- records ----
-
-    private void Record(byte[] record, ReadOnlySpan<byte> following, bool first)
+    private void CheckRecord(byte[] record, ReadOnlySpan<byte> following, bool isFirst)
     {
-        var read = Read(record);
-        if (first)
+        // The tag of an unreadable record will not match either, unless the HSM itself has written this record.
+        var decoded = RecordReader.TryRead(record);
+        if (isFirst)
         {
-            _order.Begin(read as OpeningRecord);
+            _order.Begin(decoded as OpeningRecord);
         }
-        else if (_state.GapFrom is not null && read is not RecoveryRecord)
+        else if (_state.GapFrom is not null && decoded is not RecoveryRecord)
         {
-            _gaps.Unexplained();
+            _gaps.ReportUnexplained();
         }
 
         var before = _state.Chain;
@@ -135,67 +131,52 @@ public sealed class LogVerifier
         }
         else if (_state.ChainKnown && RecordChain.Follows(before, following, out _))
         {
-            _state.Fault(
-                Invariant(
-                    $"a record was inserted before event {_state.Expected}{(read is EventRecord e ? Invariant($"; it claims to be event {e.Sequence}") : "")}"
-                )
-            );
+            var claim = decoded is EventRecord e ? Invariant($"; it claims to be event {e.Sequence}") : "";
+            _state.Fault(Invariant($"a record was inserted before event {_state.Expected}{claim}"));
             return;
         }
         else if (_state.ChainKnown)
         {
-            Mismatch(read);
+            ReportMismatch(decoded);
         }
 
         if (_state.Log is not null)
         {
-            Take(read, before, record);
+            CheckContent(decoded, before, record);
         }
 
         if (_state.ChainKnown)
         {
-            _anchors.Meet(_state.Chain);
+            _anchors.NoteMatches(_state.Chain);
         }
     }
 
-    private static AuditRecord? Read(byte[] record)
-    {
-        try
-        {
-            return RecordReader.Read(record);
-        }
-        catch (AuditFormatException)
-        {
-            return null; // its tag will not match either, unless the HSM itself has written this record
-        }
-    }
-
-    private void Mismatch(AuditRecord? read)
+    private void ReportMismatch(AuditRecord? decoded)
     {
         _state.MarkBreak();
         _state.Fault(
-            read switch
+            decoded switch
             {
                 EventRecord e when e.Sequence > _state.Expected => Removal(_state.Expected, e.Sequence - 1),
                 EventRecord => Invariant($"event {_state.Expected} was changed, or a record before it removed"),
                 null => Invariant($"the record after event {_state.Expected - 1} was changed: it is unreadable"),
-                _ => Invariant($"the {Name(read)} after event {_state.Expected - 1} was changed, or a record before it removed"),
+                _ => Invariant($"the {Name(decoded)} after event {_state.Expected - 1} was changed, or a record before it removed"),
             }
         );
         _state.ChainKnown = false;
     }
 
-    private void Take(AuditRecord? read, AuditDigest before, byte[] record)
+    private void CheckContent(AuditRecord? decoded, AuditDigest before, byte[] record)
     {
-        if (_state.Closed && read is not OpeningRecord)
+        if (_state.Closed && decoded is not OpeningRecord)
         {
             _state.Fault("there is a record after the end of its segment");
         }
 
-        switch (read)
+        switch (decoded)
         {
             case EventRecord e:
-                Event(e);
+                CheckSequence(e);
                 break;
             case MarkRecord mark:
                 _heads.Take(mark, before, record);
@@ -205,9 +186,8 @@ public sealed class LogVerifier
                 break;
             case CutRecord cut:
                 _state.Cuts.Take(cut);
-                _state.CutMet |=
-                    _state.Missing is not null
-                    && (cut.Segment, cut.Through, cut.Chain) == (_state.Missing.Segment, _state.Missing.Through, _state.Missing.Chain);
+                _state.IsMissingExplained |=
+                    _state.Missing is { } missing && cut.Segment == missing.Segment && cut.Through == missing.Through && cut.Chain == missing.Chain;
                 _state.Notes.Add(Invariant($"events up to {cut.Through} were removed on purpose at {cut.Time:yyyy-MM-ddTHH:mm:ssZ}: {cut.Reason}"));
                 break;
             case RecoveryRecord recovery:
@@ -222,7 +202,7 @@ public sealed class LogVerifier
         }
     }
 
-    private void Event(EventRecord e)
+    private void CheckSequence(EventRecord e)
     {
         if (e.Sequence > _state.Expected && _state.ChainKnown)
         {
@@ -236,8 +216,6 @@ public sealed class LogVerifier
         _state.Expected = Math.Max(_state.Expected, e.Sequence) + 1;
     }
 
-    // ---- the end ----
-
     private VerificationReport Finish()
     {
         if (_state.Log is null)
@@ -247,25 +225,18 @@ public sealed class LogVerifier
 
         if (_state.GapFrom is not null)
         {
-            _gaps.Unexplained();
+            _gaps.ReportUnexplained();
         }
 
-        if (_state.Missing is not null && !_state.CutMet && !_state.Cuts.IsDeleted(_state.Missing.Segment))
+        if (_state.Missing is { } missing && !_state.IsMissingExplained && !_state.Cuts.IsDeleted(missing.Segment))
         {
-            _state.Findings.Insert(
-                0,
-                new Finding(
-                    1,
-                    1,
-                    0,
-                    Invariant($"events up to {_state.Missing.Through} (segments up to {_state.Missing.Segment}) are missing, and no cut record explains this")
-                )
-            );
-            _state.Good = null;
+            var text = Invariant($"events up to {missing.Through} (segments up to {missing.Segment}) are missing, and no cut record explains this");
+            _state.Findings.Insert(0, new Finding(Sequence: 1, Segment: 1, Offset: 0, text));
+            _state.LastGoodHead = null;
         }
 
-        _anchors.Judge(_state);
-        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes)
+        _anchors.Report(_state);
+        return new VerificationReport(_state.LastGoodHead, _state.Expected - 1, _state.Findings, _state.Notes)
         {
             HasLostEvents = _state.Lost.Count > 0,
             Holes = _state.Holes,
@@ -273,5 +244,5 @@ public sealed class LogVerifier
         };
     }
 
-    private static string Name(AuditRecord read) => read.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();
+    private static string Name(AuditRecord decoded) => decoded.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();
 }

@@ -23,7 +23,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         }
         else
         {
-            GoOn(state.Log, opening);
+            ContinueLog(state.Log, opening);
         }
 
         state.Log = opening;
@@ -45,36 +45,36 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
             state.MissingStart = new(null, opening);
             state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, "");
             state.Expected = opening.FirstSequence;
+            return;
         }
-        else
-        {
-            if (opening.Before != RecordLayout.Origin)
-            {
-                state.Fault("the first segment is not the start of a log");
-            }
 
-            gaps.NoteGap(opening);
+        if (opening.Before != RecordLayout.Origin)
+        {
+            state.Fault("the first segment is not the start of a log");
         }
+
+        gaps.NoteGap(opening);
     }
 
-    private void GoOn(OpeningRecord before, OpeningRecord opening)
+    private void ContinueLog(OpeningRecord previous, OpeningRecord opening)
     {
-        if (opening.Cluster != before.Cluster || opening.Hsm != before.Hsm)
+        if (opening.Cluster != previous.Cluster || opening.Hsm != previous.Hsm)
         {
             state.Fault("a segment belongs to another HSM's log");
         }
 
-        var isAfterHole = opening.Segment != before.Segment + 1 || (!state.Closed && opening.Before != state.Chain);
+        var lacksSegments = opening.Segment != previous.Segment + 1;
+        var isAfterHole = lacksSegments || (!state.Closed && opening.Before != state.Chain);
         if (isAfterHole && state is { AllowsHoles: true, Break: null } && opening.FirstSequence >= state.Expected)
         {
-            NoteHole(new(state.Good, opening));
+            NoteHole(new(state.LastGoodHead, opening));
             return;
         }
 
-        if (opening.Segment != before.Segment + 1)
+        if (lacksSegments)
         {
             state.Fault(
-                Invariant($"segments {before.Segment + 1} to {opening.Segment - 1} (events {state.Expected} to {opening.FirstSequence - 1}) were removed")
+                Invariant($"segments {previous.Segment + 1} to {opening.Segment - 1} (events {state.Expected} to {opening.FirstSequence - 1}) were removed")
             );
             state.Expected = opening.FirstSequence;
         }
@@ -88,8 +88,8 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         {
             state.Fault(
                 opening.FirstSequence > state.Expected
-                    ? Invariant($"events {state.Expected} to {opening.FirstSequence - 1} were removed from the end of segment {before.Segment}")
-                    : Invariant($"records before event {opening.FirstSequence} were changed in or removed from the end of segment {before.Segment}")
+                    ? Invariant($"events {state.Expected} to {opening.FirstSequence - 1} were removed from the end of segment {previous.Segment}")
+                    : Invariant($"records before event {opening.FirstSequence} were changed in or removed from the end of segment {previous.Segment}")
             );
             state.Expected = opening.FirstSequence;
             state.Break = null;

@@ -39,12 +39,10 @@ public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSeque
             text.Append("  fault: ").Append(finding).AppendLine();
         }
 
-        if (IsIntact && LastSequence > (CompleteUpTo?.Sequence ?? 0))
+        var lastSigned = CompleteUpTo?.Sequence ?? 0;
+        if (IsIntact && LastSequence > lastSigned)
         {
-            text.AppendLine(
-                CultureInfo.InvariantCulture,
-                $"  note: events {(CompleteUpTo?.Sequence ?? 0) + 1} to {LastSequence} are part of the hash chain but not signed yet"
-            );
+            text.AppendLine(CultureInfo.InvariantCulture, $"  note: events {lastSigned + 1} to {LastSequence} are part of the hash chain but not signed yet");
         }
 
         foreach (var note in Notes)

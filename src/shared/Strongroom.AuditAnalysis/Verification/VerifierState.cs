@@ -33,7 +33,7 @@ internal sealed class VerifierState
     public CutRecord? Missing { get; set; }
 
     /// <summary>Whether the cut record for <see cref="Missing"/> was read.</summary>
-    public bool CutMet { get; set; }
+    public bool IsMissingExplained { get; set; }
 
     public CutCheck Cuts { get; } = new();
 
@@ -57,7 +57,7 @@ internal sealed class VerifierState
     public List<(ulong From, ulong To)> Lost { get; } = [];
 
     /// <summary>The newest signed head before the first error.</summary>
-    public AuditHead? Good { get; set; }
+    public AuditHead? LastGoodHead { get; set; }
 
     public List<Finding> Findings { get; } = [];
 

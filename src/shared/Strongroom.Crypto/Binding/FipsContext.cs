@@ -35,15 +35,10 @@ internal static unsafe partial class FipsContext
         }
 
         var context = OPENSSL_init_crypto(LibCrypto.InitOptions, 0) == 1 ? OSSL_LIB_CTX_new() : 0;
-        if (
-            context == 0
-            || !Configure(context, module, configuration)
-            || OSSL_PROVIDER_available(context, "fips") != 1
-            || EVP_set_default_properties(context, "fips=yes") != 1
-        )
+        if (context == 0 || !Activate(context, module, configuration))
         {
             throw new CryptoException(
-                $"the FIPS module {module} does not load: {Errors()}. Check that the file is undamaged and built for OpenSSL 3 on this architecture. If you have updated it, run this with the openssl that was built with the module (OpenSSL 3.0 has no -pedantic): openssl fipsinstall -pedantic -module {module} -out {configuration}"
+                $"the FIPS module {module} does not load: {TakeErrors()}. Check that the file is undamaged and built for OpenSSL 3 on this architecture. If you have updated it, run this with the openssl that was built with the module (OpenSSL 3.0 has no -pedantic): openssl fipsinstall -pedantic -module {module} -out {configuration}"
             );
         }
 
@@ -55,16 +50,14 @@ internal static unsafe partial class FipsContext
     /// <remarks>The provider "default" computes only what a caller asks for with "-fips". .NET does that for MD5, which S3 needs as a checksum.</remarks>
     public static void LoadAsDefault(string module, string configuration)
     {
-        if (
-            !Configure(0, module, configuration)
-            || OSSL_PROVIDER_available(0, "fips") != 1
-            || EVP_set_default_properties(0, "fips=yes") != 1
-            || OSSL_PROVIDER_load(0, "default") == 0
-        )
+        if (!Activate(0, module, configuration) || OSSL_PROVIDER_load(0, "default") == 0)
         {
-            throw new CryptoException($"the FIPS module {module} does not load for TLS: {Errors()}");
+            throw new CryptoException($"the FIPS module {module} does not load for TLS: {TakeErrors()}");
         }
     }
+
+    private static bool Activate(nint context, string module, string configuration) =>
+        Configure(context, module, configuration) && OSSL_PROVIDER_available(context, "fips") == 1 && EVP_set_default_properties(context, "fips=yes") == 1;
 
     // libcrypto 3.0 takes a provider's settings only from a file. This file exists only in memory.
     private static bool Configure(nint context, string module, string configuration)
@@ -96,15 +89,16 @@ internal static unsafe partial class FipsContext
         nint name = 0;
         nint version = 0;
         var parameters = stackalloc OsslParam[] { OsslParam.TextPointer("name"u8, &name), OsslParam.TextPointer("version"u8, &version), OsslParam.End };
-        return provider != 0 && OSSL_PROVIDER_get_params(provider, parameters) == 1 && name != 0 && version != 0
+        var hasAnswered = provider != 0 && OSSL_PROVIDER_get_params(provider, parameters) == 1;
+        return hasAnswered && name != 0 && version != 0
             ? new FipsModule(Marshal.PtrToStringUTF8(name)!, Marshal.PtrToStringUTF8(version)!)
-            : throw new CryptoException($"the FIPS module does not report its name and version: {Errors()}");
+            : throw new CryptoException($"the FIPS module does not report its name and version: {TakeErrors()}");
     }
 
-    private static string Errors()
+    private static string TakeErrors()
     {
         var reasons = new List<string>();
-        for (ulong code; (code = ERR_get_error()) != 0; )
+        for (var code = ERR_get_error(); code != 0; code = ERR_get_error())
         {
             reasons.Add(Marshal.PtrToStringUTF8(ERR_reason_error_string(code)) ?? $"error {code:X}");
         }

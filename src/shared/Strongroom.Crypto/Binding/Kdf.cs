@@ -7,17 +7,11 @@ internal static unsafe class Kdf
     {
         var kdf = LibCrypto.Must(LibCrypto.EVP_KDF_fetch(library, name, null), name);
         var context = LibCrypto.Must(LibCrypto.EVP_KDF_CTX_new(kdf), name);
-        try
+        using var kdfOwner = new NativeOwner(kdf, LibCrypto.EVP_KDF_free);
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_KDF_CTX_free);
+        fixed (byte* result = output)
         {
-            fixed (byte* result = output)
-            {
-                LibCrypto.Must(LibCrypto.EVP_KDF_derive(context, result, (nuint)output.Length, parameters), name);
-            }
-        }
-        finally
-        {
-            LibCrypto.EVP_KDF_CTX_free(context);
-            LibCrypto.EVP_KDF_free(kdf);
+            LibCrypto.Must(LibCrypto.EVP_KDF_derive(context, result, (nuint)output.Length, parameters), name);
         }
     }
 }

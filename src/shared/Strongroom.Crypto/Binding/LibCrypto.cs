@@ -51,17 +51,8 @@ internal static unsafe partial class LibCrypto
             throw Failure("OPENSSL_init_crypto");
         }
 
-        var context = OSSL_LIB_CTX_new();
-        if (context == 0)
-        {
-            throw Failure("OSSL_LIB_CTX_new");
-        }
-
-        if (OSSL_PROVIDER_load(context, "default") == 0)
-        {
-            throw Failure("OSSL_PROVIDER_load(default)");
-        }
-
+        var context = Must(OSSL_LIB_CTX_new(), "OSSL_LIB_CTX_new");
+        Must(OSSL_PROVIDER_load(context, "default"), "OSSL_PROVIDER_load(default)");
         return context;
     }
 

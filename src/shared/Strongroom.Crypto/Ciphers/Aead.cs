@@ -27,23 +27,15 @@ public static unsafe class Aead
     public static void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, ReadOnlySpan<byte> plaintext, Span<byte> output)
     {
         var tagSize = CheckTag(output.Length - plaintext.Length);
-        fixed (
-            byte* input = plaintext,
-                result = output
-        )
+        fixed (byte* input = plaintext)
+        fixed (byte* result = output)
         {
             var context = Start(key, nonce, associated, encrypt: true);
-            try
-            {
-                int written;
-                LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input, plaintext.Length), "EVP_CipherUpdate");
-                LibCrypto.Must(LibCrypto.EVP_CipherFinal_ex(context, result + written, &written), "EVP_CipherFinal_ex");
-                LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadGetTag, tagSize, result + plaintext.Length), "EVP_CTRL_AEAD_GET_TAG");
-            }
-            finally
-            {
-                LibCrypto.EVP_CIPHER_CTX_free(context);
-            }
+            using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
+            int written;
+            LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input, plaintext.Length), "EVP_CipherUpdate");
+            LibCrypto.Must(LibCrypto.EVP_CipherFinal_ex(context, result + written, &written), "EVP_CipherFinal_ex");
+            LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadGetTag, tagSize, result + plaintext.Length), "EVP_CTRL_AEAD_GET_TAG");
         }
     }
 
@@ -63,34 +55,26 @@ public static unsafe class Aead
     )
     {
         var tagSize = CheckTag(ciphertext.Length - output.Length);
-        fixed (
-            byte* input = ciphertext,
-                result = output
-        )
+        fixed (byte* input = ciphertext)
+        fixed (byte* result = output)
         {
             var context = Start(key, nonce, associated, encrypt: false);
-            try
+            using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
+            int written;
+            var scratch = stackalloc byte[16];
+            LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadSetTag, tagSize, input + output.Length), "EVP_CTRL_AEAD_SET_TAG");
+            // An empty span has no address, but libcrypto needs one.
+            var to = result is null ? scratch : result;
+            var from = result is null ? scratch : input;
+            LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, to, &written, from, output.Length), "EVP_CipherUpdate");
+            if (LibCrypto.EVP_CipherFinal_ex(context, scratch, &written) == 1)
             {
-                int written;
-                var last = stackalloc byte[16];
-                LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadSetTag, tagSize, input + output.Length), "EVP_CTRL_AEAD_SET_TAG");
-                LibCrypto.Must(
-                    LibCrypto.EVP_CipherUpdate(context, result is null ? last : result, &written, result is null ? last : input, output.Length),
-                    "EVP_CipherUpdate"
-                );
-                if (LibCrypto.EVP_CipherFinal_ex(context, last, &written) == 1)
-                {
-                    return true;
-                }
+                return true;
+            }
 
-                LibCrypto.ERR_clear_error();
-                output.Clear();
-                return false;
-            }
-            finally
-            {
-                LibCrypto.EVP_CIPHER_CTX_free(context);
-            }
+            LibCrypto.ERR_clear_error();
+            output.Clear();
+            return false;
         }
     }
 
@@ -99,17 +83,31 @@ public static unsafe class Aead
             ? size
             : throw new ArgumentOutOfRangeException(nameof(size), size, "A GCM tag has 4, 8 or 12 to 16 bytes (SP 800-38D 5.2.1.2).");
 
+    internal static void Update(nint context, ReadOnlySpan<byte> data, Span<byte> output)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, data.Length);
+        if (data.IsEmpty)
+        {
+            return;
+        }
+
+        fixed (byte* input = data)
+        fixed (byte* result = output)
+        {
+            int written;
+            LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input, data.Length), "EVP_CipherUpdate");
+        }
+    }
+
     internal static nint Start(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, bool encrypt)
     {
         ArgumentOutOfRangeException.ThrowIfZero(nonce.Length);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nonce.Length, MaxNonceSize);
         var cipher = CipherAlgorithm.AesGcm.Handle(key.Length);
         var context = LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_new(), "EVP_CIPHER_CTX_new");
-        fixed (
-            byte* keyStart = key,
-                nonceStart = nonce,
-                associatedStart = associated
-        )
+        fixed (byte* keyStart = key)
+        fixed (byte* nonceStart = nonce)
+        fixed (byte* associatedStart = associated)
         {
             int ignored;
             var direction = encrypt ? 1 : 0;

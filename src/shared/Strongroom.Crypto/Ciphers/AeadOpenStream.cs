@@ -6,12 +6,18 @@ namespace Strongroom.Crypto;
 /// </summary>
 public sealed unsafe class AeadOpenStream : SafeHandle
 {
+    private readonly int _nonceLength;
+
     /// <summary>Starts to decrypt. libcrypto keeps its own key schedule and clears it.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">1 to 128 bytes.</param>
     /// <param name="associated">Authenticated but not encrypted.</param>
     public AeadOpenStream(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
-        : base(0, ownsHandle: true) => SetHandle(Aead.Start(key, nonce, associated, encrypt: false));
+        : base(0, ownsHandle: true)
+    {
+        SetHandle(Aead.Start(key, nonce, associated, encrypt: false));
+        _nonceLength = nonce.Length;
+    }
 
     public override bool IsInvalid => handle == 0;
 
@@ -21,37 +27,47 @@ public sealed unsafe class AeadOpenStream : SafeHandle
     public void Update(ReadOnlySpan<byte> data, Span<byte> output)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, data.Length);
-        if (data.IsEmpty)
-        {
-            return;
-        }
+        Aead.Update(handle, data, output);
+    }
 
-        fixed (
-            byte* input = data,
-                result = output
-        )
+    /// <summary>Starts another decryption with the same key. This is faster than a new stream.</summary>
+    /// <param name="nonce">As long as the first nonce.</param>
+    /// <param name="associated">Authenticated but not encrypted.</param>
+    public void Restart(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
+    {
+        ObjectDisposedException.ThrowIf(IsClosed, this);
+        ArgumentOutOfRangeException.ThrowIfNotEqual(nonce.Length, _nonceLength);
+        fixed (byte* nonceStart = nonce)
+        fixed (byte* data = associated)
         {
-            int written;
-            LibCrypto.Must(LibCrypto.EVP_CipherUpdate(handle, result, &written, input, data.Length), "EVP_CipherUpdate");
+            int ignored;
+            LibCrypto.Must(LibCrypto.EVP_CipherInit_ex2(handle, 0, null, nonceStart, 0, null), "EVP_CipherInit_ex2");
+            if (!associated.IsEmpty)
+            {
+                LibCrypto.Must(LibCrypto.EVP_CipherUpdate(handle, null, &ignored, data, associated.Length), "EVP_CipherUpdate");
+            }
         }
     }
 
-    /// <summary>Ends the decryption. After this, the stream can only be disposed.</summary>
+    /// <summary>Ends the decryption. After this, the stream can only be restarted or disposed.</summary>
     /// <param name="tag">4, 8 or 12 to 16 bytes.</param>
     /// <returns>Whether the whole ciphertext and the associated data are authentic.</returns>
     public bool TryFinish(ReadOnlySpan<byte> tag)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         Aead.CheckTag(tag.Length);
-        var nothing = stackalloc byte[16];
-        fixed (byte* given = tag)
+        var scratch = stackalloc byte[16];
+        fixed (byte* tagStart = tag)
         {
             int written;
-            LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(handle, LibCrypto.CtrlAeadSetTag, tag.Length, given), "EVP_CTRL_AEAD_SET_TAG");
-            var isAuthentic = LibCrypto.EVP_CipherFinal_ex(handle, nothing, &written) == 1;
+            LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(handle, LibCrypto.CtrlAeadSetTag, tag.Length, tagStart), "EVP_CTRL_AEAD_SET_TAG");
+            if (LibCrypto.EVP_CipherFinal_ex(handle, scratch, &written) == 1)
+            {
+                return true;
+            }
+
             LibCrypto.ERR_clear_error();
-            return isAuthentic;
+            return false;
         }
     }
 

@@ -18,20 +18,7 @@ public sealed unsafe class AeadSealStream : SafeHandle
     public void Update(ReadOnlySpan<byte> data, Span<byte> output)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, data.Length);
-        if (data.IsEmpty)
-        {
-            return;
-        }
-
-        fixed (
-            byte* input = data,
-                result = output
-        )
-        {
-            int written;
-            LibCrypto.Must(LibCrypto.EVP_CipherUpdate(handle, result, &written, input, data.Length), "EVP_CipherUpdate");
-        }
+        Aead.Update(handle, data, output);
     }
 
     /// <summary>Ends the encryption and returns the tag. After this, the stream can only be disposed.</summary>
@@ -40,11 +27,11 @@ public sealed unsafe class AeadSealStream : SafeHandle
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         Aead.CheckTag(tag.Length);
-        var nothing = stackalloc byte[16];
+        var scratch = stackalloc byte[16];
         fixed (byte* output = tag)
         {
             int written;
-            LibCrypto.Must(LibCrypto.EVP_CipherFinal_ex(handle, nothing, &written), "EVP_CipherFinal_ex");
+            LibCrypto.Must(LibCrypto.EVP_CipherFinal_ex(handle, scratch, &written), "EVP_CipherFinal_ex");
             LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(handle, LibCrypto.CtrlAeadGetTag, tag.Length, output), "EVP_CTRL_AEAD_GET_TAG");
         }
     }

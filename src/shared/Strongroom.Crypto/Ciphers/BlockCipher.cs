@@ -67,15 +67,11 @@ public static unsafe class BlockCipher
             LibCrypto.EVP_CIPHER_CTX_set_flags(context, LibCrypto.CipherFlagWrapAllow);
         }
 
-        fixed (
-            byte* keyStart = key,
-                ivStart = iv
-        )
+        fixed (byte* keyStart = key)
+        fixed (byte* ivStart = iv)
         {
-            if (
-                LibCrypto.EVP_CipherInit_ex2(context, cipher, keyStart, ivStart, encrypts ? 1 : 0, null) != 1
-                || (!algorithm.Wraps && LibCrypto.EVP_CIPHER_CTX_set_padding(context, padding ? 1 : 0) != 1)
-            )
+            var isStarted = LibCrypto.EVP_CipherInit_ex2(context, cipher, keyStart, ivStart, encrypts ? 1 : 0, null) == 1;
+            if (!isStarted || (!algorithm.Wraps && LibCrypto.EVP_CIPHER_CTX_set_padding(context, padding ? 1 : 0) != 1))
             {
                 LibCrypto.EVP_CIPHER_CTX_free(context);
                 throw LibCrypto.Failure("EVP_CipherInit_ex2");
@@ -98,28 +94,16 @@ public static unsafe class BlockCipher
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, input.Length + 2 * algorithm.BlockSize);
         var context = Start(algorithm, encrypts, key, iv, padding);
-        try
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
+        fixed (byte* from = input)
+        fixed (byte* to = output)
         {
-            fixed (
-                byte* from = input,
-                    to = output
-            )
-            {
-                int first;
-                int last = 0;
-                written = 0;
-                if (LibCrypto.EVP_CipherUpdate(context, to, &first, from, input.Length) != 1 || LibCrypto.EVP_CipherFinal_ex(context, to + first, &last) != 1)
-                {
-                    return false;
-                }
-
-                written = first + last;
-                return true;
-            }
-        }
-        finally
-        {
-            LibCrypto.EVP_CIPHER_CTX_free(context);
+            int updateLength;
+            int finalLength = 0;
+            var isUpdated = LibCrypto.EVP_CipherUpdate(context, to, &updateLength, from, input.Length) == 1;
+            var isDone = isUpdated && LibCrypto.EVP_CipherFinal_ex(context, to + updateLength, &finalLength) == 1;
+            written = isDone ? updateLength + finalLength : 0;
+            return isDone;
         }
     }
 }

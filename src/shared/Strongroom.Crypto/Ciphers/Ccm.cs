@@ -19,23 +19,15 @@ public static unsafe class Ccm
     public static void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, ReadOnlySpan<byte> plaintext, Span<byte> output)
     {
         var tagSize = output.Length - plaintext.Length;
-        fixed (
-            byte* input = plaintext,
-                result = output
-        )
+        fixed (byte* input = plaintext)
+        fixed (byte* result = output)
         {
             var context = Start(key, nonce, associated, plaintext.Length, tagSize, null);
-            try
-            {
-                int written;
-                var nothing = stackalloc byte[1];
-                LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input is null ? nothing : input, plaintext.Length), "EVP_CipherUpdate");
-                LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadGetTag, tagSize, result + plaintext.Length), "EVP_CTRL_AEAD_GET_TAG");
-            }
-            finally
-            {
-                LibCrypto.EVP_CIPHER_CTX_free(context);
-            }
+            using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
+            int written;
+            var scratch = stackalloc byte[1];
+            LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input is null ? scratch : input, plaintext.Length), "EVP_CipherUpdate");
+            LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadGetTag, tagSize, result + plaintext.Length), "EVP_CTRL_AEAD_GET_TAG");
         }
     }
 
@@ -54,29 +46,21 @@ public static unsafe class Ccm
         Span<byte> output
     )
     {
-        fixed (
-            byte* input = ciphertext,
-                result = output
-        )
+        fixed (byte* input = ciphertext)
+        fixed (byte* result = output)
         {
             var context = Start(key, nonce, associated, output.Length, ciphertext.Length - output.Length, input + output.Length);
-            try
+            using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
+            int written;
+            var scratch = stackalloc byte[16]; // replaces the null pointer of an empty message
+            if (LibCrypto.EVP_CipherUpdate(context, result is null ? scratch : result, &written, result is null ? scratch : input, output.Length) == 1)
             {
-                int written;
-                var nothing = stackalloc byte[16];
-                if (LibCrypto.EVP_CipherUpdate(context, result is null ? nothing : result, &written, result is null ? nothing : input, output.Length) == 1)
-                {
-                    return true;
-                }
+                return true;
+            }
 
-                LibCrypto.ERR_clear_error();
-                output.Clear();
-                return false;
-            }
-            finally
-            {
-                LibCrypto.EVP_CIPHER_CTX_free(context);
-            }
+            LibCrypto.ERR_clear_error();
+            output.Clear();
+            return false;
         }
     }
 
@@ -88,11 +72,9 @@ public static unsafe class Ccm
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nonce.Length, MaxNonceSize);
         var context = LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_new(), "EVP_CIPHER_CTX_new");
         var direction = tag is null ? 1 : 0;
-        fixed (
-            byte* keyStart = key,
-                nonceStart = nonce,
-                associatedStart = associated
-        )
+        fixed (byte* keyStart = key)
+        fixed (byte* nonceStart = nonce)
+        fixed (byte* associatedStart = associated)
         {
             int ignored;
             var started =

@@ -64,9 +64,11 @@ public sealed class CipherAlgorithm
             (3, 32) => 2,
             _ => throw new ArgumentOutOfRangeException(nameof(keyLength), keyLength, "AES keys have 16, 24 or 32 bytes, triple DES keys 24."),
         };
-        var known = _fetched[slot];
-        return known != 0
-            ? known
-            : _fetched[slot] = LibCrypto.Must(LibCrypto.EVP_CIPHER_fetch(LibCrypto.Context, _names[slot], LibCrypto.Properties), _names[slot]);
+        if (_fetched[slot] == 0)
+        {
+            _fetched[slot] = LibCrypto.Must(LibCrypto.EVP_CIPHER_fetch(LibCrypto.Context, _names[slot], LibCrypto.Properties), _names[slot]);
+        }
+
+        return _fetched[slot];
     }
 }

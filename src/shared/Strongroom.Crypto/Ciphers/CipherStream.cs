@@ -31,10 +31,8 @@ public sealed unsafe class CipherStream : SafeHandle
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, OutputBound(data.Length));
-        fixed (
-            byte* input = data,
-                result = output
-        )
+        fixed (byte* input = data)
+        fixed (byte* result = output)
         {
             int written;
             LibCrypto.Must(LibCrypto.EVP_CipherUpdate(handle, result, &written, input, data.Length), "EVP_CipherUpdate");
@@ -53,16 +51,15 @@ public sealed unsafe class CipherStream : SafeHandle
         fixed (byte* result = output)
         {
             int count;
-            if (LibCrypto.EVP_CipherFinal_ex(handle, result, &count) == 1)
+            var isFinished = LibCrypto.EVP_CipherFinal_ex(handle, result, &count) == 1;
+            if (!isFinished)
             {
-                written = count;
-                return true;
+                LibCrypto.ERR_clear_error();
             }
-        }
 
-        LibCrypto.ERR_clear_error();
-        written = 0;
-        return false;
+            written = isFinished ? count : 0;
+            return isFinished;
+        }
     }
 
     protected override bool ReleaseHandle()

@@ -16,15 +16,6 @@ internal static unsafe class Cmac
         };
         var context = LibCrypto.Must(LibCrypto.EVP_MAC_CTX_new(Mac), "EVP_MAC_CTX_new");
         var parameters = stackalloc OsslParam[] { OsslParam.Text("cipher"u8, name), OsslParam.End };
-        fixed (byte* start = key)
-        {
-            if (LibCrypto.EVP_MAC_init(context, start, (nuint)key.Length, parameters) != 1)
-            {
-                LibCrypto.EVP_MAC_CTX_free(context);
-                throw LibCrypto.Failure("EVP_MAC_init");
-            }
-        }
-
-        return context;
+        return Hmac.Initialize(context, key, parameters);
     }
 }

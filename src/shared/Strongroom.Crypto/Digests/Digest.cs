@@ -18,10 +18,8 @@ public static unsafe class Digest
             return;
         }
 
-        fixed (
-            byte* input = data,
-                result = output
-        )
+        fixed (byte* input = data)
+        fixed (byte* result = output)
         {
             uint length;
             LibCrypto.Must(LibCrypto.EVP_Digest(input, (nuint)data.Length, result, &length, algorithm.Handle, 0), "EVP_Digest");

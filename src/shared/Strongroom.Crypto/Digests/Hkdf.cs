@@ -25,38 +25,30 @@ public static unsafe class Hkdf
         ArgumentOutOfRangeException.ThrowIfZero(key.Length);
         ArgumentOutOfRangeException.ThrowIfZero(output.Length);
         var context = LibCrypto.Must(LibCrypto.EVP_KDF_CTX_new(Fetched), "EVP_KDF_CTX_new");
-        try
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_KDF_CTX_free);
+        fixed (byte* keyStart = key)
+        fixed (byte* saltStart = salt)
+        fixed (byte* infoStart = info)
+        fixed (byte* result = output)
         {
-            fixed (
-                byte* keyStart = key,
-                    saltStart = salt,
-                    infoStart = info,
-                    result = output
-            )
+            var parameters = stackalloc OsslParam[6];
+            var count = 0;
+            var mode = (int)steps;
+            parameters[count++] = OsslParam.Int32("mode"u8, &mode);
+            parameters[count++] = OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length);
+            parameters[count++] = OsslParam.Octets("key"u8, keyStart, key.Length);
+            if (!salt.IsEmpty)
             {
-                var parameters = stackalloc OsslParam[6];
-                var count = 0;
-                var mode = (int)steps;
-                parameters[count++] = OsslParam.Int32("mode"u8, &mode);
-                parameters[count++] = OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length);
-                parameters[count++] = OsslParam.Octets("key"u8, keyStart, key.Length);
-                if (!salt.IsEmpty)
-                {
-                    parameters[count++] = OsslParam.Octets("salt"u8, saltStart, salt.Length);
-                }
-
-                if (!info.IsEmpty)
-                {
-                    parameters[count++] = OsslParam.Octets("info"u8, infoStart, info.Length);
-                }
-
-                parameters[count] = OsslParam.End;
-                LibCrypto.Must(LibCrypto.EVP_KDF_derive(context, result, (nuint)output.Length, parameters), "EVP_KDF_derive(HKDF)");
+                parameters[count++] = OsslParam.Octets("salt"u8, saltStart, salt.Length);
             }
-        }
-        finally
-        {
-            LibCrypto.EVP_KDF_CTX_free(context);
+
+            if (!info.IsEmpty)
+            {
+                parameters[count++] = OsslParam.Octets("info"u8, infoStart, info.Length);
+            }
+
+            parameters[count] = OsslParam.End;
+            LibCrypto.Must(LibCrypto.EVP_KDF_derive(context, result, (nuint)output.Length, parameters), "EVP_KDF_derive(HKDF)");
         }
     }
 

@@ -24,17 +24,11 @@ public static unsafe class Hmac
     )
     {
         var context = Start(algorithm, key);
-        try
-        {
-            Feed(context, data);
-            Feed(context, data2);
-            Feed(context, data3);
-            End(context, algorithm.Size, output);
-        }
-        finally
-        {
-            LibCrypto.EVP_MAC_CTX_free(context);
-        }
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_MAC_CTX_free);
+        Feed(context, data);
+        Feed(context, data2);
+        Feed(context, data3);
+        End(context, algorithm.Size, output);
     }
 
     internal static nint Start(DigestAlgorithm algorithm, ReadOnlySpan<byte> key)
@@ -49,7 +43,12 @@ public static unsafe class Hmac
             LibCrypto.FipsProvider && key.Length < MinApprovedKeySize ? OsslParam.Int32("key-check"u8, &checksKey) : OsslParam.End,
             OsslParam.End,
         };
+        return Initialize(context, key, parameters);
+    }
 
+    /// <summary>Returns the context. On failure, it frees the context.</summary>
+    internal static nint Initialize(nint context, ReadOnlySpan<byte> key, OsslParam* parameters)
+    {
         // libcrypto would take a null pointer as "keep the previous key". So an empty key needs a pointer that is not null.
         fixed (byte* start = &MemoryMarshal.GetReference(key.IsEmpty ? "\0"u8 : key))
         {

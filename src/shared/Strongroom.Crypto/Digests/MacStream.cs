@@ -36,7 +36,19 @@ public sealed unsafe class MacStream : SafeHandle
         Crypto.Hmac.Feed(handle, data);
     }
 
-    /// <summary>Returns the code. After this, the stream can only be disposed.</summary>
+    /// <summary>Starts another code with the same algorithm. This is faster than a new stream.</summary>
+    /// <param name="key">The key, which may be another one. Not empty.</param>
+    public void Restart(ReadOnlySpan<byte> key)
+    {
+        ObjectDisposedException.ThrowIf(IsClosed, this);
+        ArgumentOutOfRangeException.ThrowIfZero(key.Length);
+        fixed (byte* start = key)
+        {
+            LibCrypto.Must(LibCrypto.EVP_MAC_init(handle, start, (nuint)key.Length, null), "EVP_MAC_init");
+        }
+    }
+
+    /// <summary>Returns the code. After this, the stream can only be restarted or disposed.</summary>
     /// <param name="output">At least <see cref="Size"/> bytes; exactly that many are written.</param>
     public void Finish(Span<byte> output)
     {

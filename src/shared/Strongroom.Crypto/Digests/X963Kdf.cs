@@ -10,21 +10,16 @@ public static unsafe class X963Kdf
     /// <param name="output">Receives the derived bytes; any key length.</param>
     public static void Derive(DigestAlgorithm algorithm, ReadOnlySpan<byte> secret, ReadOnlySpan<byte> info, Span<byte> output)
     {
-        fixed (
-            byte* secretStart = secret,
-                infoStart = info
-        )
+        fixed (byte* secretStart = secret)
+        fixed (byte* infoStart = info)
         {
-            var parameters = stackalloc OsslParam[4];
-            var count = 0;
-            parameters[count++] = OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length);
-            parameters[count++] = OsslParam.Octets("key"u8, secretStart, secret.Length);
-            if (!info.IsEmpty)
+            var parameters = stackalloc OsslParam[]
             {
-                parameters[count++] = OsslParam.Octets("info"u8, infoStart, info.Length);
-            }
-
-            parameters[count] = OsslParam.End;
+                OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length),
+                OsslParam.Octets("key"u8, secretStart, secret.Length),
+                info.IsEmpty ? OsslParam.End : OsslParam.Octets("info"u8, infoStart, info.Length),
+                OsslParam.End,
+            };
             Kdf.Run(LibCrypto.Context, "X963KDF", parameters, output);
         }
     }

@@ -101,18 +101,14 @@ public sealed unsafe class EcCurve
         {
             if (_group == 0)
             {
-                _group = LibCrypto.Must(
-                    LibCrypto.EC_GROUP_new_by_curve_name_ex(LibCrypto.Context, LibCrypto.Properties, _nid),
-                    "EC_GROUP_new_by_curve_name_ex"
-                );
+                var group = LibCrypto.EC_GROUP_new_by_curve_name_ex(LibCrypto.Context, LibCrypto.Properties, _nid);
+                _group = LibCrypto.Must(group, "EC_GROUP_new_by_curve_name_ex");
             }
 
             numbers = LibCrypto.Must(LibCrypto.BN_CTX_secure_new_ex(LibCrypto.Context), "BN_CTX_secure_new_ex");
             product = LibCrypto.Must(LibCrypto.EC_POINT_new(_group), "EC_POINT_new");
-            fixed (
-                byte* from = scalar,
-                    to = point
-            )
+            fixed (byte* from = scalar)
+            fixed (byte* to = point)
             {
                 number = LibCrypto.Must(LibCrypto.BN_lebin2bn(from, scalar.Length, 0), "BN_lebin2bn");
                 if (LibCrypto.BN_is_zero(number) == 1 || LibCrypto.BN_cmp(number, LibCrypto.EC_GROUP_get0_order(_group)) >= 0)

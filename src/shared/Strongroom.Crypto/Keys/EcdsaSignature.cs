@@ -16,9 +16,23 @@ public static class EcdsaSignature
     public static void FromDer(ReadOnlySpan<byte> der, Span<byte> plain)
     {
         var size = plain.Length / 2;
-        var body = Element(0x30, ref der);
-        Place(Element(0x02, ref body), plain[..size]);
-        Place(Element(0x02, ref body), plain[size..]);
+        var body = TakeElement(0x30, ref der);
+        CopyRightAligned(TakeElement(0x02, ref body), plain[..size]);
+        CopyRightAligned(TakeElement(0x02, ref body), plain[size..]);
+    }
+
+    /// <summary>Like <see cref="FromDer"/>, but returns false if the input is not such a sequence.</summary>
+    public static bool TryFromDer(ReadOnlySpan<byte> der, Span<byte> plain)
+    {
+        try
+        {
+            FromDer(der, plain);
+            return true;
+        }
+        catch (CryptoException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Converts the plain form to DER.</summary>
@@ -29,8 +43,8 @@ public static class EcdsaSignature
     {
         var size = plain.Length / 2;
         Span<byte> body = stackalloc byte[2 * (size + 3)];
-        var length = Integer(plain[..size], body);
-        length += Integer(plain[size..], body[length..]);
+        var length = WriteInteger(plain[..size], body);
+        length += WriteInteger(plain[size..], body[length..]);
         var header = 0;
         der[header++] = 0x30;
         if (length > 127)
@@ -43,22 +57,23 @@ public static class EcdsaSignature
         return header + length;
     }
 
-    private static int Integer(ReadOnlySpan<byte> number, Span<byte> output)
+    private static int WriteInteger(ReadOnlySpan<byte> number, Span<byte> output)
     {
         var significant = number.TrimStart((byte)0);
         // Zero is encoded as one zero byte; a number whose first bit is 1 needs a zero byte in front, or it would be negative.
-        var sign = significant.IsEmpty || significant[0] >= 0x80 ? 1 : 0;
+        var leadingZeros = significant.IsEmpty || significant[0] >= 0x80 ? 1 : 0;
         output[0] = 0x02;
-        output[1] = (byte)(significant.Length + sign);
+        output[1] = (byte)(significant.Length + leadingZeros);
         output[2] = 0;
-        significant.CopyTo(output[(2 + sign)..]);
-        return 2 + sign + significant.Length;
+        significant.CopyTo(output[(2 + leadingZeros)..]);
+        return 2 + leadingZeros + significant.Length;
     }
 
-    private static ReadOnlySpan<byte> Element(byte tag, ref ReadOnlySpan<byte> rest)
+    private static ReadOnlySpan<byte> TakeElement(byte tag, ref ReadOnlySpan<byte> rest)
     {
         var header = rest.Length > 2 && rest[1] == 0x81 ? 3 : 2;
-        if (rest.Length < header || rest[0] != tag || rest[header - 1] > rest.Length - header || (header == 2 && rest[1] > 127))
+        var hasValidHeader = rest.Length >= header && rest[0] == tag && (header == 3 || rest[1] <= 127);
+        if (!hasValidHeader || rest[header - 1] > rest.Length - header)
         {
             throw new CryptoException("An ECDSA signature is not a DER sequence of two integers.");
         }
@@ -68,7 +83,7 @@ public static class EcdsaSignature
         return body;
     }
 
-    private static void Place(ReadOnlySpan<byte> integer, Span<byte> output)
+    private static void CopyRightAligned(ReadOnlySpan<byte> integer, Span<byte> output)
     {
         var significant = integer.TrimStart((byte)0);
         if (significant.Length > output.Length)

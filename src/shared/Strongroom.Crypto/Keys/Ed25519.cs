@@ -36,23 +36,20 @@ public static unsafe class Ed25519
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(signature.Length, SignatureSize);
         var key = OpenPrivate(seed);
+        using var keyOwner = new NativeOwner(key, LibCrypto.EVP_PKEY_free);
+        SignWith(key, AnyApproval, data, signature);
+    }
+
+    internal static void SignWith(nint key, string? properties, ReadOnlySpan<byte> data, Span<byte> signature)
+    {
         var context = LibCrypto.EVP_MD_CTX_new();
-        try
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_MD_CTX_free);
+        fixed (byte* input = data)
+        fixed (byte* output = signature)
         {
-            fixed (
-                byte* input = data,
-                    output = signature
-            )
-            {
-                nuint length = SignatureSize;
-                LibCrypto.Must(LibCrypto.EVP_DigestSignInit_ex(context, null, null, LibCrypto.Context, AnyApproval, key, null), "EVP_DigestSignInit_ex");
-                LibCrypto.Must(LibCrypto.EVP_DigestSign(context, output, &length, input, (nuint)data.Length), "EVP_DigestSign");
-            }
-        }
-        finally
-        {
-            LibCrypto.EVP_MD_CTX_free(context);
-            LibCrypto.EVP_PKEY_free(key);
+            var length = (nuint)signature.Length;
+            LibCrypto.Must(LibCrypto.EVP_DigestSignInit_ex(context, null, null, LibCrypto.Context, properties, key, null), "EVP_DigestSignInit_ex");
+            LibCrypto.Must(LibCrypto.EVP_DigestSign(context, output, &length, input, (nuint)data.Length), "EVP_DigestSign");
         }
     }
 
@@ -67,28 +64,26 @@ public static unsafe class Ed25519
             return false;
         }
 
-        nint key = 0;
-        nint context = 0;
-        try
+        fixed (byte* point = publicKey)
         {
-            fixed (
-                byte* point = publicKey,
-                    input = data,
-                    given = signature
-            )
-            {
-                key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, "ED25519", AnyApproval, point, KeySize);
-                context = LibCrypto.EVP_MD_CTX_new();
-                return key != 0
-                    && LibCrypto.EVP_DigestVerifyInit_ex(context, null, null, LibCrypto.Context, AnyApproval, key, null) == 1
-                    && LibCrypto.EVP_DigestVerify(context, given, SignatureSize, input, (nuint)data.Length) == 1;
-            }
+            var key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, "ED25519", AnyApproval, point, KeySize);
+            using var keyOwner = new NativeOwner(key, LibCrypto.EVP_PKEY_free);
+            return VerifyWith(key, AnyApproval, data, signature);
         }
-        finally
+    }
+
+    /// <param name="key">0 if libcrypto has refused the public key. Then the result is false.</param>
+    internal static bool VerifyWith(nint key, string? properties, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
+    {
+        var context = LibCrypto.EVP_MD_CTX_new();
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_MD_CTX_free);
+        fixed (byte* input = data)
+        fixed (byte* given = signature)
         {
+            var isStarted = key != 0 && LibCrypto.EVP_DigestVerifyInit_ex(context, null, null, LibCrypto.Context, properties, key, null) == 1;
+            var isValid = isStarted && LibCrypto.EVP_DigestVerify(context, given, (nuint)signature.Length, input, (nuint)data.Length) == 1;
             LibCrypto.ERR_clear_error();
-            LibCrypto.EVP_MD_CTX_free(context);
-            LibCrypto.EVP_PKEY_free(key);
+            return isValid;
         }
     }
 
@@ -97,10 +92,8 @@ public static unsafe class Ed25519
         ArgumentOutOfRangeException.ThrowIfNotEqual(seed.Length, KeySize);
         fixed (byte* start = seed)
         {
-            return LibCrypto.Must(
-                LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, "ED25519", AnyApproval, start, KeySize),
-                "EVP_PKEY_new_raw_private_key_ex"
-            );
+            var key = LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, "ED25519", AnyApproval, start, KeySize);
+            return LibCrypto.Must(key, "EVP_PKEY_new_raw_private_key_ex");
         }
     }
 }

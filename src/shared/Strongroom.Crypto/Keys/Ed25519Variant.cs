@@ -26,17 +26,17 @@ public static class Ed25519Variant
         {
             seed.CopyTo(secret);
             var input = Input(form, data);
-            var made = new byte[Ed25519.SignatureSize];
+            var result = new byte[Ed25519.SignatureSize];
             if (form != Ed25519Form.Context)
             {
-                BouncyCastle25519.SignPrehash(secret, 0, context.ToArray(), input, 0, made, 0);
+                BouncyCastle25519.SignPrehash(secret, 0, context.ToArray(), input, 0, result, 0);
             }
             else
             {
-                BouncyCastle25519.Sign(secret, 0, context.ToArray(), input, 0, input.Length, made, 0);
+                BouncyCastle25519.Sign(secret, 0, context.ToArray(), input, 0, input.Length, result, 0);
             }
 
-            made.CopyTo(signature);
+            result.CopyTo(signature);
         }
         finally
         {

@@ -8,9 +8,9 @@ public sealed unsafe partial class EvpKey
     /// order.</returns>
     public SecretBuffer? Agree(EvpKey peer)
     {
-        using var use = new Lease(this);
-        using var other = new Lease(peer);
-        var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
+        using var lease = new Lease(this);
+        using var peerLease = new Lease(peer);
+        var context = NewContext();
         SecretBuffer? secret = null;
         try
         {
@@ -22,9 +22,13 @@ public sealed unsafe partial class EvpKey
             }
 
             secret = SecretBuffer.Allocate((int)length);
-            var done = LibCrypto.EVP_PKEY_derive(context, secret.Pointer, &length) == 1 && (int)length == secret.Length;
-            var result = done ? secret : null;
-            secret = done ? null : secret;
+            if (LibCrypto.EVP_PKEY_derive(context, secret.Pointer, &length) != 1 || (int)length != secret.Length)
+            {
+                return null;
+            }
+
+            var result = secret;
+            secret = null; // The caller owns it now.
             return result;
         }
         finally

@@ -19,13 +19,14 @@ public sealed unsafe partial class EvpKey
     /// <param name="written">Length of the plaintext, in bytes.</param>
     public bool TryDecrypt(in RsaEncryption scheme, ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
-        if (scheme.Kind == RsaEncryptionKind.Pkcs1 ? TryDecryptPkcs1(input, output, out written) : Run(scheme, encrypts: false, input, output, out written))
+        var isDecrypted =
+            scheme.Kind == RsaEncryptionKind.Pkcs1 ? TryDecryptPkcs1(input, output, out written) : Run(scheme, encrypts: false, input, output, out written);
+        if (!isDecrypted)
         {
-            return true;
+            output.Clear();
         }
 
-        output.Clear();
-        return false;
+        return isDecrypted;
     }
 
     /// <summary>
@@ -49,14 +50,14 @@ public sealed unsafe partial class EvpKey
         var isRead = ReadPkcs1(input, message, out var length);
 
         // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
-        var wrong = length >> 31;
-        var right = ~wrong & (sbyte)isAllowed[length & ~wrong] & (isRead ? -1 : 0);
+        var badPaddingMask = length >> 31;
+        var validMask = ~badPaddingMask & (sbyte)isAllowed[length & ~badPaddingMask] & (isRead ? -1 : 0);
         for (var index = 0; index < size; index++)
         {
-            message.Span[index] = (byte)((message.Span[index] & right) | (substitute[index] & ~right));
+            message.Span[index] = (byte)((message.Span[index] & validMask) | (substitute[index] & ~validMask));
         }
 
-        return SecretBuffer.CopyOf(message.Span[..((length & right) | (substituteLength & ~right))]);
+        return SecretBuffer.CopyOf(message.Span[..((length & validMask) | (substituteLength & ~validMask))]);
     }
 
     /// <summary>Decrypts RSAES-PKCS1-v1_5. Neither the result nor the time shows whether the padding was right.</summary>
@@ -73,13 +74,13 @@ public sealed unsafe partial class EvpKey
         var isRead = ReadPkcs1(input, message, out var length);
 
         // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
-        var right = ~(length >> 31) & (isRead ? -1 : 0);
+        var validMask = ~(length >> 31) & (isRead ? -1 : 0);
         for (var index = 0; index < size; index++)
         {
-            output[index] = (byte)((message.Span[index] & right) | (output[index] & ~right));
+            output[index] = (byte)((message.Span[index] & validMask) | (output[index] & ~validMask));
         }
 
-        return (length & right) | (substituteLength & ~right);
+        return (length & validMask) | (substituteLength & ~validMask);
     }
 
     private bool TryDecryptPkcs1(ReadOnlySpan<byte> input, Span<byte> output, out int written)
@@ -107,28 +108,20 @@ public sealed unsafe partial class EvpKey
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, SignatureSize);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(SignatureSize, MaxModulusLength);
-        using var use = new Lease(this);
-        var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
-        try
+        using var lease = new Lease(this);
+        var context = NewContext();
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_PKEY_CTX_free);
+        LibCrypto.Must(Prepare(context, scheme, encrypts), encrypts ? "EVP_PKEY_encrypt_init_ex" : "EVP_PKEY_decrypt_init_ex");
+        fixed (byte* from = input)
+        fixed (byte* to = output)
         {
-            LibCrypto.Must(Prepare(context, scheme, encrypts), encrypts ? "EVP_PKEY_encrypt_init_ex" : "EVP_PKEY_decrypt_init_ex");
-            fixed (
-                byte* from = input,
-                    to = output
-            )
-            {
-                var length = (nuint)output.Length;
-                var done = encrypts
-                    ? LibCrypto.EVP_PKEY_encrypt(context, to, &length, from, (nuint)input.Length)
-                    : LibCrypto.EVP_PKEY_decrypt(context, to, &length, from, (nuint)input.Length);
-                written = done == 1 ? (int)length : 0;
-                LibCrypto.ERR_clear_error();
-                return done == 1;
-            }
-        }
-        finally
-        {
-            LibCrypto.EVP_PKEY_CTX_free(context);
+            var length = (nuint)output.Length;
+            var done = encrypts
+                ? LibCrypto.EVP_PKEY_encrypt(context, to, &length, from, (nuint)input.Length)
+                : LibCrypto.EVP_PKEY_decrypt(context, to, &length, from, (nuint)input.Length);
+            written = done == 1 ? (int)length : 0;
+            LibCrypto.ERR_clear_error();
+            return done == 1;
         }
     }
 
@@ -138,15 +131,13 @@ public sealed unsafe partial class EvpKey
         {
             var parameters = stackalloc OsslParam[5];
             var count = 0;
-            parameters[count++] = OsslParam.Text(
-                "pad-mode"u8,
-                scheme.Kind switch
-                {
-                    RsaEncryptionKind.Raw => "none"u8,
-                    RsaEncryptionKind.Pkcs1 => "pkcs1"u8,
-                    _ => "oaep"u8,
-                }
-            );
+            var padding = scheme.Kind switch
+            {
+                RsaEncryptionKind.Raw => "none"u8,
+                RsaEncryptionKind.Pkcs1 => "pkcs1"u8,
+                _ => "oaep"u8,
+            };
+            parameters[count++] = OsslParam.Text("pad-mode"u8, padding);
             if (scheme.Kind == RsaEncryptionKind.Oaep)
             {
                 parameters[count++] = OsslParam.Text("digest"u8, scheme.Digest!.NativeName, scheme.Digest.Name.Length);

@@ -30,10 +30,8 @@ public sealed unsafe partial class EvpKey
     /// <summary>Opens an RSA public key. All numbers are little-endian, as OSSL_PARAM needs them.</summary>
     public static EvpKey OpenRsaPublic(ReadOnlySpan<byte> n, ReadOnlySpan<byte> e)
     {
-        fixed (
-            byte* pn = n,
-                pe = e
-        )
+        fixed (byte* pn = n)
+        fixed (byte* pe = e)
         {
             var parameters = stackalloc OsslParam[] { OsslParam.Number("n"u8, pn, n.Length), OsslParam.Number("e"u8, pe, e.Length), OsslParam.End };
             return FromData("RSA", LibCrypto.SelectPublicKey, parameters, null);
@@ -55,16 +53,14 @@ public sealed unsafe partial class EvpKey
         ReadOnlySpan<byte> qi
     )
     {
-        fixed (
-            byte* pn = n,
-                pe = e,
-                pd = d,
-                pp = p,
-                pq = q,
-                pdp = dp,
-                pdq = dq,
-                pqi = qi
-        )
+        fixed (byte* pn = n)
+        fixed (byte* pe = e)
+        fixed (byte* pd = d)
+        fixed (byte* pp = p)
+        fixed (byte* pq = q)
+        fixed (byte* pdp = dp)
+        fixed (byte* pdq = dq)
+        fixed (byte* pqi = qi)
         {
             var parameters = stackalloc OsslParam[]
             {
@@ -135,10 +131,8 @@ public sealed unsafe partial class EvpKey
     /// <param name="point">Uncompressed.</param>
     public static EvpKey OpenEcPrivate(EcCurve curve, ReadOnlySpan<byte> scalar, ReadOnlySpan<byte> point)
     {
-        fixed (
-            byte* priv = scalar,
-                pub = point
-        )
+        fixed (byte* priv = scalar)
+        fixed (byte* pub = point)
         {
             var parameters = stackalloc OsslParam[]
             {
@@ -164,12 +158,18 @@ public sealed unsafe partial class EvpKey
             {
                 var at = start;
                 info = LibCrypto.d2i_PKCS8_PRIV_KEY_INFO(0, &at, der.Length);
-                key = info != 0 && at == start + der.Length ? LibCrypto.EVP_PKCS82PKEY_ex(info, LibCrypto.Context, LibCrypto.Properties) : 0;
+                var isWhollyRead = info != 0 && at == start + der.Length;
+                key = isWhollyRead ? LibCrypto.EVP_PKCS82PKEY_ex(info, LibCrypto.Context, LibCrypto.Properties) : 0;
             }
 
-            var isRsa = key != 0 && LibCrypto.EVP_PKEY_is_a(key, "RSA") == 1;
-            var curve = key != 0 && LibCrypto.EVP_PKEY_is_a(key, "EC") == 1 ? CurveOf(key) : null;
-            var raw = key == 0 ? null : RawCurveOf(key);
+            if (key == 0)
+            {
+                return null;
+            }
+
+            var isRsa = LibCrypto.EVP_PKEY_is_a(key, "RSA") == 1;
+            var curve = LibCrypto.EVP_PKEY_is_a(key, "EC") == 1 ? CurveOf(key) : null;
+            var raw = RawCurveOf(key);
             if (!isRsa && curve is null && raw is null)
             {
                 return null;
@@ -240,36 +240,24 @@ public sealed unsafe partial class EvpKey
     private static EvpKey FromData(string algorithm, int selection, OsslParam* parameters, EcCurve? curve)
     {
         var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_name(LibCrypto.Context, algorithm, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_name");
-        try
-        {
-            nint key = 0;
-            LibCrypto.Must(LibCrypto.EVP_PKEY_fromdata_init(context), "EVP_PKEY_fromdata_init");
-            LibCrypto.Must(LibCrypto.EVP_PKEY_fromdata(context, &key, selection, parameters), "EVP_PKEY_fromdata");
-            return new EvpKey(key, curve);
-        }
-        finally
-        {
-            LibCrypto.EVP_PKEY_CTX_free(context);
-        }
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_PKEY_CTX_free);
+        nint key = 0;
+        LibCrypto.Must(LibCrypto.EVP_PKEY_fromdata_init(context), "EVP_PKEY_fromdata_init");
+        LibCrypto.Must(LibCrypto.EVP_PKEY_fromdata(context, &key, selection, parameters), "EVP_PKEY_fromdata");
+        return new EvpKey(key, curve);
     }
 
     private static EvpKey Generate(string algorithm, OsslParam* parameters, EcCurve? curve)
     {
         RandomSource.Stir();
         var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_name(LibCrypto.Context, algorithm, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_name");
-        try
-        {
-            nint key = 0;
-            LibCrypto.Must(LibCrypto.EVP_PKEY_keygen_init(context), "EVP_PKEY_keygen_init");
-            LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_set_params(context, parameters), "EVP_PKEY_CTX_set_params");
-            LibCrypto.Must(LibCrypto.EVP_PKEY_generate(context, &key), "EVP_PKEY_generate");
-            var generated = new EvpKey(key, curve);
-            PairwiseConsistency.Test(generated);
-            return generated;
-        }
-        finally
-        {
-            LibCrypto.EVP_PKEY_CTX_free(context);
-        }
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_PKEY_CTX_free);
+        nint key = 0;
+        LibCrypto.Must(LibCrypto.EVP_PKEY_keygen_init(context), "EVP_PKEY_keygen_init");
+        LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_set_params(context, parameters), "EVP_PKEY_CTX_set_params");
+        LibCrypto.Must(LibCrypto.EVP_PKEY_generate(context, &key), "EVP_PKEY_generate");
+        var generated = new EvpKey(key, curve);
+        PairwiseConsistency.Test(generated);
+        return generated;
     }
 }

@@ -66,8 +66,8 @@ public sealed unsafe partial class EvpKey
         var opened = OpenRawPublic(curve, point);
         if (curve == RawCurve.X25519)
         {
-            using var any = OpenRawPrivate(curve, "any private key finds low orders"u8);
-            using var secret = any.Agree(opened);
+            using var anyPrivateKey = OpenRawPrivate(curve, "any private key finds low orders"u8);
+            using var secret = anyPrivateKey.Agree(opened);
             if (secret is null)
             {
                 opened.Dispose();
@@ -82,7 +82,7 @@ public sealed unsafe partial class EvpKey
     /// <summary>Returns the 32 bytes of the public key.</summary>
     public byte[] ReadRawPublic()
     {
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         var point = new byte[RawCurve.KeySize];
         nuint length = RawCurve.KeySize;
         fixed (byte* output = point)
@@ -96,15 +96,13 @@ public sealed unsafe partial class EvpKey
     /// <summary>Returns the 32 bytes of the private key.</summary>
     public SecretBuffer ReadRawPrivate()
     {
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         using var seed = SecretBuffer.Allocate(RawCurve.KeySize);
         nuint length = 0;
 
         // EVP_PKEY_get_raw_private_key frees a copy of the key without clearing it, and malloc does not overwrite the last 8 bytes of a freed block.
-        LibCrypto.Must(
-            LibCrypto.EVP_PKEY_get_octet_string_param(handle, "priv", seed.Pointer, RawCurve.KeySize, &length),
-            "EVP_PKEY_get_octet_string_param(priv)"
-        );
+        var result = LibCrypto.EVP_PKEY_get_octet_string_param(handle, "priv", seed.Pointer, RawCurve.KeySize, &length);
+        LibCrypto.Must(result, "EVP_PKEY_get_octet_string_param(priv)");
         return seed.Move();
     }
 
@@ -113,24 +111,8 @@ public sealed unsafe partial class EvpKey
     /// <param name="signature">Receives 64 bytes.</param>
     public void SignWhole(ReadOnlySpan<byte> data, Span<byte> signature)
     {
-        using var use = new Lease(this);
-        var context = LibCrypto.EVP_MD_CTX_new();
-        try
-        {
-            fixed (
-                byte* input = data,
-                    output = signature
-            )
-            {
-                var length = (nuint)signature.Length;
-                LibCrypto.Must(LibCrypto.EVP_DigestSignInit_ex(context, null, null, LibCrypto.Context, null, handle, null), "EVP_DigestSignInit_ex");
-                LibCrypto.Must(LibCrypto.EVP_DigestSign(context, output, &length, input, (nuint)data.Length), "EVP_DigestSign");
-            }
-        }
-        finally
-        {
-            LibCrypto.EVP_MD_CTX_free(context);
-        }
+        using var lease = new Lease(this);
+        Ed25519.SignWith(handle, properties: null, data, signature);
     }
 
     /// <summary>Verifies an Ed25519 signature (RFC 8032 5.1.7).</summary>
@@ -138,24 +120,7 @@ public sealed unsafe partial class EvpKey
     /// <param name="signature">Any length.</param>
     public bool VerifyWhole(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
-        using var use = new Lease(this);
-        var context = LibCrypto.EVP_MD_CTX_new();
-        try
-        {
-            fixed (
-                byte* input = data,
-                    given = signature
-            )
-            {
-                return signature.Length == SignatureSize
-                    && LibCrypto.EVP_DigestVerifyInit_ex(context, null, null, LibCrypto.Context, null, handle, null) == 1
-                    && LibCrypto.EVP_DigestVerify(context, given, (nuint)signature.Length, input, (nuint)data.Length) == 1;
-            }
-        }
-        finally
-        {
-            LibCrypto.ERR_clear_error();
-            LibCrypto.EVP_MD_CTX_free(context);
-        }
+        using var lease = new Lease(this);
+        return signature.Length == SignatureSize && Ed25519.VerifyWith(handle, properties: null, data, signature);
     }
 }

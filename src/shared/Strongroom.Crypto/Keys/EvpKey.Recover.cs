@@ -11,29 +11,20 @@ public sealed unsafe partial class EvpKey
     public bool TryRecover(in SignatureScheme scheme, ReadOnlySpan<byte> signature, Span<byte> output, out int written)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, SignatureSize);
-        using var use = new Lease(this);
-        var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
-        try
+        using var lease = new Lease(this);
+        var context = NewContext();
+        using var contextOwner = new NativeOwner(context, LibCrypto.EVP_PKEY_CTX_free);
+        var padding = scheme.Kind == SignatureKind.Raw ? "none"u8 : "pkcs1"u8;
+        var parameters = stackalloc OsslParam[] { OsslParam.Text("pad-mode"u8, padding), OsslParam.End };
+        LibCrypto.Must(LibCrypto.EVP_PKEY_verify_recover_init_ex(context, parameters), "EVP_PKEY_verify_recover_init_ex");
+        fixed (byte* from = signature)
+        fixed (byte* to = output)
         {
-            var parameters = stackalloc OsslParam[2];
-            parameters[0] = OsslParam.Text("pad-mode"u8, scheme.Kind == SignatureKind.Raw ? "none"u8 : "pkcs1"u8);
-            parameters[1] = OsslParam.End;
-            LibCrypto.Must(LibCrypto.EVP_PKEY_verify_recover_init_ex(context, parameters), "EVP_PKEY_verify_recover_init_ex");
-            fixed (
-                byte* from = signature,
-                    to = output
-            )
-            {
-                var length = (nuint)output.Length;
-                var done = LibCrypto.EVP_PKEY_verify_recover(context, to, &length, from, (nuint)signature.Length) == 1;
-                written = done ? (int)length : 0;
-                LibCrypto.ERR_clear_error();
-                return done;
-            }
-        }
-        finally
-        {
-            LibCrypto.EVP_PKEY_CTX_free(context);
+            var length = (nuint)output.Length;
+            var isRecovered = LibCrypto.EVP_PKEY_verify_recover(context, to, &length, from, (nuint)signature.Length) == 1;
+            written = isRecovered ? (int)length : 0;
+            LibCrypto.ERR_clear_error();
+            return isRecovered;
         }
     }
 }

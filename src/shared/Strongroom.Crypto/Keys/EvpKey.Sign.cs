@@ -17,14 +17,12 @@ public sealed unsafe partial class EvpKey
     public void Sign(in SignatureScheme scheme, ReadOnlySpan<byte> input, Span<byte> signature)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(signature.Length, SignatureSize);
-        using var use = new Lease(this);
-        var ready = Take(scheme, verifies: false);
+        using var lease = new Lease(this);
+        var ready = RentContext(scheme, verifies: false);
         Span<byte> der = stackalloc byte[scheme.Kind == SignatureKind.Ecdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0];
         nuint length;
-        fixed (
-            byte* from = input,
-                to = der.IsEmpty ? signature : der
-        )
+        fixed (byte* from = input)
+        fixed (byte* to = der.IsEmpty ? signature : der)
         {
             length = (nuint)(der.IsEmpty ? signature.Length : der.Length);
             if (LibCrypto.EVP_PKEY_sign(ready.Context, to, &length, from, (nuint)input.Length) != 1)
@@ -34,7 +32,7 @@ public sealed unsafe partial class EvpKey
             }
         }
 
-        Return(ready);
+        ReturnContext(ready);
         if (!der.IsEmpty)
         {
             EcdsaSignature.FromDer(der[..(int)length], signature[..SignatureSize]);
@@ -53,14 +51,12 @@ public sealed unsafe partial class EvpKey
             return false;
         }
 
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         Span<byte> der = stackalloc byte[scheme.Kind == SignatureKind.Ecdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0];
         var encoded = der.IsEmpty ? signature : der[..EcdsaSignature.ToDer(signature, der)];
-        var ready = Take(scheme, verifies: true);
-        fixed (
-            byte* from = input,
-                given = encoded
-        )
+        var ready = RentContext(scheme, verifies: true);
+        fixed (byte* from = input)
+        fixed (byte* given = encoded)
         {
             var valid = LibCrypto.EVP_PKEY_verify(ready.Context, given, (nuint)encoded.Length, from, (nuint)input.Length) == 1;
             if (!valid)
@@ -68,28 +64,24 @@ public sealed unsafe partial class EvpKey
                 LibCrypto.ERR_clear_error();
             }
 
-            Return(ready);
+            ReturnContext(ready);
             return valid;
         }
     }
 
-    private ReadyContext Take(in SignatureScheme scheme, bool verifies)
+    private ReadyContext RentContext(in SignatureScheme scheme, bool verifies)
     {
         for (var slot = 0; slot < IdleSlots; slot++)
         {
-            var seen = Volatile.Read(ref _idle[slot]);
-            if (
-                seen is not null
-                && seen.Verifies == verifies
-                && seen.Scheme == scheme
-                && ReferenceEquals(Interlocked.CompareExchange(ref _idle[slot], null, seen), seen)
-            )
+            var idle = Volatile.Read(ref _idle[slot]);
+            var fits = idle is not null && idle.Verifies == verifies && idle.Scheme == scheme;
+            if (fits && ReferenceEquals(Interlocked.CompareExchange(ref _idle[slot], null, idle), idle))
             {
-                return seen;
+                return idle!;
             }
         }
 
-        var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
+        var context = NewContext();
         if (Prepare(context, scheme, verifies) != 1)
         {
             LibCrypto.EVP_PKEY_CTX_free(context);
@@ -99,7 +91,7 @@ public sealed unsafe partial class EvpKey
         return new ReadyContext(context, scheme, verifies);
     }
 
-    private void Return(ReadyContext ready)
+    private void ReturnContext(ReadyContext ready)
     {
         // Uses an empty slot, or replaces another context. Otherwise contexts of a scheme that is no longer used would fill the cache.
         for (var slot = 0; slot < IdleSlots; slot++)
@@ -123,15 +115,13 @@ public sealed unsafe partial class EvpKey
         var salt = scheme.SaltLength;
         if (scheme.Kind != SignatureKind.Ecdsa)
         {
-            parameters[count++] = OsslParam.Text(
-                "pad-mode"u8,
-                scheme.Kind switch
-                {
-                    SignatureKind.Pss => "pss"u8,
-                    SignatureKind.Raw => "none"u8,
-                    _ => "pkcs1"u8,
-                }
-            );
+            var padding = scheme.Kind switch
+            {
+                SignatureKind.Pss => "pss"u8,
+                SignatureKind.Raw => "none"u8,
+                _ => "pkcs1"u8,
+            };
+            parameters[count++] = OsslParam.Text("pad-mode"u8, padding);
         }
 
         if (scheme.Digest is { } digest)
@@ -160,12 +150,5 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    private sealed class ReadyContext(nint context, SignatureScheme scheme, bool verifies)
-    {
-        public nint Context { get; } = context;
-
-        public SignatureScheme Scheme { get; } = scheme;
-
-        public bool Verifies { get; } = verifies;
-    }
+    private sealed record ReadyContext(nint Context, SignatureScheme Scheme, bool Verifies);
 }

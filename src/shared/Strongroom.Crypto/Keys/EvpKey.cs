@@ -32,23 +32,17 @@ public sealed unsafe partial class EvpKey : SafeHandle
     /// <exception cref="CryptoException">The key does not have this number, or the number is longer.</exception>
     public SecretBuffer ReadNumber(string name, int length = 0)
     {
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         nint number = 0;
         LibCrypto.Must(LibCrypto.EVP_PKEY_get_bn_param(handle, name, &number), $"EVP_PKEY_get_bn_param({name})");
-        try
+        using var numberOwner = new NativeOwner(number, LibCrypto.BN_clear_free);
+        using var buffer = SecretBuffer.Allocate(length > 0 ? length : (LibCrypto.BN_num_bits(number) + 7) / 8);
+        if (LibCrypto.BN_bn2lebinpad(number, buffer.Pointer, buffer.Length) < 0)
         {
-            using var buffer = SecretBuffer.Allocate(length > 0 ? length : (LibCrypto.BN_num_bits(number) + 7) / 8);
-            if (LibCrypto.BN_bn2lebinpad(number, buffer.Pointer, buffer.Length) < 0)
-            {
-                throw new CryptoException($"The key's {name} is longer than {length} bytes.");
-            }
+            throw new CryptoException($"The key's {name} is longer than {length} bytes.");
+        }
 
-            return buffer.Move();
-        }
-        finally
-        {
-            LibCrypto.BN_clear_free(number);
-        }
+        return buffer.Move();
     }
 
     /// <summary>Returns the public point of an EC key, uncompressed: 04, followed by two coordinates.</summary>
@@ -73,17 +67,15 @@ public sealed unsafe partial class EvpKey : SafeHandle
     // The point has the form in which libcrypto received it.
     private byte[] ReadSavedPoint(EcCurve curve)
     {
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         var point = new byte[curve.PointSize];
         nuint length = 0;
         fixed (byte* output = point)
         {
             // "pub" can't be used here: before version 3.0.8 libcrypto returns it compressed, and later versions return it in the form of
             // the imported file.
-            LibCrypto.Must(
-                LibCrypto.EVP_PKEY_get_octet_string_param(handle, "encoded-pub-key", output, (nuint)point.Length, &length),
-                "EVP_PKEY_get_octet_string_param(encoded-pub-key)"
-            );
+            var result = LibCrypto.EVP_PKEY_get_octet_string_param(handle, "encoded-pub-key", output, (nuint)point.Length, &length);
+            LibCrypto.Must(result, "EVP_PKEY_get_octet_string_param(encoded-pub-key)");
         }
 
         return (int)length == point.Length ? point : point[..(int)length];
@@ -92,7 +84,7 @@ public sealed unsafe partial class EvpKey : SafeHandle
     /// <summary>Returns the public key as X.509 SubjectPublicKeyInfo in DER.</summary>
     public byte[] SubjectPublicKeyInfo()
     {
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         byte* encoded = null;
         var length = LibCrypto.i2d_PUBKEY(handle, &encoded);
         LibCrypto.Must(length, "i2d_PUBKEY");
@@ -104,21 +96,17 @@ public sealed unsafe partial class EvpKey : SafeHandle
     /// <summary>Returns the private key as PKCS#8 PrivateKeyInfo in DER.</summary>
     public SecretBuffer ToPkcs8()
     {
-        using var use = new Lease(this);
+        using var lease = new Lease(this);
         var info = LibCrypto.Must(LibCrypto.EVP_PKEY2PKCS8(handle), "EVP_PKEY2PKCS8");
-        try
-        {
-            var length = LibCrypto.i2d_PKCS8_PRIV_KEY_INFO(info, null);
-            LibCrypto.Must(length, "i2d_PKCS8_PRIV_KEY_INFO");
-            using var buffer = SecretBuffer.Allocate(length);
-            var output = buffer.Pointer;
-            LibCrypto.Must(LibCrypto.i2d_PKCS8_PRIV_KEY_INFO(info, &output), "i2d_PKCS8_PRIV_KEY_INFO");
-            return buffer.Move();
-        }
-        finally
-        {
-            LibCrypto.PKCS8_PRIV_KEY_INFO_free(info); // this also clears the private bytes (its callback calls ASN1_STRING_clear_free)
-        }
+
+        // Freeing also clears the private bytes (its callback calls ASN1_STRING_clear_free).
+        using var infoOwner = new NativeOwner(info, LibCrypto.PKCS8_PRIV_KEY_INFO_free);
+        var length = LibCrypto.i2d_PKCS8_PRIV_KEY_INFO(info, null);
+        LibCrypto.Must(length, "i2d_PKCS8_PRIV_KEY_INFO");
+        using var buffer = SecretBuffer.Allocate(length);
+        var output = buffer.Pointer;
+        LibCrypto.Must(LibCrypto.i2d_PKCS8_PRIV_KEY_INFO(info, &output), "i2d_PKCS8_PRIV_KEY_INFO");
+        return buffer.Move();
     }
 
     /// <summary>
@@ -132,13 +120,17 @@ public sealed unsafe partial class EvpKey : SafeHandle
 
     private bool Check(Func<nint, int> check)
     {
-        using var use = new Lease(this);
-        var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
+        using var lease = new Lease(this);
+        var context = NewContext();
         var valid = check(context) == 1;
         LibCrypto.ERR_clear_error();
         LibCrypto.EVP_PKEY_CTX_free(context);
         return valid;
     }
+
+    // The caller holds a lease, and frees the context.
+    private nint NewContext() =>
+        LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
 
     protected override bool ReleaseHandle()
     {

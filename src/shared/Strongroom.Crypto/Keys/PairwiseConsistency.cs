@@ -67,9 +67,9 @@ public static class PairwiseConsistency
     private static bool Encapsulates(MlKemParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
     {
         var ciphertext = new byte[set.CiphertextSize];
-        using var made = MlKem.Encapsulate(set, publicKey, ciphertext);
-        using var found = MlKem.Decapsulate(set, seed, ciphertext);
-        return made is not null && made.Span.SequenceEqual(found.Span);
+        using var sent = MlKem.Encapsulate(set, publicKey, ciphertext);
+        using var received = MlKem.Decapsulate(set, seed, ciphertext);
+        return sent is not null && sent.Span.SequenceEqual(received.Span);
     }
 
     // Runs a key agreement with a temporary second key and compares the results of both sides (SP 800-56A 5.6.2.1.4).

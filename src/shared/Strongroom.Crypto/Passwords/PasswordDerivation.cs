@@ -21,10 +21,8 @@ internal static unsafe class PasswordDerivation
     public static void Scrypt(ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, ulong n, uint r, uint p, Span<byte> output)
     {
         var memory = 512UL << 20;
-        fixed (
-            byte* passwordStart = &Terminated(password),
-                saltStart = &Terminated(salt)
-        )
+        fixed (byte* passwordStart = &NonNullStart(password))
+        fixed (byte* saltStart = &NonNullStart(salt))
         {
             var parameters = stackalloc OsslParam[]
             {
@@ -42,10 +40,8 @@ internal static unsafe class PasswordDerivation
 
     public static void Pbkdf2(DigestAlgorithm algorithm, ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, ulong iterations, Span<byte> output)
     {
-        fixed (
-            byte* passwordStart = &Terminated(password),
-                saltStart = &Terminated(salt)
-        )
+        fixed (byte* passwordStart = &NonNullStart(password))
+        fixed (byte* saltStart = &NonNullStart(salt))
         {
             var parameters = stackalloc OsslParam[]
             {
@@ -60,5 +56,5 @@ internal static unsafe class PasswordDerivation
     }
 
     // libcrypto would take a null pointer as "not given". So empty input needs a pointer that is not null.
-    private static ref readonly byte Terminated(ReadOnlySpan<byte> bytes) => ref MemoryMarshal.GetReference(bytes.IsEmpty ? "\0"u8 : bytes);
+    private static ref readonly byte NonNullStart(ReadOnlySpan<byte> bytes) => ref MemoryMarshal.GetReference(bytes.IsEmpty ? "\0"u8 : bytes);
 }

@@ -74,13 +74,14 @@ public readonly struct PasswordParameters
         }
 
         var parsed = new PasswordParameters(encoded.ToArray());
-        var sane = parsed.IsScrypt
-            ? parsed.Cost is >= 2 and <= 1 << 20
-                && uint.IsPow2(parsed.Cost)
-                && parsed.R is >= 1 and <= 32
-                && parsed.P is >= 1 and <= 16
-                && 128UL * parsed.Cost * parsed.R <= 256 << 20
-            : parsed.Cost is >= 1000 and <= 10_000_000;
-        return sane ? parsed : throw new CryptoException("The cost in a password record is outside the allowed range.");
+        var isAllowed = parsed.IsScrypt ? parsed.IsAllowedForScrypt() : parsed.Cost is >= 1000 and <= 10_000_000;
+        return isAllowed ? parsed : throw new CryptoException("The cost in a password record is outside the allowed range.");
+    }
+
+    private bool IsAllowedForScrypt()
+    {
+        var isValidCost = Cost is >= 2 and <= 1 << 20 && uint.IsPow2(Cost);
+        var memory = 128UL * Cost * R;
+        return isValidCost && R is >= 1 and <= 32 && P is >= 1 and <= 16 && memory <= 256 << 20;
     }
 }

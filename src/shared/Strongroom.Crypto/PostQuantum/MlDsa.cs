@@ -64,13 +64,13 @@ public static class MlDsa
             return native.Sign(native.RepresentativeOf(message), deterministic);
         }
 
-        var drawn = new byte[RandomSize];
+        var random = new byte[RandomSize];
         if (!deterministic)
         {
-            RandomSource.FillSecret(drawn);
+            RandomSource.FillSecret(random);
         }
 
-        return SignInternal(set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed(), drawn, message, 0, message.Length);
+        return SignInternal(set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed(), random, message, 0, message.Length);
     }
 
     /// <summary>Verifies the signature of a hash (HashML-DSA, FIPS 204 5.4.1).</summary>
@@ -113,8 +113,8 @@ public static class MlDsa
         }
 
         ICipherParameters key = set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed();
-        return SignerOf(set, signs: true, deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance), deterministic, representative)
-            .GenerateSignature();
+        var parameters = deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance);
+        return SignerOf(set, signs: true, parameters, deterministic, representative).GenerateSignature();
     }
 
     /// <summary>Verifies the signature of a message representative μ (FIPS 204 6.3, algorithm 8, from line 8).</summary>
@@ -131,11 +131,13 @@ public static class MlDsa
         }
 
         using var native = NativePostQuantumKey.TryOpenPublic(set, publicKey);
-        return native?.Verify(representative, signature)
-            ?? (
-                set.OpenPublic(publicKey) is { } key
-                && SignerOf(set, signs: false, key, deterministic: true, representative).VerifySignature(signature.ToArray())
-            );
+        if (native is not null)
+        {
+            return native.Verify(representative, signature);
+        }
+
+        return set.OpenPublic(publicKey) is { } key
+            && SignerOf(set, signs: false, key, deterministic: true, representative).VerifySignature(signature.ToArray());
     }
 
     private static MLDsaSigner SignerOf(MlDsaParameterSet set, bool signs, ICipherParameters key, bool deterministic, ReadOnlySpan<byte> representative)
@@ -170,16 +172,16 @@ public static class MlDsa
     // hashes.
     private sealed class GivenRepresentative(byte[] representative) : ShakeDigest(256)
     {
-        private bool _isOut;
+        private bool _hasReturnedRepresentative;
 
         public override int OutputFinal(byte[] output, int outOff, int outLen)
         {
-            if (_isOut)
+            if (_hasReturnedRepresentative)
             {
                 return base.OutputFinal(output, outOff, outLen);
             }
 
-            _isOut = true;
+            _hasReturnedRepresentative = true;
             Reset();
             representative.CopyTo(output.AsSpan(outOff, outLen));
             return outLen;

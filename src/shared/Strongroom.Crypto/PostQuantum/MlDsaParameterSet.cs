@@ -8,13 +8,11 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
     /// <summary>The longest context string in bytes (FIPS 204 5.2).</summary>
     public const int LongestContext = 255;
 
-    private readonly MLDsaParameters _parameters;
-
     private MlDsaParameterSet(byte number, string name, string oid, int publicKeySize, int privateKeySize, int signatureSize, MLDsaParameters parameters)
         : base(number, name, oid, publicKeySize, privateKeySize)
     {
         SignatureSize = signatureSize;
-        _parameters = parameters;
+        Parameters = parameters;
     }
 
     public static MlDsaParameterSet MlDsa44 { get; } = new(1, "ML-DSA-44", "0609608648016503040311", 1312, 2560, 2420, MLDsaParameters.ml_dsa_44);
@@ -34,7 +32,7 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
     /// <summary>Length in bytes of the shortest hash that is as strong as the signatures: 32, 48 or 64 (FIPS 204 5.4).</summary>
     public int ShortestHash => 16 * (Number + 1);
 
-    internal MLDsaParameters Parameters => _parameters;
+    internal MLDsaParameters Parameters { get; }
 
     public override byte[]? PublicKeyOf(ReadOnlySpan<byte> secret) => NativePublicKeyOf(secret) ?? Open(secret)?.GetPublicKeyEncoded();
 
@@ -50,15 +48,15 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
 
         if (secret.Length == SeedSize)
         {
-            return MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
+            return MLDsaPrivateKeyParameters.FromSeed(Parameters, copy.Bytes);
         }
 
-        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes)) : null;
+        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(Parameters, bytes)) : null;
     }
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
         NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize
-            ? Try(key.ToArray(), bytes => MLDsaPublicKeyParameters.FromEncoding(_parameters, bytes))
+            ? Try(key.ToArray(), bytes => MLDsaPublicKeyParameters.FromEncoding(Parameters, bytes))
             : null;
 
     private protected override byte[]? Encode(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();

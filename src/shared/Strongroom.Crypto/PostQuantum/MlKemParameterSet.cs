@@ -8,13 +8,11 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
     /// <summary>Length of the shared secret, in bytes.</summary>
     public const int SecretSize = 32;
 
-    private readonly MLKemParameters _parameters;
-
     private MlKemParameterSet(byte number, string name, string oid, int publicKeySize, int privateKeySize, int ciphertextSize, MLKemParameters parameters)
         : base(number, name, oid, publicKeySize, privateKeySize)
     {
         CiphertextSize = ciphertextSize;
-        _parameters = parameters;
+        Parameters = parameters;
     }
 
     public static MlKemParameterSet MlKem512 { get; } = new(1, "ML-KEM-512", "0609608648016503040401", 800, 1632, 768, MLKemParameters.ml_kem_512);
@@ -31,7 +29,7 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
     /// <summary>Length of a ciphertext, in bytes.</summary>
     public int CiphertextSize { get; }
 
-    internal MLKemParameters Parameters => _parameters;
+    internal MLKemParameters Parameters { get; }
 
     public override byte[]? PublicKeyOf(ReadOnlySpan<byte> secret) => NativePublicKeyOf(secret) ?? Open(secret)?.GetPublicKeyEncoded();
 
@@ -47,15 +45,15 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
 
         if (secret.Length == SeedSize)
         {
-            return MLKemPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
+            return MLKemPrivateKeyParameters.FromSeed(Parameters, copy.Bytes);
         }
 
-        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes)) : null;
+        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(Parameters, bytes)) : null;
     }
 
     internal MLKemPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
         NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize
-            ? Try(key.ToArray(), bytes => MLKemPublicKeyParameters.FromEncoding(_parameters, bytes))
+            ? Try(key.ToArray(), bytes => MLKemPublicKeyParameters.FromEncoding(Parameters, bytes))
             : null;
 
     private protected override byte[]? Encode(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();

@@ -18,7 +18,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     }
 
     /// <summary>Whether libcrypto has both algorithms. With a FIPS module: whether the module has them.</summary>
-    public static bool IsAvailable { get; } = Has("ML-DSA-44") && Has("ML-KEM-512") && CanSign("ML-DSA-44");
+    public static bool IsAvailable { get; } = HasKeyType("ML-DSA-44") && HasKeyType("ML-KEM-512") && CanSign("ML-DSA-44");
 
     /// <summary>Whether BouncyCastle may be used for a key that does not open here. It must not replace a FIPS module that has the algorithm.</summary>
     public static bool MayFallBack => !(IsAvailable && FipsProvider);
@@ -75,10 +75,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         RandomSource.Stir();
         using var operation = new Operation(this);
         Must(EVP_PKEY_sign_message_init(operation.Context, operation.Signature, parameters), "EVP_PKEY_sign_message_init");
-        fixed (
-            byte* input = representative,
-                output = signature
-        )
+        fixed (byte* input = representative)
+        fixed (byte* output = signature)
         {
             Must(EVP_PKEY_sign(operation.Context, output, &length, input, (nuint)representative.Length), "EVP_PKEY_sign");
         }
@@ -93,10 +91,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.End };
         using var operation = new Operation(this);
         Must(EVP_PKEY_verify_message_init(operation.Context, operation.Signature, parameters), "EVP_PKEY_verify_message_init");
-        fixed (
-            byte* input = representative,
-                given = signature
-        )
+        fixed (byte* input = representative)
+        fixed (byte* given = signature)
         {
             var isValid = EVP_PKEY_verify(operation.Context, given, (nuint)signature.Length, input, (nuint)representative.Length) == 1;
             ERR_clear_error();
@@ -112,10 +108,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         RandomSource.Stir();
         using var operation = new Operation(this);
         Must(EVP_PKEY_encapsulate_init(operation.Context, null), "EVP_PKEY_encapsulate_init");
-        fixed (
-            byte* wrapped = ciphertext,
-                output = secret
-        )
+        fixed (byte* wrapped = ciphertext)
+        fixed (byte* output = secret)
         {
             Must(EVP_PKEY_encapsulate(operation.Context, wrapped, &ciphertextLength, output, &secretLength), "EVP_PKEY_encapsulate");
         }
@@ -127,10 +121,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         var length = (nuint)secret.Length;
         using var operation = new Operation(this);
         Must(EVP_PKEY_decapsulate_init(operation.Context, null), "EVP_PKEY_decapsulate_init");
-        fixed (
-            byte* input = ciphertext,
-                output = secret
-        )
+        fixed (byte* input = ciphertext)
+        fixed (byte* output = secret)
         {
             Must(EVP_PKEY_decapsulate(operation.Context, output, &length, input, (nuint)ciphertext.Length), "EVP_PKEY_decapsulate");
         }
@@ -151,7 +143,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         return signature != 0;
     }
 
-    private static bool Has(string name)
+    private static bool HasKeyType(string name)
     {
         var context = EVP_PKEY_CTX_new_from_name(Context, name, Properties);
         EVP_PKEY_CTX_free(context);

@@ -50,9 +50,9 @@ public abstract class PostQuantumParameterSet
     {
         using var native = NativePostQuantumKey.TryOpen(this, secret);
         var expanded = native?.ReadPrivate() ?? Encode(secret) ?? throw Malformed();
-        using var kept = SecretBuffer.CopyOf(expanded);
+        using var locked = SecretBuffer.CopyOf(expanded);
         CryptographicOperations.ZeroMemory(expanded);
-        return kept.Move();
+        return locked.Move();
     }
 
     public sealed override string ToString() => Name;

@@ -53,23 +53,23 @@ public static unsafe partial class SecretArena
         var order = OrderOf(length);
         lock (Gate)
         {
-            var from = order;
-            while (from < Orders && FreeLists[from] == 0)
+            var freeOrder = order;
+            while (freeOrder < Orders && FreeLists[freeOrder] == 0)
             {
-                from++;
+                freeOrder++;
             }
 
-            if (from >= Orders)
+            if (freeOrder >= Orders)
             {
                 throw new SecretArenaFullException(length, _used);
             }
 
-            var block = (byte*)FreeLists[from];
-            Unlink(block, from);
-            while (from > order)
+            var block = (byte*)FreeLists[freeOrder];
+            Unlink(block, freeOrder);
+            while (freeOrder > order)
             {
-                from--;
-                Link(block + (MinSize << from), from);
+                freeOrder--;
+                Link(block + (MinSize << freeOrder), freeOrder);
             }
 
             State[IndexOf(block)] = (byte)order;
@@ -168,13 +168,13 @@ public static unsafe partial class SecretArena
         const int DontFork = 10;
         const int DontDump = 16;
         var guardPage = Environment.SystemPageSize; // 4, 16 or 64 KiB on ARM
-        var whole = mmap(null, (nuint)(Size + 2 * guardPage), ProtectNone, PrivateAnonymous, -1, 0);
-        if ((nint)whole == -1)
+        var withGuardPages = mmap(null, (nuint)(Size + 2 * guardPage), ProtectNone, PrivateAnonymous, -1, 0);
+        if ((nint)withGuardPages == -1)
         {
             throw new CryptoException($"The secret arena could not be mapped: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        var arena = whole + guardPage;
+        var arena = withGuardPages + guardPage;
         if (mprotect(arena, Size, ProtectReadWrite) != 0 || madvise(arena, Size, DontDump) != 0 || madvise(arena, Size, DontFork) != 0)
         {
             throw new CryptoException($"The secret arena could not be protected: {Marshal.GetLastPInvokeErrorMessage()}");

@@ -1,7 +1,6 @@
 namespace Strongroom.Crypto;
 
 /// <summary>One known-answer test.</summary>
-/// <param name="Name">The tested algorithm.</param>
 /// <param name="Source">The document or file that contains the vector.</param>
 /// <param name="Expected">The expected answer, in upper-case hexadecimal.</param>
 /// <param name="Compute">Computes the answer of this process.</param>
@@ -10,7 +9,6 @@ internal sealed record KnownAnswer(string Name, string Source, string Expected, 
     /// <summary>Whether the vector has a key or salt that is too short for a FIPS module. The module tests that algorithm itself.</summary>
     public bool IsTooWeakForFips => Name.StartsWith("HMAC", StringComparison.Ordinal) || Name.StartsWith("PBKDF2", StringComparison.Ordinal);
 
-    /// <summary>Runs the test.</summary>
     /// <exception cref="SelfTestException">The answer is different, or can't be computed.</exception>
     public void Run()
     {

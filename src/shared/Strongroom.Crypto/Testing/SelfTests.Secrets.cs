@@ -15,19 +15,12 @@ public static partial class SelfTests
     {
         var scalar = Convert.FromHexString("0612465C89A023AB17855B0A6BCEBFD3FEBB53AEF84138647B5352E02C10C346");
         Array.Reverse(scalar);
-        using var key = EvpKey.OpenEcPrivate(
-            EcCurve.P256,
-            scalar,
-            Convert.FromHexString(
-                "04B59CC7671DD6A6B836E2CD9396EF5618B2FF3E8192DD7C9D36C27CB56FF916614826D9DBD5AE64CDD8575068BBC9E63F231EA57ED03248844C09331B95392053"
-            )
-        );
-        using var peer = EvpKey.OpenEcPublic(
-            EcCurve.P256,
-            Convert.FromHexString(
-                "0462D5BD3372AF75FE85A040715D0F502428E07046868B0BFDFA61D731AFE44F26AC333A93A9E70A81CD5A95B5BF8D13990EB741C8C38872B4A07D275A014E30CF"
-            )
-        );
+        const string Point =
+            "04B59CC7671DD6A6B836E2CD9396EF5618B2FF3E8192DD7C9D36C27CB56FF916614826D9DBD5AE64CDD8575068BBC9E63F231EA57ED03248844C09331B95392053";
+        const string PeerPoint =
+            "0462D5BD3372AF75FE85A040715D0F502428E07046868B0BFDFA61D731AFE44F26AC333A93A9E70A81CD5A95B5BF8D13990EB741C8C38872B4A07D275A014E30CF";
+        using var key = EvpKey.OpenEcPrivate(EcCurve.P256, scalar, Convert.FromHexString(Point));
+        using var peer = EvpKey.OpenEcPublic(EcCurve.P256, Convert.FromHexString(PeerPoint));
         using var secret = key.Agree(peer);
         return secret is null ? [] : secret.Span.ToArray();
     }
@@ -35,10 +28,9 @@ public static partial class SelfTests
     private static byte[] MlDsaSigned()
     {
         var seed = new byte[32];
-        var hash = new byte[32];
         Array.Fill(seed, (byte)0x2A);
-        Digest.Compute(DigestAlgorithm.Sha256, MlDsa.Sign(MlDsaParameterSet.MlDsa44, seed, default, deterministic: true, "Hello world"u8), hash);
-        return hash;
+        var signature = MlDsa.Sign(MlDsaParameterSet.MlDsa44, seed, default, deterministic: true, "Hello world"u8);
+        return Hash(DigestAlgorithm.Sha256, signature);
     }
 
     private static byte[] MlKemOpened()
@@ -56,6 +48,6 @@ public static partial class SelfTests
         var ciphertext = new byte[set.CiphertextSize];
         using var sent = MlKem.Encapsulate(set, set.PublicKeyOf(new byte[set.SeedSize])!, ciphertext);
         using var received = MlKem.Decapsulate(set, new byte[set.SeedSize], ciphertext);
-        return [sent is not null && sent.Span.SequenceEqual(received.Span) ? (byte)1 : (byte)0];
+        return Verdict(sent is not null && sent.Span.SequenceEqual(received.Span));
     }
 }

@@ -10,6 +10,7 @@ namespace Strongroom.Crypto;
 public static partial class SelfTests
 {
     private const string Verified = "01";
+    private const string AesPlaintext = "6BC1BEE22E409F96E93D7E117393172A";
 
     private static readonly byte[] CbcKey = Convert.FromHexString("603DEB1015CA71BE2B73AEF0857D77811F352C073B6108D72D9810A30914DFF4");
     private static readonly byte[] Sequence = [.. Enumerable.Range(0, 32).Select(value => (byte)value)];
@@ -39,10 +40,14 @@ public static partial class SelfTests
         return tests.Length;
     }
 
-    private static byte[] Hash(DigestAlgorithm algorithm)
+    private static byte[] Verdict(bool isVerified) => [isVerified ? (byte)1 : (byte)0];
+
+    private static byte[] Hash(DigestAlgorithm algorithm) => Hash(algorithm, "abc"u8);
+
+    private static byte[] Hash(DigestAlgorithm algorithm, ReadOnlySpan<byte> data)
     {
         var output = new byte[algorithm.Size];
-        Digest.Compute(algorithm, "abc"u8, output);
+        Digest.Compute(algorithm, data, output);
         return output;
     }
 
@@ -76,32 +81,20 @@ public static partial class SelfTests
         return output;
     }
 
-    private static byte[] CbcEncrypted()
+    private static byte[] Encrypted(CipherAlgorithm algorithm, byte[] key, ReadOnlySpan<byte> iv, string plaintext)
     {
         var output = new byte[48];
-        var length = BlockCipher.Encrypt(
-            CipherAlgorithm.AesCbc,
-            CbcKey,
-            Sequence.AsSpan(0, 16),
-            padding: false,
-            Convert.FromHexString("6BC1BEE22E409F96E93D7E117393172A"),
-            output
-        );
+        var length = BlockCipher.Encrypt(algorithm, key, iv, padding: false, Convert.FromHexString(plaintext), output);
         return output[..length];
     }
+
+    private static byte[] CbcEncrypted() => Encrypted(CipherAlgorithm.AesCbc, CbcKey, Sequence.AsSpan(0, 16), AesPlaintext);
 
     private static byte[] CbcDecrypted()
     {
         var output = new byte[48];
-        BlockCipher.TryDecrypt(
-            CipherAlgorithm.AesCbc,
-            CbcKey,
-            Sequence.AsSpan(0, 16),
-            padding: false,
-            Convert.FromHexString("F58C4C04D6E5F1BA779EABFB5F7BFBD6"),
-            output,
-            out var length
-        );
+        var ciphertext = Convert.FromHexString("F58C4C04D6E5F1BA779EABFB5F7BFBD6");
+        BlockCipher.TryDecrypt(CipherAlgorithm.AesCbc, CbcKey, Sequence.AsSpan(0, 16), padding: false, ciphertext, output, out var length);
         return output[..length];
     }
 
@@ -115,29 +108,14 @@ public static partial class SelfTests
     private static byte[] GcmOpened()
     {
         var output = new byte[16];
-        var opened = Aead.TryOpen(
-            new byte[32],
-            new byte[12],
-            default,
-            Convert.FromHexString("CEA7403D4D606B6E074EC5D3BAF39D18D0D1C8A799996BF0265B98B5D48AB919"),
-            output
-        );
-        return opened ? output : [];
+        var ciphertext = Convert.FromHexString("CEA7403D4D606B6E074EC5D3BAF39D18D0D1C8A799996BF0265B98B5D48AB919");
+        return Aead.TryOpen(new byte[32], new byte[12], default, ciphertext, output) ? output : [];
     }
 
     private static byte[] CtrEncrypted()
     {
-        var output = new byte[48];
         var counter = Convert.FromHexString("F0F1F2F3F4F5F6F7F8F9FAFBFCFDFEFF");
-        var length = BlockCipher.Encrypt(
-            CipherAlgorithm.AesCtr,
-            CbcKey,
-            counter,
-            padding: false,
-            Convert.FromHexString("6BC1BEE22E409F96E93D7E117393172A"),
-            output
-        );
-        return output[..length];
+        return Encrypted(CipherAlgorithm.AesCtr, CbcKey, counter, AesPlaintext);
     }
 
     private static byte[] CcmSealed()
@@ -157,45 +135,24 @@ public static partial class SelfTests
     {
         var output = new byte[16];
         using var mac = MacStream.AesCmac(CbcKey);
-        mac.Update(Convert.FromHexString("6BC1BEE22E409F96E93D7E117393172A"));
+        mac.Update(Convert.FromHexString(AesPlaintext));
         mac.Finish(output);
         return output;
     }
 
-    private static byte[] Wrapped()
-    {
-        var output = new byte[48];
-        var length = BlockCipher.Encrypt(
-            CipherAlgorithm.AesWrap,
-            Sequence,
-            default,
-            padding: false,
-            Convert.FromHexString("00112233445566778899AABBCCDDEEFF000102030405060708090A0B0C0D0E0F"),
-            output
-        );
-        return output[..length];
-    }
+    private static byte[] Wrapped() =>
+        Encrypted(CipherAlgorithm.AesWrap, Sequence, iv: default, "00112233445566778899AABBCCDDEEFF000102030405060708090A0B0C0D0E0F");
 
     private static byte[] WrappedPadded()
     {
-        var output = new byte[48];
         var key = Convert.FromHexString("5840DF6E29B02AF1AB493B705BF16EA1AE8338F4DCC176A8");
-        var length = BlockCipher.Encrypt(
-            CipherAlgorithm.AesWrapPad,
-            key,
-            default,
-            padding: false,
-            Convert.FromHexString("C37B7E6492584340BED12207808941155068F738"),
-            output
-        );
-        return output[..length];
+        return Encrypted(CipherAlgorithm.AesWrapPad, key, iv: default, "C37B7E6492584340BED12207808941155068F738");
     }
 
     private static byte[] RsaSigned()
     {
-        var hash = new byte[32];
+        var hash = Hash(DigestAlgorithm.Sha256, TwentyZeros);
         var signature = new byte[256];
-        Digest.Compute(DigestAlgorithm.Sha256, TwentyZeros, hash);
         using var key = EvpKey.FromPkcs8(Convert.FromHexString(RsaPrivateKey));
         key?.Sign(SignatureScheme.Pkcs1(DigestAlgorithm.Sha256), hash, signature);
         return signature;
@@ -203,23 +160,19 @@ public static partial class SelfTests
 
     private static byte[] PssVerified()
     {
-        var hash = new byte[32];
+        var hash = Hash(DigestAlgorithm.Sha256, TwentyZeros);
         var modulus = Convert.FromHexString(PssPublicModulus);
-        Digest.Compute(DigestAlgorithm.Sha256, TwentyZeros, hash);
         Array.Reverse(modulus);
         using var key = EvpKey.OpenRsaPublic(modulus, [1, 0, 1]);
-        return
-        [
-            key.Verify(SignatureScheme.Pss(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, 32), hash, Convert.FromHexString(PssSignature)) ? (byte)1 : (byte)0,
-        ];
+        var scheme = SignatureScheme.Pss(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, 32);
+        return Verdict(key.Verify(scheme, hash, Convert.FromHexString(PssSignature)));
     }
 
     private static byte[] EcdsaVerified(EcCurve curve, DigestAlgorithm algorithm, string coordinates, string signature)
     {
-        var hash = new byte[algorithm.Size];
-        Digest.Compute(algorithm, "sample"u8, hash);
+        var hash = Hash(algorithm, "sample"u8);
         using var key = EvpKey.OpenEcPublic(curve, [4, .. Convert.FromHexString(coordinates)]);
-        return [key.Verify(SignatureScheme.Ecdsa, hash, Convert.FromHexString(signature)) ? (byte)1 : (byte)0];
+        return Verdict(key.Verify(SignatureScheme.Ecdsa, hash, Convert.FromHexString(signature)));
     }
 
     private static byte[] EcPairGenerated()

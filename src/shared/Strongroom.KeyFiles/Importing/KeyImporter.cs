@@ -11,7 +11,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 {
     private const int IdLength = 20;
 
-    private readonly WireAttribute[] _values = key.PublicKey is null ? [Number(Cka.KeyType, key.Type)] : PublicKeyDer.AttributesOf(key.PublicKey);
+    private readonly WireAttribute[] _typeAndValues = key.PublicKey is null ? [Number(Cka.KeyType, key.Type)] : PublicKeyDer.AttributesOf(key.PublicKey);
 
     /// <summary>An id for a key pair and its certificates.</summary>
     public static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
@@ -21,7 +21,8 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     {
         try
         {
-            return await target.FindAsync([Number(Cka.Class, Cko.PrivateKey), .. PublicKeyDer.AttributesOf(publicKey)]) is [var first, ..] ? first : null;
+            var keys = await target.FindAsync([Number(Cka.Class, Cko.PrivateKey), .. PublicKeyDer.AttributesOf(publicKey)]);
+            return keys is [var first, ..] ? first : null;
         }
         catch (Exception unknown) when (unknown is KeyFileException || KeyFileReader.IsDamage(unknown))
         {
@@ -38,37 +39,39 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     /// <exception cref="KeyFileException">A stored key lacks a required attribute.</exception>
     public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
     {
-        var found = await FindAsync(wanted);
-        wanted = wanted.Or(new WireAttribute(Cka.Id, await IdOfCertificateAsync()));
+        var storedKey = await FindAsync(wanted);
+        var certificateId = await IdOfCertificateAsync();
+        wanted = wanted.Or(new WireAttribute(Cka.Id, certificateId));
 
         // The public key comes first, so that an interrupted import leaves no secret.
-        ulong? created = null;
+        ulong? createdPublicKey = null;
         ulong? publicKey = null;
         if (ofPublicKey is not null)
         {
-            var label = await NameAsync(Cka.Label);
-            var id = await NameAsync(Cka.Id);
-            var named = ofPublicKey.Or(id) with { Required = [.. ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type)] };
-            publicKey = await FindAsync(Cko.PublicKey, named);
+            var label = await PrivateAttributeAsync(Cka.Label);
+            var id = await PrivateAttributeAsync(Cka.Id);
+            var publicTemplate = ofPublicKey.Or(id) with { Required = [.. ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type)] };
+            publicKey = await FindAsync(Cko.PublicKey, publicTemplate);
             if (publicKey is null)
             {
-                created = await target.CreateAsync(named.Or([Number(Cka.Class, Cko.PublicKey), .. _values]).All);
-                publicKey = created;
+                createdPublicKey = await target.CreateAsync(publicTemplate.Or([Number(Cka.Class, Cko.PublicKey), .. _typeAndValues]).All);
+                publicKey = createdPublicKey;
             }
         }
 
         try
         {
-            return (found ?? await target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _values[0]).All), publicKey, found is null);
+            var handle = storedKey ?? await target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
+            return (handle, publicKey, IsNew: storedKey is null);
         }
-        catch when (created is { } unused)
+        catch when (createdPublicKey is { } unused)
         {
             // The first failure names the cause.
             await target.DestroyAsync(unused).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 
-        async Task<WireAttribute> NameAsync(ulong type) => found is { } stored ? new(type, await target.ReadAsync(stored, type)) : wanted[type];
+        async Task<WireAttribute> PrivateAttributeAsync(ulong type) => storedKey is { } stored ? new(type, await target.ReadAsync(stored, type)) : wanted[type];
     }
 
     /// <summary>Names the stored keys that make an imported private key ambiguous, or that are copies of it with their own attributes.</summary>
@@ -81,14 +84,17 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         }
 
         WireAttribute[] ofClass = [Number(Cka.Class, key.Class), new(Cka.Token, new byte[] { 1 })];
-        var copies = await target.FindAsync([.. ofClass, .. _values]);
+        var copies = await target.FindAsync([.. ofClass, .. _typeAndValues]);
         foreach (var copy in copies.Where(copy => copy != stored))
         {
-            var label = System.Text.Encoding.UTF8.GetString(await target.ReadAsync(copy, Cka.Label));
-            notes.Add($"the HSM also has this key as {label}{(await target.ReadAsync(copy, Cka.Extractable) is [not 0] ? ", which is extractable" : "")}");
+            var label = await ReadLabelAsync(copy);
+            var isExtractable = await target.ReadAsync(copy, Cka.Extractable) is [not 0];
+            notes.Add($"the HSM also has this key as {label}{(isExtractable ? ", which is extractable" : "")}");
         }
 
-        if ((await target.FindAsync([.. ofClass, new(Cka.Label, await target.ReadAsync(stored, Cka.Label))])).Except(copies).Any())
+        var ownLabel = await target.ReadAsync(stored, Cka.Label);
+        var withSameLabel = await target.FindAsync([.. ofClass, new(Cka.Label, ownLabel)]);
+        if (withSameLabel.Except(copies).Any())
         {
             notes.Add("another private key has this label, so programs that search by it can get either. Rename or delete one");
         }
@@ -99,8 +105,17 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
     // Programs find a key's certificate by its id. Empty if no earlier command has stored a certificate for this key.
-    private async Task<byte[]> IdOfCertificateAsync() =>
-        key.PublicKey is not null && await target.HasAsync([Number(Cka.Class, Cko.Certificate), new(Cka.Id, IdOf(key.PublicKey))]) ? IdOf(key.PublicKey) : [];
+    private async Task<byte[]> IdOfCertificateAsync()
+    {
+        if (key.PublicKey is null)
+        {
+            return [];
+        }
+
+        var id = IdOf(key.PublicKey);
+        var hasCertificate = await target.HasAsync([Number(Cka.Class, Cko.Certificate), new(Cka.Id, id)]);
+        return hasCertificate ? id : [];
+    }
 
     // A user who asks for another label or id gets a second copy.
     private async Task<ulong?> FindAsync(ulong keyClass, ImportTemplate wanted)
@@ -110,19 +125,26 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
             return null;
         }
 
-        WireAttribute[] same = [Number(Cka.Class, keyClass), wanted[Cka.Token], .. _values];
-        var copies = await target.FindAsync([.. same, .. wanted.Required.Where(attribute => attribute.Type is Cka.Label or Cka.Id)]);
+        WireAttribute[] sameKey = [Number(Cka.Class, keyClass), wanted[Cka.Token], .. _typeAndValues];
+        var copies = await target.FindAsync([.. sameKey, .. wanted.Required.Where(attribute => attribute.Type is Cka.Label or Cka.Id)]);
         if (copies is [])
         {
             return null;
         }
 
         // One extractable copy would be enough to export the key, so all must match.
-        return copies.Except(await target.FindAsync(new ImportTemplate(wanted.Required, same).All)).ToArray() is not [var first, ..]
-            ? copies[0]
-            : throw new KeyFileException(
-                $"the HSM already has this {(keyClass == Cko.PublicKey ? "public" : "private")} key with the label {System.Text.Encoding.UTF8.GetString(await target.ReadAsync(first, Cka.Label))}, "
-                    + "but with other attributes. Change them with `cloudhsm-cli key set-attribute`, or delete that key"
-            );
+        var matching = await target.FindAsync(new ImportTemplate(wanted.Required, sameKey).All);
+        if (copies.Except(matching).ToArray() is not [var different, ..])
+        {
+            return copies[0];
+        }
+
+        var label = await ReadLabelAsync(different);
+        throw new KeyFileException(
+            $"the HSM already has this {(keyClass == Cko.PublicKey ? "public" : "private")} key with the label {label}, "
+                + "but with other attributes. Change them with `cloudhsm-cli key set-attribute`, or delete that key"
+        );
     }
+
+    private async Task<string> ReadLabelAsync(ulong handle) => System.Text.Encoding.UTF8.GetString(await target.ReadAsync(handle, Cka.Label));
 }

@@ -73,10 +73,12 @@ public static unsafe partial class DiskSync
     {
         using var file = System.IO.File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
         var buffer = new byte[1 << 20];
-        long at = 0;
-        for (int read; (read = RandomAccess.Read(file, buffer, at)) > 0; at += read)
+        long offset = 0;
+        int read;
+        while ((read = RandomAccess.Read(file, buffer, offset)) > 0)
         {
-            RandomAccess.Write(file, buffer.AsSpan(0, read), at);
+            RandomAccess.Write(file, buffer.AsSpan(0, read), offset);
+            offset += read;
         }
 
         Data(file, path);
@@ -93,10 +95,10 @@ public static unsafe partial class DiskSync
             return WindowsSync.File(file);
         }
 
-        var held = false;
+        var hasReference = false;
         try
         {
-            file.DangerousAddRef(ref held);
+            file.DangerousAddRef(ref hasReference);
             while (true)
             {
                 Marshal.SetLastSystemError(0);
@@ -110,7 +112,7 @@ public static unsafe partial class DiskSync
         }
         finally
         {
-            if (held)
+            if (hasReference)
             {
                 file.DangerousRelease();
             }

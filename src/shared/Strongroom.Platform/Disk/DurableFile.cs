@@ -93,11 +93,11 @@ public static class DurableFile
 
     private static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft, Rights rights)
     {
-        var beside = draft ?? $"{path}.{Environment.ProcessId}.new";
-        File.Delete(beside); // a killed process may have left it
+        var draftPath = draft ?? $"{path}.{Environment.ProcessId}.new";
+        File.Delete(draftPath); // a killed process may have left it
         try
         {
-            using (var file = Create(beside, mode))
+            using (var file = Create(draftPath, mode))
             {
                 file.Write(content);
                 if (rights == Rights.OfDirectory && OperatingSystem.IsLinux())
@@ -113,11 +113,11 @@ public static class DurableFile
                 DiskSync.File(file.SafeFileHandle, path);
             }
 
-            File.Move(beside, path, overwrite: true);
+            File.Move(draftPath, path, overwrite: true);
         }
         catch
         {
-            File.Delete(beside);
+            File.Delete(draftPath);
             throw;
         }
 

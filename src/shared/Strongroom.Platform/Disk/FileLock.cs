@@ -34,7 +34,8 @@ public static class FileLock
     public static T WhenUnlocked<T>(Func<T> open)
     {
         ArgumentNullException.ThrowIfNull(open);
-        for (var waited = TimeSpan.Zero; ; waited += TimeSpan.FromMilliseconds(50))
+        var waited = TimeSpan.Zero;
+        while (true)
         {
             try
             {
@@ -43,6 +44,7 @@ public static class FileLock
             catch (IOException failed) when (failed.HResult == WouldBlock && waited < MaxWait)
             {
                 Thread.Sleep(50);
+                waited += TimeSpan.FromMilliseconds(50);
             }
         }
     }

@@ -23,12 +23,12 @@ public static partial class SharedFolder
 
     /// <summary>Returns the mode for a new file or folder. In a shared folder, both users get the owner's rights.</summary>
     public static UnixFileMode ModeOf(string path, UnixFileMode mode) =>
-        OperatingSystem.IsLinux() && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && Has(folder, OfNewFiles)
+        OperatingSystem.IsLinux() && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && HasSharingAcl(folder, OfNewFiles)
             ? mode | (UnixFileMode)((int)(mode & OfOwner) >> 3)
             : mode;
 
     /// <summary>Whether the file or folder has an ACL of <see cref="Share"/>.</summary>
-    public static bool IsShared(string path) => OperatingSystem.IsLinux() && Has(path, OfAccess);
+    public static bool IsShared(string path) => OperatingSystem.IsLinux() && HasSharingAcl(path, OfAccess);
 
     /// <summary>Whether the folder's file system has ACLs.</summary>
     public static bool CanShare(string folder) => getxattr(folder, OfAccess, [], 0) >= 0 || Marshal.GetLastPInvokeError() != NotSupported;
@@ -41,7 +41,7 @@ public static partial class SharedFolder
     public static void Share(string folder, uint owner, uint guest, bool canWrite)
     {
         var rights = (ushort)(canWrite ? Read | Write : Read);
-        Add(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, 0));
+        ShareTree(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, 0));
     }
 
     /// <summary>Lets a guest read one file, or pass through one folder without listing it. Nothing inherits this right.</summary>
@@ -50,14 +50,14 @@ public static partial class SharedFolder
         Set(path, OfAccess, Directory.Exists(path) ? Encode(owner, guest, 0, Enter) : Encode(owner, guest, Read, 0));
 
     // The guest gets into a folder last, so it never sees a part of the files.
-    private static void Add(DirectoryInfo folder, byte[] ofFolders, byte[] ofFiles)
+    private static void ShareTree(DirectoryInfo folder, byte[] ofFolders, byte[] ofFiles)
     {
         Set(folder.FullName, OfNewFiles, ofFolders);
         foreach (var entry in List(folder).Where(entry => entry.LinkTarget is null))
         {
             if (entry is DirectoryInfo inner)
             {
-                Add(inner, ofFolders, ofFiles);
+                ShareTree(inner, ofFolders, ofFiles);
             }
             else
             {
@@ -74,7 +74,7 @@ public static partial class SharedFolder
         {
             return folder.GetFileSystemInfos();
         }
-        catch (Exception away) when (away is DirectoryNotFoundException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is DirectoryNotFoundException or UnauthorizedAccessException)
         {
             return [];
         }
@@ -82,8 +82,8 @@ public static partial class SharedFolder
 
     private static void Set(string path, string name, byte[] acl)
     {
-        Span<byte> present = stackalloc byte[Length];
-        var isSet = getxattr(path, name, present, Length) == Length && present.SequenceEqual(acl);
+        Span<byte> current = stackalloc byte[Length];
+        var isSet = getxattr(path, name, current, Length) == Length && current.SequenceEqual(acl);
         if (isSet || setxattr(path, name, acl, Length, 0) == 0)
         {
             return;
@@ -97,20 +97,20 @@ public static partial class SharedFolder
     }
 
     // Compares only the two entries for groups, because a file's mode changes others.
-    private static bool Has(string path, string name)
+    private static bool HasSharingAcl(string path, string name)
     {
         Span<byte> found = stackalloc byte[Length];
-        const int Groups = 4 + (3 * 8);
-        var ours = Encode(0, 0, 0, 0).AsSpan();
-        return getxattr(path, name, found, Length) == Length && found.Slice(Groups, 16).SequenceEqual(ours.Slice(Groups, 16));
+        const int GroupsOffset = 4 + (3 * 8);
+        var expected = Encode(0, 0, 0, 0).AsSpan();
+        return getxattr(path, name, found, Length) == Length && found.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
     }
 
     // The form of linux/posix_acl_xattr.h. The entry that gives root's group nothing tells this ACL from one that a person has set.
-    private static byte[] Encode(uint owner, uint guest, ushort rights, ushort more)
+    private static byte[] Encode(uint owner, uint guest, ushort rights, ushort enter)
     {
         const uint Nobody = uint.MaxValue;
-        var all = Read | Write | more;
-        (ushort Tag, int Rights, uint Id)[] users = [(0x02, all, owner), (0x02, rights | more, guest)];
+        var all = Read | Write | enter;
+        (ushort Tag, int Rights, uint Id)[] users = [(0x02, all, owner), (0x02, rights | enter, guest)];
         (ushort Tag, int Rights, uint Id)[] entries =
         [
             (0x01, all, Nobody),

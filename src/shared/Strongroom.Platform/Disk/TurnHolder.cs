@@ -46,7 +46,7 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
                 )
                 : default;
         }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             return default;
         }

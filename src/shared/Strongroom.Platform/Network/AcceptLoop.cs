@@ -28,7 +28,8 @@ public static class AcceptLoop
 
             try
             {
-                open.Add(ServeOneAsync(await accept(stop).ConfigureAwait(false)));
+                var connection = await accept(stop).ConfigureAwait(false);
+                open.Add(ServeOneAsync(connection));
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
             catch (Exception e)

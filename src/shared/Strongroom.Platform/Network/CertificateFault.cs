@@ -12,21 +12,20 @@ public static class CertificateFault
     /// <param name="chain">A chain that was built for the certificate, but was not accepted.</param>
     public static string Describe(X509Certificate2 certificate, X509Chain chain)
     {
-        var faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+        var faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
+        var isUntrusted = faults == 0 || (faults & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0;
         var now = chain.ChainPolicy.VerificationTime.ToUniversalTime();
         var ends = certificate.NotAfter.ToUniversalTime();
-        return Describe(
-            certificate,
-            faults switch
-            {
-                _ when ends < now => string.Create(CultureInfo.InvariantCulture, $"has expired at {ends:u}"),
-                _ when certificate.NotBefore.ToUniversalTime() > now => "is not valid yet",
-                _ when faults == 0 || (faults & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0 => "is not from a trusted CA",
-                X509ChainStatusFlags.NotTimeValid => "is from a CA whose certificate has expired or is not valid yet",
-                X509ChainStatusFlags.NotValidForUsage => "is not for clients",
-                _ => $"is not valid: {faults}",
-            }
-        );
+        var fault = faults switch
+        {
+            _ when ends < now => string.Create(CultureInfo.InvariantCulture, $"has expired at {ends:u}"),
+            _ when certificate.NotBefore.ToUniversalTime() > now => "is not valid yet",
+            _ when isUntrusted => "is not from a trusted CA",
+            X509ChainStatusFlags.NotTimeValid => "is from a CA whose certificate has expired or is not valid yet",
+            X509ChainStatusFlags.NotValidForUsage => "is not for clients",
+            _ => $"is not valid: {faults}",
+        };
+        return Describe(certificate, fault);
     }
 
     /// <summary>Returns a sentence that names the certificate and ends with <paramref name="fault"/>.</summary>

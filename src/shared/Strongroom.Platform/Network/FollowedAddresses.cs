@@ -21,13 +21,10 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
     {
         try
         {
-            if (
-                File.Exists(file)
-                && SavedJson.Read(file, FollowedJson.Default.FollowedAddresses) is { Configured: not null, Current.Length: > 0, Listed: not null } kept
-                && kept.Configured.SequenceEqual(configured)
-            )
+            var stored = File.Exists(file) ? SavedJson.Read(file, FollowedJson.Default.FollowedAddresses) : null;
+            if (stored is { Configured: not null, Current.Length: > 0, Listed: not null } && stored.Configured.SequenceEqual(configured))
             {
-                return kept;
+                return stored;
             }
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or JsonException)
@@ -43,18 +40,17 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
     /// </summary>
     public FollowedAddresses Follow(IReadOnlyCollection<string> listed)
     {
-        string[] kept = [.. Current.Where(address => listed.Contains(address) || !Listed.Contains(address))];
-        return this with { Current = [.. kept, .. listed.Except(kept)], Listed = [.. listed] };
+        string[] remaining = [.. Current.Where(address => listed.Contains(address) || !Listed.Contains(address))];
+        return this with { Current = [.. remaining, .. listed.Except(remaining)], Listed = [.. listed] };
     }
 
     /// <summary>Stores the addresses for the next start.</summary>
     /// <exception cref="IOException">They could not be written.</exception>
-    public void Write(string file) =>
-        DurableFile.Replace(
-            file,
-            JsonSerializer.SerializeToUtf8Bytes(this, FollowedJson.Default.FollowedAddresses),
-            UnixFileMode.UserRead | UnixFileMode.UserWrite
-        );
+    public void Write(string file)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(this, FollowedJson.Default.FollowedAddresses);
+        DurableFile.Replace(file, json, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
 }
 
 /// <summary>The serializer of <see cref="FollowedAddresses"/>, made at build time.</summary>

@@ -32,15 +32,14 @@ internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
         var lookUp = Begin(host);
         try
         {
-            return await lookUp.WaitAsync(LastAnswer(host) is null ? LookUpWithin : PreferNewFor, cancel).ConfigureAwait(false);
+            var limit = LastAnswer(host) is null ? LookUpWithin : PreferNewFor;
+            return await lookUp.WaitAsync(limit, cancel).ConfigureAwait(false);
         }
         catch (Exception failed) when (failed is SocketException or TimeoutException)
         {
-            return LastAnswer(host)
-                ?? throw new SocketException(
-                    (int)((failed as SocketException)?.SocketErrorCode ?? SocketError.TryAgain),
-                    $"the name {host} can't be resolved: {(failed is SocketException ? failed.Message : $"no answer within {LookUpWithin.TotalSeconds:0} s")}"
-                );
+            var error = (failed as SocketException)?.SocketErrorCode ?? SocketError.TryAgain;
+            var cause = failed is SocketException ? failed.Message : $"no answer within {LookUpWithin.TotalSeconds:0} s";
+            return LastAnswer(host) ?? throw new SocketException((int)error, $"the name {host} can't be resolved: {cause}");
         }
     }
 
@@ -75,9 +74,14 @@ internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
         try
         {
             var found = await resolve(host).ConfigureAwait(false);
+            if (found is [])
+            {
+                throw new SocketException((int)SocketError.NoData);
+            }
+
             lock (_gate)
             {
-                return _answers[host] = found is [] ? throw new SocketException((int)SocketError.NoData) : found;
+                return _answers[host] = found;
             }
         }
         catch (SocketException failed) when (failed.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData)

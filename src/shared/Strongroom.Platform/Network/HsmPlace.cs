@@ -39,11 +39,8 @@ public sealed record HsmPlace(string Hsm, string Address, int Port, string Zone)
     {
         if (!Read(state).SequenceEqual(places))
         {
-            DurableFile.Replace(
-                Path.Combine(state, FileName),
-                JsonSerializer.SerializeToUtf8Bytes(places, HsmPlaceJson.Default.HsmPlaceArray),
-                UnixFileMode.UserRead | UnixFileMode.UserWrite
-            );
+            var json = JsonSerializer.SerializeToUtf8Bytes(places, HsmPlaceJson.Default.HsmPlaceArray);
+            DurableFile.Replace(Path.Combine(state, FileName), json, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
     }
 }

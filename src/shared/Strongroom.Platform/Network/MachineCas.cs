@@ -16,7 +16,7 @@ public static partial class MachineCas
     private static bool _isDeferred;
 
     // Any thread may replace this. Two threads that read the same files get equal results.
-    private static volatile Tuple<(string, DateTime)[], X509Certificate2[]>? _last;
+    private static volatile ParsedFiles? _lastParsed;
 
     private static string Bundle => Environment.GetEnvironmentVariable(FileVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_file())!;
 
@@ -48,28 +48,27 @@ public static partial class MachineCas
     internal static X509ChainPolicy Read(string bundle, string folders)
     {
         var files = FilesIn(bundle, folders);
-        (string Path, DateTime)[] versions = [.. files.SelectMany(file => OrNone(() => new[] { VersionOf(file) })).Distinct()];
-        if (_last is not { } last || !last.Item1.SequenceEqual(versions))
+        (string Path, DateTime)[] versions = [.. files.SelectMany(file => ReadOrEmpty(() => new[] { VersionOf(file) })).Distinct()];
+        if (_lastParsed is not { } last || !last.Versions.SequenceEqual(versions))
         {
-            var blocks = BlocksIn(versions.Select(file => file.Path));
-            last = new(
-                versions,
-                [.. blocks.SelectMany(block => OrNone(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) }))]
-            );
-            _last = last;
+            last = new(versions, [.. BlocksIn(versions.Select(file => file.Path)).SelectMany(ParseOrNone)]);
+            _lastParsed = last;
         }
 
         var policy = PrivateCa.Policy("");
-        policy.CustomTrustStore.AddRange(last.Item2);
+        policy.CustomTrustStore.AddRange(last.Certificates);
         return policy;
     }
 
+    private static X509Certificate2[] ParseOrNone(string block) =>
+        ReadOrEmpty(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) });
+
     private static IEnumerable<string> FilesIn(string bundle, string folders) =>
-        folders.Split(':').SelectMany(folder => OrNone(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
+        folders.Split(':').SelectMany(folder => ReadOrEmpty(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
 
     // Returns each certificate once, in Base64.
     private static IEnumerable<string> BlocksIn(IEnumerable<string> files) =>
-        files.SelectMany(file => OrNone(() => BlocksOf(File.ReadAllText(file)))).Distinct();
+        files.SelectMany(file => ReadOrEmpty(() => BlocksOf(File.ReadAllText(file)))).Distinct();
 
     private static (string, DateTime) VersionOf(string path)
     {
@@ -81,19 +80,21 @@ public static partial class MachineCas
     private static string[] BlocksOf(ReadOnlySpan<char> text)
     {
         List<string> blocks = [];
-        for (; PemEncoding.TryFind(text, out var found); text = text[found.Location.End..])
+        while (PemEncoding.TryFind(text, out var found))
         {
             if (text[found.Label] is "CERTIFICATE")
             {
                 blocks.Add(text[found.Base64Data].ToString());
             }
+
+            text = text[found.Location.End..];
         }
 
         return [.. blocks];
     }
 
     // One unreadable file must not hide the other CAs.
-    private static T[] OrNone<T>(Func<T[]> read)
+    private static T[] ReadOrEmpty<T>(Func<T[]> read)
     {
         try
         {
@@ -110,4 +111,6 @@ public static partial class MachineCas
 
     [LibraryImport("libcrypto.so.3")]
     private static partial nint X509_get_default_cert_dir();
+
+    private sealed record ParsedFiles((string Path, DateTime)[] Versions, X509Certificate2[] Certificates);
 }

@@ -56,7 +56,9 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
         lock (_gate)
         {
             var isAddressFull = _ofAddress.GetValueOrDefault(address) >= maxFromOneAddress;
-            if (isAddressFull || _count >= max || (_count > OpenFiles.Max / 64 && Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2))
+            var hasLargeShare = _count > OpenFiles.Max / 64;
+            var lacksDescriptors = hasLargeShare && Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2;
+            if (isAddressFull || _count >= max || lacksDescriptors)
             {
                 oldest = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
                 if (oldest is null)
@@ -81,10 +83,10 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
     {
         _count += change;
         Interlocked.Add(ref _countInProcess, change);
-        _ofAddress.Remove(address, out var before);
-        if (before + change > 0)
+        _ofAddress.Remove(address, out var countOfAddress);
+        if (countOfAddress + change > 0)
         {
-            _ofAddress[address] = before + change;
+            _ofAddress[address] = countOfAddress + change;
         }
     }
 

@@ -17,7 +17,8 @@ public static partial class OpenFiles
             return int.MaxValue;
         }
 
-        return (int)Math.Min(int.MaxValue, setrlimit(NumberOfFiles, limit with { Soft = limit.Hard }) == 0 ? limit.Hard : limit.Soft);
+        var isRaised = setrlimit(NumberOfFiles, limit with { Soft = limit.Hard }) == 0;
+        return (int)Math.Min(int.MaxValue, isRaised ? limit.Hard : limit.Soft);
     }
 
     [LibraryImport("libc")]

@@ -36,7 +36,13 @@ public sealed class Outgoing
     public static Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel) => Names.ResolveAsync(host, cancel);
 
     /// <summary>Starts to resolve a name that a later connection may need.</summary>
-    public static void BeginLookUp(string host) => _ = IPAddress.TryParse(host, out _) ? null : Names.Begin(host);
+    public static void BeginLookUp(string host)
+    {
+        if (!IPAddress.TryParse(host, out _))
+        {
+            _ = Names.Begin(host);
+        }
+    }
 
     /// <summary>Whether connections to this host are waiting for a look-up.</summary>
     public static bool AwaitsLookUp(string host) => Names.IsAwaited(host);
@@ -61,13 +67,13 @@ public sealed class Outgoing
     {
         var target = Redirect(place);
         var addresses = await ResolveAsync(target.Host, cancel).ConfigureAwait(false);
-        for (var at = 0; ; at++)
+        for (var index = 0; ; index++)
         {
             try
             {
-                return await ConnectToAsync(new IPEndPoint(addresses[at], target.Port), cancel).ConfigureAwait(false);
+                return await ConnectToAsync(new IPEndPoint(addresses[index], target.Port), cancel).ConfigureAwait(false);
             }
-            catch (SocketException) when (at + 1 < addresses.Length)
+            catch (SocketException) when (index + 1 < addresses.Length)
             {
                 // The next address may work.
             }

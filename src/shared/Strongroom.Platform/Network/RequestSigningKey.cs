@@ -10,14 +10,14 @@ namespace Strongroom.Files;
 /// </summary>
 public static class RequestSigningKey
 {
-    private const int MaxKept = 1000;
-    private static readonly ConcurrentDictionary<(string Secret, string Date, string Region, string Service), byte[]> Kept = new();
+    private const int MaxCached = 1000;
+    private static readonly ConcurrentDictionary<(string Secret, string Date, string Region, string Service), byte[]> Cache = new();
 
     public static byte[] Derive(string secret, string date, string region, string service)
     {
-        if (Kept.TryGetValue((secret, date, region, service), out var kept))
+        if (Cache.TryGetValue((secret, date, region, service), out var cached))
         {
-            return kept;
+            return cached;
         }
 
         var key = Encoding.UTF8.GetBytes("AWS4" + secret);
@@ -26,11 +26,11 @@ public static class RequestSigningKey
             key = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part));
         }
 
-        if (Kept.Count >= MaxKept)
+        if (Cache.Count >= MaxCached)
         {
-            Kept.Clear();
+            Cache.Clear();
         }
 
-        return Kept[(secret, date, region, service)] = key;
+        return Cache[(secret, date, region, service)] = key;
     }
 }

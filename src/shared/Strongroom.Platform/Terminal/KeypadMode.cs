@@ -12,10 +12,8 @@ public static class KeypadMode
     /// <summary>Call this before the program uses the console or starts a thread.</summary>
     public static void LeaveUnchanged()
     {
-        if (
-            (Console.IsInputRedirected && Console.IsOutputRedirected)
-            || Environment.GetEnvironmentVariable(Variable) is not ({ Length: > 0 } kind and not "dumb")
-        )
+        var kind = Environment.GetEnvironmentVariable(Variable);
+        if ((Console.IsInputRedirected && Console.IsOutputRedirected) || kind is null or "" or "dumb")
         {
             return;
         }

@@ -49,31 +49,33 @@ public sealed class SecretLine : IDisposable
         // A letter needs at most twice as many bytes in UTF-16 as in UTF-8. Mark and line end need up to six.
         var room = GC.AllocateUninitializedArray<byte>((2 * longest) + 6, pinned: true);
         var length = 0;
-        try
+        using var clearedOnExit = new ClearedBytes(room);
+        while (!EndsWithLineFeed(room.AsSpan(0, length)))
         {
-            for (int next; !IsWhole(room.AsSpan(0, length)) && (next = input.ReadByte()) >= 0; room[length++] = (byte)next)
+            var next = input.ReadByte();
+            if (next < 0)
             {
-                if (length == room.Length)
-                {
-                    return null;
-                }
+                break;
             }
 
-            var saved = GC.AllocateUninitializedArray<byte>(length, pinned: true);
-            room.AsSpan(0, length).CopyTo(saved);
-            var line = new SecretLine(SavedText.ToUtf8(saved), saved);
-            if (line.Text.Length <= longest)
+            if (length == room.Length)
             {
-                return line;
+                return null;
             }
 
-            line.Dispose();
-            return null;
+            room[length++] = (byte)next;
         }
-        finally
+
+        var saved = GC.AllocateUninitializedArray<byte>(length, pinned: true);
+        room.AsSpan(0, length).CopyTo(saved);
+        var line = new SecretLine(SavedText.ToUtf8(saved), saved);
+        if (line.Text.Length <= longest)
         {
-            CryptographicOperations.ZeroMemory(room);
+            return line;
         }
+
+        line.Dispose();
+        return null;
     }
 
     /// <summary>Clears the secret.</summary>
@@ -83,7 +85,7 @@ public sealed class SecretLine : IDisposable
         CryptographicOperations.ZeroMemory(_saved);
     }
 
-    private static bool IsWhole(ReadOnlySpan<byte> read)
+    private static bool EndsWithLineFeed(ReadOnlySpan<byte> read)
     {
         var (encoding, _) = SavedText.EncodingOf(read);
         if (encoding == Encoding.Unicode)

@@ -10,29 +10,23 @@ internal static partial class JsonFault
     /// <summary>Returns the same error with a message such as <c>line 3: unknown member "hsmz"</c>.</summary>
     public static JsonException Explain(JsonException error)
     {
-        var line = (error.LineNumber ?? 0) + 1;
-        return new JsonException(
-            string.Create(CultureInfo.InvariantCulture, $"line {line}: {Cause(error)}"),
-            error.Path,
-            error.LineNumber,
-            error.BytePositionInLine,
-            error
-        );
+        var message = string.Create(CultureInfo.InvariantCulture, $"line {(error.LineNumber ?? 0) + 1}: {Cause(error)}");
+        return new JsonException(message, error.Path, error.LineNumber, error.BytePositionInLine, error);
     }
 
     private static string Cause(JsonException error)
     {
         var names = Quoted().Matches(error.Message).Select(name => name.Groups[1].Value).ToArray();
         var member = error.Path?.TrimStart('$', '.') is { Length: > 0 } path ? $"\"{path}\"" : "the file";
+        bool Says(string words) => error.Message.Contains(words, StringComparison.Ordinal);
         return error.Message switch
         {
-            var text when text.Contains("could not be mapped", StringComparison.Ordinal) => $"unknown member \"{names[0]}\"",
-            var text when text.Contains("missing required", StringComparison.Ordinal) => $"\"{names[^1]}\" is missing",
-            var text when text.Contains("null values", StringComparison.Ordinal) => $"{member} can't be null",
-            var text when text.Contains("could not be converted", StringComparison.Ordinal) => $"{member} has a value of the wrong type",
-            var text when text.Contains("does not contain any JSON", StringComparison.Ordinal) => "the file is empty",
-            var text when text.Contains("should be closed", StringComparison.Ordinal) || text.Contains("end of data", StringComparison.Ordinal) =>
-                "the file ends before its last } or ]",
+            _ when Says("could not be mapped") => $"unknown member \"{names[0]}\"",
+            _ when Says("missing required") => $"\"{names[^1]}\" is missing",
+            _ when Says("null values") => $"{member} can't be null",
+            _ when Says("could not be converted") => $"{member} has a value of the wrong type",
+            _ when Says("does not contain any JSON") => "the file is empty",
+            _ when Says("should be closed") || Says("end of data") => "the file ends before its last } or ]",
             var text => $"not valid JSON: {Position().Split(text)[0].TrimEnd('.')}",
         };
     }

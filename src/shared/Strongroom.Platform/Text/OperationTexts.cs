@@ -40,7 +40,8 @@ public static class OperationTexts
 
         List<string> parts = [];
         var buffer = new byte[PartLength];
-        for (var rest = operationText.AsSpan(); !rest.IsEmpty; )
+        var rest = operationText.AsSpan();
+        while (!rest.IsEmpty)
         {
             Utf8.FromUtf16(rest, buffer, out var fitting, out _);
             parts.Add(rest[..fitting].ToString());
@@ -58,7 +59,7 @@ public static class OperationTexts
     public static string Shorten(string text, int maxLength)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var end = $"{CutMark} all of it has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))})";
+        var end = $"{CutMark} all of it has the SHA-256 {Convert.ToHexStringLower(HashText(text))})";
         return text.Length <= maxLength ? text : text[..(maxLength - end.Length)] + end;
     }
 
@@ -84,8 +85,7 @@ public static class OperationTexts
         operations.Split(' ', ',') is ["as", _, _, var role, var name, ..] && role is "1" or "2" or "6" ? (role[0] - '0', name) : null;
 
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
-    public static byte[] DigestOfNewAdmin(string cluster, string name) =>
-        SHA256.HashData(Encoding.UTF8.GetBytes($"strongroom new admin 1\n{cluster}\n{name}\n"));
+    public static byte[] DigestOfNewAdmin(string cluster, string name) => HashText($"strongroom new admin 1\n{cluster}\n{name}\n");
 
     /// <summary>Returns the digits by which approvers recognise a new admin's encrypted password and key.</summary>
     public static string FingerprintOfNewAdmin(ReadOnlySpan<byte> encrypted) =>
@@ -113,19 +113,19 @@ public static class OperationTexts
 
     /// <summary>Returns the 32 bytes that admins sign to approve a request. The line feeds distinguish it from all other signed texts.</summary>
     public static byte[] Digest(string cluster, string id, long expires, string operations) =>
-        SHA256.HashData(
-            Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{operations}\n"))
-        );
+        HashText(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{operations}\n"));
 
     /// <summary>Returns the 32 bytes that an admin signs to reject a request.</summary>
-    public static byte[] DigestOfRejection(string cluster, string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"strongroom rejection 1\n{cluster}\n{id}\n"));
+    public static byte[] DigestOfRejection(string cluster, string id) => HashText($"strongroom rejection 1\n{cluster}\n{id}\n");
 
     /// <summary>Returns the digits by which two people check that they mean the same operations.</summary>
-    public static string Code(string operations) =>
-        (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(operations))) % 1_000_000_000_000).ToString(
-            "0000-0000-0000",
-            CultureInfo.InvariantCulture
-        );
+    public static string Code(string operations)
+    {
+        var number = BinaryPrimitives.ReadUInt64BigEndian(HashText(operations)) % 1_000_000_000_000;
+        return number.ToString("0000-0000-0000", CultureInfo.InvariantCulture);
+    }
+
+    private static byte[] HashText(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 
     // Returns the heading of a part without its number.
     private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;

@@ -11,7 +11,12 @@ namespace Strongroom.Files;
 /// </summary>
 public static class SavedJson
 {
-    private const int Deepest = 64;
+    private static readonly JsonDocumentOptions NodeOptions = new()
+    {
+        AllowTrailingCommas = true,
+        CommentHandling = JsonCommentHandling.Skip,
+        MaxDepth = 64,
+    };
 
     // The generated contexts have fixed options. These are the same options with changes for files that people write.
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> OptionsForFiles = [];
@@ -52,15 +57,7 @@ public static class SavedJson
     {
         try
         {
-            return JsonNode.Parse(
-                text,
-                documentOptions: new()
-                {
-                    AllowTrailingCommas = true,
-                    CommentHandling = JsonCommentHandling.Skip,
-                    MaxDepth = Deepest,
-                }
-            );
+            return JsonNode.Parse(text, documentOptions: NodeOptions);
         }
         catch (JsonException error)
         {

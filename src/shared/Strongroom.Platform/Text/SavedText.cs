@@ -65,11 +65,12 @@ public static class SavedText
         var piece = new byte[4096];
         for (var count = file.Read(piece); count > 0; count = file.Read(piece))
         {
-            content.Write(
-                piece,
-                0,
-                content.Length + count <= MaxPemLength ? count : throw new IOException($"Cannot read {path}: a PEM file can have at most 16 MiB.")
-            );
+            if (content.Length + count > MaxPemLength)
+            {
+                throw new IOException($"Cannot read {path}: a PEM file can have at most 16 MiB.");
+            }
+
+            content.Write(piece, 0, count);
         }
 
         return content.ToArray();

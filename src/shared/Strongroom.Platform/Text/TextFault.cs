@@ -42,9 +42,10 @@ internal static class TextFault
 
         // These five bytes are not used by Windows-1252, but are letters in the code pages of DOS.
         var likely = text[at] is 0x81 or 0x8D or 0x8F or 0x90 or 0x9D ? "a DOS code page" : "Windows-1252 (\"ANSI\")";
+        var wrongByte = $"byte 0x{text[at]:X2} {Place(Encoding.UTF8.GetString(text[..at]))}";
         return text.Contains((byte)0)
-            ? $"it is not a text: it contains zero bytes, and byte 0x{text[at]:X2} {Place(Encoding.UTF8.GetString(text[..at]))} is not UTF-8."
-            : $"byte 0x{text[at]:X2} {Place(Encoding.UTF8.GetString(text[..at]))} is not UTF-8. It was probably saved in {likely}. Save it as UTF-8 and try again.";
+            ? $"it is not a text: it contains zero bytes, and {wrongByte} is not UTF-8."
+            : $"{wrongByte} is not UTF-8. It was probably saved in {likely}. Save it as UTF-8 and try again.";
     }
 
     private static string? OfUtf16(ReadOnlySpan<byte> text, Encoding encoding)
@@ -57,10 +58,8 @@ internal static class TextFault
         ReadOnlySpan<char> letters = encoding.GetString(text);
         for (var at = 0; at < letters.Length; at++)
         {
-            var unit =
-                encoding == Encoding.Unicode
-                    ? BinaryPrimitives.ReadUInt16LittleEndian(text[(2 * at)..])
-                    : BinaryPrimitives.ReadUInt16BigEndian(text[(2 * at)..]);
+            var bytes = text[(2 * at)..];
+            var unit = encoding == Encoding.Unicode ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : BinaryPrimitives.ReadUInt16BigEndian(bytes);
             if (letters[at] != unit)
             {
                 return $"it looks like UTF-16, but has half a character {Place(letters[..at])}. Save it as UTF-8 and try again.";

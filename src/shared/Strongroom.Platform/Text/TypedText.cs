@@ -10,8 +10,6 @@ namespace Strongroom.Files;
 /// </summary>
 public static class TypedText
 {
-    private const char Replacement = '\uFFFD';
-
     /// <summary>Converts a text to Unicode's composed form.</summary>
     /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
     public static string Normalize(string text)
@@ -25,7 +23,8 @@ public static class TypedText
         var bytes = new byte[Encoding.UTF8.GetByteCount(text)];
         var composed = new byte[checked(bytes.Length * Unistring.MaxExpansion)];
         var result = new StringBuilder(text.Length);
-        for (var rest = text.AsSpan(); !rest.IsEmpty; )
+        var rest = text.AsSpan();
+        while (!rest.IsEmpty)
         {
             // The conversion stops at an unpaired surrogate. Keep it, because replacing it would make different texts equal.
             Utf8.FromUtf16(rest, bytes, out var read, out var written, replaceInvalidSequences: false);
@@ -50,7 +49,7 @@ public static class TypedText
     {
         var text = secret.StartsWith(Encoding.UTF8.Preamble) ? secret[Encoding.UTF8.Preamble.Length..] : secret;
         List<byte[]> forms = [Normalize(text)];
-        foreach (var form in (byte[][])[Normalize(text, OperatingSystem.IsWindows() ? Compose : Unicode17.Compose), Pinned(text), Pinned(secret)])
+        foreach (var form in (byte[][])[Normalize(text, OperatingSystem.IsWindows() ? Compose : Unicode17.Compose), PinnedCopy(text), PinnedCopy(secret)])
         {
             if (forms.Exists(known => CryptographicOperations.FixedTimeEquals(known, form)))
             {
@@ -69,36 +68,25 @@ public static class TypedText
     /// become equal.
     /// </summary>
     /// <param name="secret">UTF-8</param>
-    public static bool HasLostLetters(ReadOnlySpan<byte> secret)
-    {
-        Span<byte> lost = stackalloc byte[3];
-        new Rune(Replacement).EncodeToUtf8(lost);
-        return secret.IndexOf(lost) >= 0;
-    }
+    public static bool HasLostLetters(ReadOnlySpan<byte> secret) => secret.IndexOf("\uFFFD"u8) >= 0;
 
     private static byte[] Normalize(ReadOnlySpan<byte> secret, Func<ReadOnlySpan<byte>, Span<byte>, int> compose)
     {
         if (Ascii.IsValid(secret) || !Utf8.IsValid(secret))
         {
-            return Pinned(secret);
+            return PinnedCopy(secret);
         }
 
         // Use arrays instead of strings, because strings can't be cleared.
         var composed = GC.AllocateUninitializedArray<byte>(checked(secret.Length * Unistring.MaxExpansion), pinned: true);
-        try
-        {
-            return Pinned(composed.AsSpan(0, compose(secret, composed)));
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(composed);
-        }
+        using var clearedOnExit = new ClearedBytes(composed);
+        return PinnedCopy(composed.AsSpan(0, compose(secret, composed)));
     }
 
     private static int Compose(ReadOnlySpan<byte> text, Span<byte> composed) =>
         OperatingSystem.IsWindows() ? WindowsUnicode.Compose(text, composed) : Unistring.Compose(text, composed);
 
-    private static byte[] Pinned(ReadOnlySpan<byte> secret)
+    private static byte[] PinnedCopy(ReadOnlySpan<byte> secret)
     {
         var copy = GC.AllocateUninitializedArray<byte>(secret.Length, pinned: true);
         secret.CopyTo(copy);

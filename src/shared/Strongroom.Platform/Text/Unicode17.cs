@@ -38,7 +38,8 @@ internal static class Unicode17
     public static int Compose(ReadOnlySpan<byte> text, Span<byte> composed)
     {
         var letters = new List<int>(composed.Length);
-        for (var rest = composed[..Unistring.Decompose(text, composed)]; !rest.IsEmpty; )
+        var rest = composed[..Unistring.Decompose(text, composed)];
+        while (!rest.IsEmpty)
         {
             Rune.DecodeFromUtf8(rest, out var letter, out var size);
             AddInOrder(letters, letter.Value);
@@ -57,15 +58,16 @@ internal static class Unicode17
 
     private static void AddInOrder(List<int> letters, int letter)
     {
-        if (Array.Find(Composites, row => row.Composite == letter) is (not 0, var first, var second))
+        var (composite, first, second) = Array.Find(Composites, row => row.Composite == letter);
+        if (composite != 0)
         {
             AddInOrder(letters, first);
             AddInOrder(letters, second);
             return;
         }
 
-        var own = ClassOf(letter);
-        letters.Insert(own == 0 ? letters.Count : letters.FindLastIndex(other => ClassOf(other) <= own) + 1, letter);
+        var letterClass = ClassOf(letter);
+        letters.Insert(letterClass == 0 ? letters.Count : letters.FindLastIndex(other => ClassOf(other) <= letterClass) + 1, letter);
     }
 
     private static Span<int> Join(Span<int> letters)

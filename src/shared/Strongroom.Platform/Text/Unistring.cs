@@ -30,10 +30,8 @@ internal static unsafe class Unistring
     {
         var normalize = (delegate* unmanaged<nint, byte*, nuint, byte*, nuint*, byte*>)Export("u8_normalize");
         var length = (nuint)result.Length;
-        fixed (
-            byte* input = text,
-                output = result
-        )
+        fixed (byte* input = text)
+        fixed (byte* output = result)
         {
             return normalize(Export(form), input, (nuint)text.Length, output, &length) == output
                 ? (int)length

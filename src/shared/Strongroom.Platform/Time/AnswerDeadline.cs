@@ -38,7 +38,9 @@ public sealed class AnswerDeadline : IDisposable
         Token = _source.Token;
 
         // A timer can't divide a limit of zero, or an infinite one.
-        (_readShare, _stepsLeft) = readShare is null || limit.TotalMilliseconds < Steps ? (() => 1, 1) : (readShare, Steps);
+        var isStepped = readShare is not null && limit.TotalMilliseconds >= Steps;
+        _readShare = isStepped ? readShare! : () => 1;
+        _stepsLeft = isStepped ? Steps : 1;
         var step = limit / _stepsLeft;
         _timer = time.CreateTimer(_ => Step(), null, step, step);
     }

@@ -83,10 +83,10 @@ public static class Background
         while (!stop.IsCancellationRequested)
         {
             step();
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var woken = wake.WaitAsync(either.Token);
-            await Task.WhenAny(woken, Task.Delay(interval, time, either.Token)).ConfigureAwait(false);
-            await either.CancelAsync().ConfigureAwait(false);
+            using var pauseEnded = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var woken = wake.WaitAsync(pauseEnded.Token);
+            await Task.WhenAny(woken, Task.Delay(interval, time, pauseEnded.Token)).ConfigureAwait(false);
+            await pauseEnded.CancelAsync().ConfigureAwait(false);
 
             // Until the cancelled wait has ended, it could still take a release that is meant for the next pause.
             await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

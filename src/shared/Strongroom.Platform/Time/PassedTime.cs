@@ -32,8 +32,7 @@ public sealed class PassedTime
         _wall = wall;
         _boot = boot;
         _written = path is null ? null : Read(path);
-        _record = _written
-            ?? TimeRecord.Begin(boot.BootId, boot.Now, wall.GetUtcNow(), path is null ? wall.GetUtcNow() : NewestBeside(path) ?? wall.GetUtcNow());
+        _record = _written ?? BeginRecord();
         Look();
     }
 
@@ -50,10 +49,7 @@ public sealed class PassedTime
         {
             var (uptime, wall) = ReadClocks();
             _record = _record.Look(_boot.BootId, uptime, wall);
-            if (
-                _path is not null
-                && (_written is null || _written.Boot != _record.Boot || _record.Uptime - _written.Uptime >= WriteEvery || _written.Jumps != _record.Jumps)
-            )
+            if (_path is not null && IsWriteDue())
             {
                 Write(_path);
             }
@@ -68,18 +64,25 @@ public sealed class PassedTime
     {
         try
         {
-            return
-                File.Exists(path)
-                && JsonSerializer.Deserialize(File.ReadAllBytes(path), TimeJson.Default.TimeRecord)
-                    is { Format: TimeRecord.CurrentFormat, Jumps.Length: > 0 } record
-                ? record
-                : null;
+            var record = File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), TimeJson.Default.TimeRecord) : null;
+            return record is { Format: TimeRecord.CurrentFormat, Jumps.Length: > 0 } ? record : null;
         }
         catch (Exception broken) when (broken is JsonException or IOException or UnauthorizedAccessException)
         {
             return null;
         }
     }
+
+    private TimeRecord BeginRecord()
+    {
+        var uptime = _boot.Now;
+        var now = _wall.GetUtcNow();
+        var lastWrite = _path is null ? null : NewestBeside(_path);
+        return TimeRecord.Begin(_boot.BootId, uptime, now, lastWrite ?? _wall.GetUtcNow());
+    }
+
+    private bool IsWriteDue() =>
+        _written is null || _written.Boot != _record.Boot || _record.Uptime - _written.Uptime >= WriteEvery || _written.Jumps != _record.Jumps;
 
     // A pause of the machine between the two readings would look like a jump of the wall clock.
     private (TimeSpan Uptime, DateTimeOffset Wall) ReadClocks()

@@ -63,35 +63,29 @@ public sealed record TimeRecord(
     /// <summary>Returns the record with the present values of the clocks.</summary>
     public TimeRecord Look(Guid boot, TimeSpan uptime, DateTimeOffset wall)
     {
-        var isSame = boot == Boot;
+        var isSameBoot = boot == Boot;
 
         // After a restart, or in a copy on another machine, only the wall clock shows how much time has passed.
-        var ran = isSame ? Max(uptime - Uptime, TimeSpan.Zero) : TimeSpan.Zero;
+        var ran = isSameBoot ? Max(uptime - Uptime, TimeSpan.Zero) : TimeSpan.Zero;
         var reached = Reached + ran;
         var owed = Owed;
-        var booted = isSame ? Booted : Reached;
+        var booted = isSameBoot ? Booted : Reached;
 
         // Compare with the difference between the clocks before this boot, because the wall clock may have been wrong since.
-        var usual = Array.FindLast(Jumps, jump => jump.At < booted) ?? Jumps[0];
-        var more = wall - reached - usual.Ahead;
-        if (more > TimeSpan.Zero ? !isSame || uptime < ClockIsSetWithin : owed > TimeSpan.Zero)
+        var lastJumpBeforeBoot = Array.FindLast(Jumps, jump => jump.At < booted) ?? Jumps[0];
+        var uncounted = wall - reached - lastJumpBeforeBoot.Ahead;
+        var isTimeBetweenBoots = uncounted > TimeSpan.Zero ? !isSameBoot || uptime < ClockIsSetWithin : owed > TimeSpan.Zero;
+        if (isTimeBetweenBoots)
         {
-            more = Max(more, -owed);
-            reached += more;
-            owed += more;
+            uncounted = Max(uncounted, -owed);
+            reached += uncounted;
+            owed += uncounted;
         }
 
-        var madeUp = isSame ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
-        return new TimeRecord(
-            CurrentFormat,
-            boot,
-            Max(uptime, isSame ? Uptime : uptime),
-            wall,
-            Min(booted, reached),
-            reached,
-            owed - madeUp,
-            Follow(reached, wall - reached)
-        );
+        var caughtUp = isSameBoot ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
+        var newestUptime = isSameBoot ? Max(uptime, Uptime) : uptime;
+        var jumps = Follow(reached, wall - reached);
+        return new(CurrentFormat, boot, newestUptime, wall, Min(booted, reached), reached, owed - caughtUp, jumps);
     }
 
     /// <summary>Whether a waiting period is over. The wall clock must have reached its end, and the whole duration must really have passed.</summary>
@@ -106,7 +100,7 @@ public sealed record TimeRecord(
     public TimeSpan Since(DateTimeOffset date)
     {
         var end = Reached + Tolerance;
-        for (var i = Jumps.Length - 1; i >= 0; end = Jumps[i--].At)
+        for (var i = Jumps.Length - 1; i >= 0; i--)
         {
             // Records round their dates down, so a date from just after a jump can seem to be before it.
             var moment = date - Jumps[i].Ahead;
@@ -114,6 +108,8 @@ public sealed record TimeRecord(
             {
                 return Counted - moment;
             }
+
+            end = Jumps[i].At;
         }
 
         for (var i = Jumps.Length - 1; i > 0; i--)
@@ -135,10 +131,11 @@ public sealed record TimeRecord(
     // no date is missing that the clock has shown since.
     private ClockJump[] Follow(DateTimeOffset reached, TimeSpan ahead)
     {
-        var all = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
-        return (ahead - all[^1].Ahead).Duration() < Tolerance
-            ? all
-            : [all[0], .. all.Skip(Math.Max(1, all.Length + 2 - MaxJumps)), new ClockJump(Min(reached, Reached), ahead)];
+        var pastJumps = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
+        var isUnchanged = (ahead - pastJumps[^1].Ahead).Duration() < Tolerance;
+        return isUnchanged
+            ? pastJumps
+            : [pastJumps[0], .. pastJumps.Skip(Math.Max(1, pastJumps.Length + 2 - MaxJumps)), new ClockJump(Min(reached, Reached), ahead)];
     }
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;

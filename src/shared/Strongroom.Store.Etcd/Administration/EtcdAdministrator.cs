@@ -10,7 +10,7 @@ namespace Strongroom.Store.Etcd.Administration;
 /// may have had its effect anyway. So callers read the list of members again. Thread-safe.
 /// </summary>
 /// <param name="ca">A PEM file with the certificates that members may present.</param>
-public sealed class EtcdAdministrator(string ca, string certificate, string key) : IDisposable
+public sealed class EtcdAdministrator(string ca, string certificate, string key) : IEtcdAdministrator
 {
     private const int Deactivate = 2;
     private const int NoSpace = 1;
@@ -29,7 +29,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     {
         try
         {
-            var status = await CallAsync(member, (one, options) => one.Maintenance.StatusAsync(new(), options), AnswerWithin, cancel);
+            var status = await CallAsync(member, (etcd, options) => etcd.Maintenance.StatusAsync(new(), options), AnswerWithin, cancel);
             return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse)
             {
                 Revision = status.Header.Revision,
@@ -50,50 +50,49 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         // Before 3.5, a member lists what it knows. After this read, it knows everything that was committed.
         await CallAsync(
             voter,
-            (one, options) => one.Records.RangeAsync(new() { Key = ByteString.CopyFromUtf8("/") }, options.WithHeaders(EtcdMembers.RequireLeader)),
+            (etcd, options) => etcd.Records.RangeAsync(new() { Key = ByteString.CopyFromUtf8("/") }, options.WithHeaders(EtcdMembers.RequireLeader)),
             AnswerWithin,
             cancel
         );
-        var listed = await CallAsync(voter, (one, options) => one.Cluster.MemberListAsync(new(), options), AnswerWithin, cancel);
+        var listed = await CallAsync(voter, (etcd, options) => etcd.Cluster.MemberListAsync(new(), options), AnswerWithin, cancel);
         return [.. listed.Members.Select(member => new ListedMember(member.Id, member.Name, member.PeerUrls.FirstOrDefault() ?? "", member.IsLearner))];
     }
 
     public Task AddVoterAsync(string voter, string peerUrl, CancellationToken cancel) =>
-        CallAsync(voter, (one, options) => one.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
 
     public Task AddLearnerAsync(string voter, string peerUrl, CancellationToken cancel) =>
-        CallAsync(voter, (one, options) => one.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeWithin, cancel);
 
     /// <summary>Makes a learner a voter. etcd does this even if the learner has died since, and then may lose its majority.</summary>
     public Task PromoteAsync(string voter, ulong learner, CancellationToken cancel) =>
-        CallAsync(voter, (one, options) => one.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeWithin, cancel);
 
     public Task MoveAsync(string voter, ulong member, string peerUrl, CancellationToken cancel) =>
-        CallAsync(voter, (one, options) => one.Cluster.MemberUpdateAsync(new() { Id = member, PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberUpdateAsync(new() { Id = member, PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
 
     public Task RemoveAsync(string voter, ulong member, CancellationToken cancel) =>
-        CallAsync(voter, (one, options) => one.Cluster.MemberRemoveAsync(new() { Id = member }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberRemoveAsync(new() { Id = member }, options), ChangeWithin, cancel);
 
     public Task MoveLeaderAsync(string leader, ulong successor, CancellationToken cancel) =>
-        CallAsync(leader, (one, options) => one.Maintenance.MoveLeaderAsync(new() { Id = successor }, options), AnswerWithin, cancel);
+        CallAsync(leader, (etcd, options) => etcd.Maintenance.MoveLeaderAsync(new() { Id = successor }, options), AnswerWithin, cancel);
 
     /// <summary>The member answers no other request meanwhile.</summary>
     public Task DefragmentAsync(string voter, CancellationToken cancel) =>
-        CallAsync(voter, (one, options) => one.Maintenance.DefragmentAsync(new(), options), DefragmentWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Maintenance.DefragmentAsync(new(), options), DefragmentWithin, cancel);
 
     /// <summary>Returns the alarms. While there is one, etcd refuses writes.</summary>
-    public async Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel) =>
-        [
-            .. (await CallAsync(voter, (one, options) => one.Maintenance.AlarmAsync(new(), options), AnswerWithin, cancel)).Alarms.Select(alarm =>
-                (alarm.MemberId, alarm.Alarm == NoSpace)
-            ),
-        ];
+    public async Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel)
+    {
+        var answer = await CallAsync(voter, (etcd, options) => etcd.Maintenance.AlarmAsync(new(), options), AnswerWithin, cancel);
+        return [.. answer.Alarms.Select(alarm => (alarm.MemberId, alarm.Alarm == NoSpace))];
+    }
 
     public Task EndAlarmAsync(string voter, ulong member, bool isOfQuota, CancellationToken cancel) =>
         CallAsync(
             voter,
-            (one, options) =>
-                one.Maintenance.AlarmAsync(
+            (etcd, options) =>
+                etcd.Maintenance.AlarmAsync(
                     new()
                     {
                         Action = Deactivate,

@@ -32,11 +32,11 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
         try
         {
             var call = await GateFrames.ReadAsync(stream, GateRules.Parser, MaxCallLength, stop);
-            var left = stream.ReadAsync(new byte[1], leaving.Token).AsTask();
+            var callerLeft = stream.ReadAsync(new byte[1], leaving.Token).AsTask();
             var answering = AnswerAsync(call, stream, leaving.Token);
-            await Task.WhenAny(answering, left);
+            await Task.WhenAny(answering, callerLeft);
             await leaving.CancelAsync();
-            await Task.WhenAll(answering, left);
+            await Task.WhenAll(answering, callerLeft);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
@@ -44,7 +44,6 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
         }
     }
 
-    /// <summary>Closes the connections to etcd.</summary>
     public void Dispose() => CloseMembers();
 
     private static Task SendAsync(Stream caller, IMessage response, CancellationToken cancel) =>
@@ -114,9 +113,9 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
     {
         lock (_members)
         {
-            if (_members.TryGetValue(address, out var known))
+            if (_members.TryGetValue(address, out var connection))
             {
-                return known;
+                return connection;
             }
 
             if (_members.Count == MaxMembers)

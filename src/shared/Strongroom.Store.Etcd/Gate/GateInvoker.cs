@@ -3,7 +3,6 @@ using Grpc.Core;
 namespace Strongroom.Store.Etcd.Gate;
 
 /// <summary>Sends the calls for one member through an <see cref="EtcdGate"/>, in place of a channel of gRPC.</summary>
-/// <param name="socket">The path of the gate's socket.</param>
 /// <param name="member">HOST:PORT.</param>
 internal sealed class GateInvoker(string socket, string member) : CallInvoker
 {

@@ -4,7 +4,6 @@ using Google.Protobuf;
 namespace Strongroom.Store.Etcd.Gate;
 
 /// <summary>Decides which calls an <see cref="EtcdGate"/> passes on: those that name only keys of one store.</summary>
-/// <param name="name">The store's name.</param>
 internal sealed class GateRules(string name)
 {
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes(name + "/");

@@ -56,17 +56,14 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             var length = reader.ReadStartArray();
             var format = reader.ReadUInt64();
-            return (length, format) is (7, Format) or (8, FormatWithDamage)
-                ? new(
-                    new(reader.ReadUInt64(), reader.ReadUInt64()),
-                    HeadHash.Read(reader.ReadByteString()),
-                    new(reader.ReadUInt64(), reader.ReadUInt64()),
-                    HeadHash.Read(reader.ReadByteString())
-                )
-                {
-                    Damaged = format == FormatWithDamage ? reader.ReadTextString() : "",
-                }
-                : throw new FormatException("an acceptance of a form that is not known to this program");
+            if ((length, format) is not ((7, Format) or (8, FormatWithDamage)))
+            {
+                throw new FormatException("an acceptance of a form that is not known to this program");
+            }
+
+            var anchor = ReadHead(reader);
+            var head = ReadHead(reader);
+            return Of(anchor, head) with { Damaged = format == FormatWithDamage ? reader.ReadTextString() : "" };
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {
@@ -98,12 +95,9 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
         return cbor.Encode();
     }
 
-    private static string Hex(HeadHash hash)
-    {
-        Span<byte> bytes = stackalloc byte[HeadHash.Length];
-        hash.Write(bytes);
-        return Convert.ToHexStringLower(bytes);
-    }
+    private static string Hex(HeadHash hash) => $"{hash.Left:x32}{hash.Right:x32}";
+
+    private static HeadId ReadHead(CborReader reader) => new(new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
 
     private static void Write(CborWriter cbor, HeadPosition position, HeadHash hash)
     {

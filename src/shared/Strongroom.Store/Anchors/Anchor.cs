@@ -50,10 +50,8 @@ public sealed class Anchor : IDisposable
         {
             LinuxFile.MakePrivate(anchor._file, path);
             anchor._newest = new(1, default);
-            foreach (var slot in (ReadOnlySpan<AnchorSlot>)[new(0, default), anchor._newest])
-            {
-                anchor.WriteSlot(slot);
-            }
+            anchor.WriteSlot(new(0, default));
+            anchor.WriteSlot(anchor._newest);
             DiskSync.DirectoryOf(path);
             return anchor;
         }
@@ -70,12 +68,8 @@ public sealed class Anchor : IDisposable
     /// </summary>
     /// <param name="epoch">Epoch of the restored head.</param>
     /// <exception cref="IOException">The file exists already.</exception>
-    public static Anchor CreateForBackup(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, ulong epoch)
-    {
-        var anchor = Create(path, key, cluster, hsm);
-        anchor.Remember(new(epoch, ulong.MaxValue), default);
-        return anchor;
-    }
+    public static Anchor CreateForBackup(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, ulong epoch) =>
+        CreateAt(path, key, cluster, hsm, new(epoch, ulong.MaxValue), default);
 
     /// <summary>Creates the file of an HSM that joins a cluster. It remembers the head that a member of the cluster reported.</summary>
     /// <exception cref="IOException">The file exists already.</exception>
@@ -106,7 +100,6 @@ public sealed class Anchor : IDisposable
         }
     }
 
-    /// <summary>The newest head that this HSM has seen.</summary>
     public HeadId Newest
     {
         get
@@ -171,14 +164,14 @@ public sealed class Anchor : IDisposable
     {
         lock (_lock)
         {
-            using var other = Create(draft, key, _keys.Cluster, _hsm);
-            other.Advance(_newest.Head);
+            using var replacement = Create(draft, key, _keys.Cluster, _hsm);
+            replacement.Advance(_newest.Head);
             install();
-            _identity = other._identity;
-            _newest = other._newest;
-            (_file, other._file) = (other._file, _file);
-            (_keys, other._keys) = (other._keys, _keys);
-            (_sealer, other._sealer) = (other._sealer, _sealer);
+            _identity = replacement._identity;
+            _newest = replacement._newest;
+            (_file, replacement._file) = (replacement._file, _file);
+            (_keys, replacement._keys) = (replacement._keys, _keys);
+            (_sealer, replacement._sealer) = (replacement._sealer, _sealer);
         }
     }
 
@@ -252,7 +245,8 @@ public sealed class Anchor : IDisposable
         }
         var newest = slots[0].Count > slots[1].Count ? slots[0] : slots[1];
         var older = slots[0].Count > slots[1].Count ? slots[1] : slots[0];
-        return newest.Count == older.Count + 1 && older.Position <= newest.Position
+        var belongTogether = newest.Count == older.Count + 1 && older.Position <= newest.Position;
+        return belongTogether
             ? newest
             : throw new StoreDamagedException(_path, $"the two slots of the anchor do not belong together (written {older.Count} and {newest.Count} times)");
     }

@@ -22,7 +22,7 @@ public sealed class ForkFiles(string folder)
     public HeadId? Abandoned => Read(_abandoned).FirstOrDefault()?.Head;
 
     /// <summary>Replaces <see cref="Missing"/>.</summary>
-    public void NoteMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(one => one.Head.IsOfCommit || !one.IsOwn));
+    public void NoteMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(head => head.Head.IsOfCommit || !head.IsOwn));
 
     /// <summary>Records that the store has passed its checks, or that admins have accepted it.</summary>
     public void NoteOpened(SealedStore store)
@@ -49,16 +49,13 @@ public sealed class ForkFiles(string folder)
 
     private static void Write(string file, IEnumerable<WitnessedHead> heads)
     {
-        WitnessedHead[] wanted = [.. heads.DistinctBy(one => one.Witness)];
+        WitnessedHead[] wanted = [.. heads.DistinctBy(head => head.Witness)];
         try
         {
             if (!wanted.SequenceEqual(Read(file)))
             {
-                DurableFile.Replace(
-                    file,
-                    Encoding.UTF8.GetBytes(string.Concat(wanted.Select(one => $"{one}\n"))),
-                    UnixFileMode.UserRead | UnixFileMode.UserWrite
-                );
+                var text = string.Concat(wanted.Select(head => $"{head}\n"));
+                DurableFile.Replace(file, Encoding.UTF8.GetBytes(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
             }
         }
         catch (IOException failed) when (DiskRoom.IsMissing(failed))

@@ -25,7 +25,6 @@ public sealed class RollbackException : UnacceptedStoreException
     /// <summary>The position that this HSM remembers.</summary>
     public HeadPosition Anchor { get; }
 
-    /// <summary>The position of the store's head.</summary>
     public HeadPosition Store { get; }
 
     private static string Describe(WitnessedHead missing, HeadId store)
@@ -43,8 +42,8 @@ public sealed class RollbackException : UnacceptedStoreException
 
         if (!missing.IsOwn)
         {
-            var has = missing.IsOfBackup ? "contains" : "has seen";
-            return $"The store was rolled back: {missing.Witness} {has} a newer state, at {asked.Anchor}. The store is at {asked.Head}, and lacks that commit.";
+            var verb = missing.IsOfBackup ? "contains" : "has seen";
+            return $"The store was rolled back: {missing.Witness} {verb} a newer state, at {asked.Anchor}. The store is at {asked.Head}, and lacks that commit.";
         }
 
         if (asked.Anchor.Sequence == 0)

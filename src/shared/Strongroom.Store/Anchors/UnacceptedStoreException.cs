@@ -1,8 +1,6 @@
 namespace Strongroom.Store.Anchors;
 
 /// <summary>The store is not served as it is, but admins may accept it.</summary>
-/// <param name="message">The fault of the store.</param>
-/// <param name="acceptable">The decision that would make this store acceptable; null if there is none, because it happened while the HSM was running.</param>
 public abstract class UnacceptedStoreException(string message, Acceptance? acceptable) : StoreException(message)
 {
     /// <summary>The decision that would make this store acceptable; null if there is none, because it happened while the HSM was running.</summary>

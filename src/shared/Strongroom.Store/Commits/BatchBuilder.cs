@@ -7,10 +7,12 @@ namespace Strongroom.Store.Commits;
 internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
 {
     // The batch is closed after this many changes were postponed.
-    private const int MaxDeferred = 64;
+    private const int MaxPutOff = 64;
 
-    private readonly HashSet<string> _written = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
+    private const int MaxBytes = StoreLimits.TransactionBytes - SealedBatch.HeadBytes;
+
+    private readonly HashSet<string> _writtenPaths = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _readPaths = new(StringComparer.Ordinal);
     private int _bytes;
 
     /// <summary>The head on which the changes are evaluated.</summary>
@@ -18,7 +20,6 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
 
     public HeadPosition Position => Before.Position;
 
-    /// <summary>The changes that the batch writes.</summary>
     public List<Change> Changes { get; } = new(StoreLimits.Operations);
 
     /// <summary>The waiting changes that the batch contains.</summary>
@@ -31,11 +32,11 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
 
     public ulong? Version(string path)
     {
-        _asked.Add(path);
+        _readPaths.Add(path);
         return state.Index.Find(path)?.Version;
     }
 
-    public void DependOnAll(string prefix) => _asked.UnionWith(_written.Where(path => path.StartsWith(prefix, StringComparison.Ordinal)));
+    public void DependOnAll(string prefix) => _readPaths.UnionWith(_writtenPaths.Where(path => path.StartsWith(prefix, StringComparison.Ordinal)));
 
     /// <summary>Evaluates a change. Then adds it to the batch, or postpones it. If it writes nothing, it is answered at once.</summary>
     public void Add(PendingChange pending)
@@ -44,7 +45,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         {
             return;
         }
-        _asked.Clear();
+        _readPaths.Clear();
         try
         {
             pending.Judge(this);
@@ -55,18 +56,18 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
             pending.Refuse(fault); // The caller's function failed or proposed too much; the store itself is fine.
             return;
         }
-        var real = pending.Changes.Where(change => change.Content is not null || state.Index.Find(change.Path) is not null).ToList();
-        var bytes = real.Sum(SealedBatch.Size);
-        if (_written.Overlaps(_asked) || pending.Changes.Any(change => _written.Contains(change.Path)))
+        var effective = pending.Changes.Where(change => change.Content is not null || state.Index.Find(change.Path) is not null).ToList();
+        var bytes = effective.Sum(SealedBatch.Size);
+        if (_writtenPaths.Overlaps(_readPaths) || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
         {
             PutOff.Add(pending);
-            Closed = PutOff.Count >= MaxDeferred;
+            Closed = PutOff.Count >= MaxPutOff;
         }
-        else if (real.Count == 0 && Position.Sequence >= state.MinSequence)
+        else if (effective.Count == 0 && Position.Sequence >= state.MinSequence)
         {
             pending.Answer(pending.Changes.Count == 0 ? ChangeStatus.Refused : ChangeStatus.Committed, Position);
         }
-        else if (Changes.Count + real.Count > Committer.ChangesPerProposal || _bytes + bytes > StoreLimits.TransactionBytes - SealedBatch.HeadBytes)
+        else if (Changes.Count + effective.Count > Committer.ChangesPerProposal || _bytes + bytes > MaxBytes)
         {
             PutOff.Add(pending);
             Closed = true;
@@ -74,22 +75,22 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         else
         {
             Members.Add(pending);
-            Changes.AddRange(real);
+            Changes.AddRange(effective);
             _bytes += bytes;
-            _written.UnionWith(real.Select(change => change.Path));
+            _writtenPaths.UnionWith(effective.Select(change => change.Path));
             Closed = Changes.Count == Committer.ChangesPerProposal;
         }
     }
 
     private static void Check(IReadOnlyList<Change> changes)
     {
-        if (changes.Count > Committer.ChangesPerProposal || changes.Sum(SealedBatch.Size) > StoreLimits.TransactionBytes - SealedBatch.HeadBytes)
+        if (changes.Count > Committer.ChangesPerProposal || changes.Sum(SealedBatch.Size) > MaxBytes)
         {
             throw new ArgumentException(
-                $"A proposal can have at most {Committer.ChangesPerProposal} changes and {StoreLimits.TransactionBytes - SealedBatch.HeadBytes} bytes; this one has {changes.Count} and {changes.Sum(SealedBatch.Size)}."
+                $"A proposal can have at most {Committer.ChangesPerProposal} changes and {MaxBytes} bytes; this one has {changes.Count} and {changes.Sum(SealedBatch.Size)}."
             );
         }
-        if (changes.FirstOrDefault(change => change.Path == Head.Path) is { Path: not null })
+        if (changes.Any(change => change.Path == Head.Path))
         {
             throw new ArgumentException("Proposals can't write the head.");
         }

@@ -8,22 +8,22 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
 {
     private static readonly TimeSpan RoomDeadline = TimeSpan.FromSeconds(10);
 
-    private readonly Channel<PendingChange> _new = Channel.CreateBounded<PendingChange>(
+    private readonly Channel<PendingChange> _incoming = Channel.CreateBounded<PendingChange>(
         new BoundedChannelOptions(Committer.QueueLength) { SingleReader = true }
     );
 
     // Used only by the committer's thread.
     private List<PendingChange> _putOff = [];
-    private int _single; // number of following batches that take only one change
+    private int _singleBatchesLeft; // number of following batches that take only one change
 
-    public bool IsEmpty => _putOff.Count == 0 && !_new.Reader.TryPeek(out _);
+    public bool IsEmpty => _putOff.Count == 0 && !_incoming.Reader.TryPeek(out _);
 
     /// <summary>Adds a change. Waits while the queue is full.</summary>
     /// <exception cref="StoreBusyException">The queue was full for ten seconds.</exception>
     /// <exception cref="StoreStoppedException">The store has stopped.</exception>
     public async ValueTask AddAsync(PendingChange pending, CancellationToken cancel)
     {
-        if (_new.Writer.TryWrite(pending))
+        if (_incoming.Writer.TryWrite(pending))
         {
             return;
         }
@@ -31,7 +31,7 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
         deadline.CancelAfter(RoomDeadline);
         try
         {
-            await _new.Writer.WriteAsync(pending, deadline.Token);
+            await _incoming.Writer.WriteAsync(pending, deadline.Token);
         }
         catch (ChannelClosedException)
         {
@@ -45,28 +45,27 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
         }
     }
 
-    /// <summary>Refuses further changes.</summary>
-    public void Close() => _new.Writer.TryComplete();
+    public void Close() => _incoming.Writer.TryComplete();
 
     /// <summary>Takes the changes for the next commit out of the queue.</summary>
     public BatchBuilder TakeBatch(VerifiedStore state)
     {
         var batch = new BatchBuilder(state);
-        var first = _putOff;
+        var postponed = _putOff;
         _putOff = [];
-        var most = _single > 0 ? 1 : int.MaxValue;
-        _single = Math.Max(0, _single - 1);
-        var i = 0;
-        for (; i < first.Count && !batch.Closed && batch.Members.Count < most; i++)
+        var maxMembers = _singleBatchesLeft > 0 ? 1 : int.MaxValue;
+        _singleBatchesLeft = Math.Max(0, _singleBatchesLeft - 1);
+        var taken = 0;
+        while (!batch.Closed && batch.Members.Count < maxMembers && taken < postponed.Count)
         {
-            batch.Add(first[i]);
+            batch.Add(postponed[taken++]);
         }
-        while (!batch.Closed && batch.Members.Count < most && _new.Reader.TryRead(out var pending))
+        while (!batch.Closed && batch.Members.Count < maxMembers && _incoming.Reader.TryRead(out var pending))
         {
             batch.Add(pending);
         }
         _putOff.AddRange(batch.PutOff);
-        _putOff.AddRange(first.Skip(i));
+        _putOff.AddRange(postponed.Skip(taken));
         return batch;
     }
 
@@ -77,15 +76,14 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
     public void PutBackSingly(List<PendingChange> members)
     {
         PutBack(members);
-        _single = members.Count;
+        _singleBatchesLeft = members.Count;
     }
 
-    /// <summary>Takes all waiting changes out of the queue.</summary>
     public List<PendingChange> TakeAll()
     {
         var all = _putOff;
         _putOff = [];
-        while (_new.Reader.TryRead(out var pending))
+        while (_incoming.Reader.TryRead(out var pending))
         {
             all.Add(pending);
         }

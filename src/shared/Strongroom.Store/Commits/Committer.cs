@@ -142,9 +142,9 @@ public sealed class Committer : IAsyncDisposable
 
     private void AdvanceAnchor()
     {
-        var asked = _anchorings.TryBegin();
+        var waitingCallers = _anchorings.TryBegin();
         _state.AdvanceAnchor();
-        asked?.SetResult();
+        waitingCallers?.SetResult();
     }
 
     private void CommitBatch()
@@ -156,19 +156,19 @@ public sealed class Committer : IAsyncDisposable
             {
                 Blocking.Wait(Follower.ReadAsync());
             }
-            for (var unknown = 0; TryCommit(writeLock) is { } failed; unknown++)
+            for (var unansweredInRow = 0; TryCommit(writeLock) is { } failed; unansweredInRow++)
             {
                 _queue.PutBack(failed.Batch.Members); // before reading the store, which may fail
                 if (failed.Status == CommitStatus.Conflict)
                 {
-                    unknown = 0;
+                    unansweredInRow = 0;
                     CatchUpAfterConflict(failed.Batch);
                     continue;
                 }
 
-                Thread.Sleep(unknown == 0 ? TimeSpan.Zero : UnknownPause);
+                Thread.Sleep(unansweredInRow == 0 ? TimeSpan.Zero : UnknownPause);
                 Blocking.Wait(Follower.ReadAsync());
-                if (unknown >= MaxUnknown)
+                if (unansweredInRow >= MaxUnknown)
                 {
                     GiveUpUnanswered();
                 }

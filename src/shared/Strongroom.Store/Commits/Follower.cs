@@ -60,9 +60,9 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
         var before = state.Current;
         try
         {
-            var succeeded = Reading();
+            var onSuccess = Reading();
             state.CatchUp(stop);
-            succeeded();
+            onSuccess();
             read.SetResult();
         }
         catch (StoreException passing) when (!passing.Fatal)

@@ -4,13 +4,15 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Store.Commits;
 
 /// <summary>
-/// Reads every record of a store at one revision, decrypts it, and compares number and sum of the records with the head. While all cores
-/// decrypt one page, the next one is read.
+/// Reads every record of a store at one revision, decrypts it, and compares number and sum of the records with the head.
+/// In a large store, all cores decrypt one page while the next one is read.
 /// </summary>
 internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer consumer)
 {
     private const int Attempts = 5;
     private const int RecordsPerChunk = 32;
+    private const int BufferedRecords = 256;
+    private const int UsualRecordLength = 1536;
 
     // Damaged records are removed in one transaction, together with other changes.
     private const int MaxDamaged = 100;
@@ -18,10 +20,16 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     // The records that can't be decrypted, if the scan continues without them. Null: the scan ends at the first such record. Used by the scanning thread.
     private List<StoredRecord>? _damaged;
 
+    // The results for the records of the current page.
+    private (RecordChange Change, ContentSum Tag)[] _opened = [];
+
     /// <summary>What a scan found.</summary>
     /// <param name="Damaged">As <see cref="Anchors.Acceptance.Damaged"/>. The index contains these records, with the remainder of the head's sum as their
     /// share, so that they can be deleted like others.</param>
     internal sealed record Result(RecordIndex Index, VerifiedHead Head, Revision At, Revision Compacted, string Damaged);
+
+    /// <summary>One core opens so many records in about a second, and needs less processor time than several.</summary>
+    public ulong MinRecordsForAllCores { get; init; } = 100_000;
 
     /// <summary>Makes the scan continue when it finds damaged records whose loss is acceptable.</summary>
     public FullScan PassingDamage()
@@ -30,7 +38,6 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         return this;
     }
 
-    /// <summary>Scans the store.</summary>
     /// <param name="given">The records that the consumer already has. The scan reports only differences, and reports missing records as
     /// deleted. It changes this index.</param>
     /// <param name="give">Receives the differences, page by page, before the sum of all records is verified.</param>
@@ -40,7 +47,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         var index = given.Count == 0 ? given : new RecordIndex();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (await TryRunAsync(index, given, give, cancel) is { } result)
+            if (await Task.Run(() => TryRunAsync(index, given, give, cancel), cancel) is { } result)
             {
                 return result;
             }
@@ -49,7 +56,6 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         throw new StoreException($"The store's history was compacted {Attempts} times while it was being read: the store must keep its history for longer.");
     }
 
-    /// <summary>Reads and decrypts only the head.</summary>
     /// <exception cref="StoreDamagedException">There is no head, or it can't be decrypted.</exception>
     public static async Task<(VerifiedHead Head, Revision At)> ReadHeadAsync(IStore store, RecordVault vault, CancellationToken cancel)
     {
@@ -63,7 +69,13 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     {
         var (head, at) = await ReadHeadAsync(store, vault, cancel);
         _damaged?.Clear();
-        for (var reading = ReadAsync(null); ; )
+
+        // One page is read while the other is opened.
+        var bufferLength = (int)Math.Min(head.Head.Records, BufferedRecords) * UsualRecordLength;
+        byte[][] buffers = [new byte[bufferLength], new byte[bufferLength]];
+        var pages = 0;
+        var reading = ReadAsync(null);
+        while (true)
         {
             var page = await reading;
             if (page.Records is null)
@@ -74,37 +86,53 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             {
                 reading = ReadAsync(page.Next);
             }
-            Take(page.Records, head.Position, index, given, changes => give(changes, head.Position));
+            IndexPage(page.Records, head.Head, index, given, changes => give(changes, head.Position));
             if (page.Next is null)
             {
-                Enter(_damaged ?? [], head.Head, index);
+                AddDamagedToIndex(_damaged ?? [], head.Head, index);
                 Verify(head.Head, index);
                 GiveDeleted(index, given, changes => give(changes, head.Position));
-                return new(index, head, at, page.Compacted, string.Join('\n', (_damaged ?? []).Select(Name)));
+                return new(index, head, at, page.Compacted, string.Join('\n', (_damaged ?? []).Select(Describe)));
             }
         }
 
-        Task<ReadPage> ReadAsync(string? after) => Task.Run(() => store.ReadAsync(new("", at, after, store.RecordsPerScanPage), cancel).AsTask(), cancel);
+        Task<ReadPage> ReadAsync(string? after)
+        {
+            var request = new ReadRequest("", at, after, store.RecordsPerScanPage) { Buffer = buffers[pages++ % 2] };
+            return head.Head.Records < MinRecordsForAllCores
+                ? store.ReadAsync(request, cancel).AsTask()
+                : Task.Run(() => store.ReadAsync(request, cancel).AsTask(), cancel);
+        }
     }
 
-    private void Take(IReadOnlyList<StoredRecord> records, HeadPosition head, RecordIndex index, RecordIndex given, Action<List<RecordChange>> give)
+    private void IndexPage(IReadOnlyList<StoredRecord> records, Head head, RecordIndex index, RecordIndex given, Action<List<RecordChange>> give)
     {
         var changes = new List<RecordChange>(records.Count);
-        foreach (var (record, change, tag) in OpenInParallel(records, head))
+        OpenAll(records, head);
+        for (var i = 0; i < records.Count; i++)
         {
+            var record = records[i];
+            if (record.Path == Head.Path)
+            {
+                continue;
+            }
+
+            var (change, tag) = _opened[i];
             if (change.Content is null)
             {
-                _damaged!.Add(record);
+                _damaged!.Add(record with { Value = record.Value.ToArray() });
                 continue;
             }
 
             var entry = new IndexEntry(record.Modified, change.Version, tag, change.Epoch);
-            var isNew = given.Find(record.Path)?.Tag != tag;
-            index.Put(record.Path, entry);
-            if (isNew)
+            if (given == index || given.Find(record.Path)?.Tag != tag)
             {
                 given.Put(record.Path, entry);
                 changes.Add(change);
+            }
+            if (given != index)
+            {
+                index.Put(record.Path, entry);
             }
         }
         if (changes.Count > 0)
@@ -113,57 +141,72 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
     }
 
-    private IEnumerable<(StoredRecord Record, RecordChange Change, ContentSum Tag)> OpenInParallel(IReadOnlyList<StoredRecord> records, HeadPosition head)
+    private void OpenAll(IReadOnlyList<StoredRecord> records, Head head)
     {
-        var opened = new (StoredRecord Record, RecordChange Change, ContentSum Tag)[records.Count];
-        var broken = new StoreException?[records.Count];
-        Parallel.For(0, (records.Count + RecordsPerChunk - 1) / RecordsPerChunk, chunk =>
+        Array.Resize(ref _opened, Math.Max(_opened.Length, records.Count));
+        var faultOfRecord = new StoreException?[records.Count];
+        if (head.Records < MinRecordsForAllCores)
         {
-            for (var i = chunk * RecordsPerChunk; i < Math.Min(records.Count, (chunk + 1) * RecordsPerChunk); i++)
+            OpenRange(0, records.Count);
+        }
+        else
+        {
+            var chunks = (records.Count + RecordsPerChunk - 1) / RecordsPerChunk;
+            Parallel.For(0, chunks, chunk => OpenRange(chunk * RecordsPerChunk, RecordsPerChunk));
+        }
+
+        var faults = faultOfRecord.OfType<StoreException>().ToList();
+        if (faults is [var first, ..])
+        {
+            throw faults.Count == 1
+                ? first
+                : new StoreDamagedException("the store", $"{faults.Count} records were changed or damaged; the first one: {first.Message}", first);
+        }
+
+        void OpenRange(int from, int count)
+        {
+            using var contexts = new ReusedContexts();
+            for (var i = from; i < Math.Min(records.Count, from + count); i++)
             {
                 try
                 {
-                    opened[i] = records[i].Path == Head.Path ? default : Open(records[i], head);
+                    _opened[i] = records[i].Path == Head.Path ? default : Open(records[i], head.Position, contexts);
                 }
-                catch (StoreException found)
+                catch (StoreException fault)
                 {
-                    broken[i] = found;
+                    faultOfRecord[i] = fault;
                 }
             }
-        });
-        var all = broken.OfType<StoreException>().ToList();
-        return all switch
-        {
-            [] => opened.Where(record => record.Record.Path is not null),
-            [var only] => throw only,
-            _ => throw new StoreDamagedException("the store", $"{all.Count} records were changed or damaged; the first one: {all[0].Message}", all[0]),
-        };
+        }
     }
 
     // A change without content stands for a damaged record.
-    private (StoredRecord Record, RecordChange Change, ContentSum Tag) Open(StoredRecord record, HeadPosition head)
+    private (RecordChange Change, ContentSum Tag) Open(StoredRecord record, HeadPosition head, ReusedContexts contexts)
     {
-        OpenedRecord opened;
+        ReadOnlyMemory<byte> content;
+        SealedRecord opened;
         ContentSum tag;
         try
         {
-            (opened, tag) = vault.Open(record.Path, record.Value);
+            (content, opened, tag) = vault.Open(record.Path, record.Value, contexts);
         }
         catch (StoreDamagedException broken) when (_damaged is not null && IsDamage(broken.InnerException, head) && consumer.CanLose(record.Path))
         {
-            return (record, new(record.Path, 0, null, null), default);
+            return (new(record.Path, 0, null, null), default);
         }
-        return (record, Preparation.Run(consumer, record.Path, opened.Epoch, opened.Version, opened.Content), tag);
+        content = consumer.NeedsContent ? content.ToArray() : content;
+        var change = Preparation.Run(consumer, record.Path, opened.Epoch, opened.Version, content);
+        return (consumer.NeedsContent ? change : change with { Content = ReadOnlyMemory<byte>.Empty }, tag);
     }
 
     // No record belongs to a later epoch than the head. A record of an earlier epoch whose key is missing may be undamaged.
     private static bool IsDamage(Exception? cause, HeadPosition head) =>
         cause is FormatException || (cause is UnknownEpochException unknown && unknown.Epoch > head.Epoch);
 
-    private static string Name(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
+    private static string Describe(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
 
     // The damaged records' share of the head's sum is that sum minus the share of all other records.
-    private static void Enter(List<StoredRecord> damaged, Head head, RecordIndex index)
+    private static void AddDamagedToIndex(List<StoredRecord> damaged, Head head, RecordIndex index)
     {
         if (damaged.Count > MaxDamaged)
         {
@@ -193,10 +236,8 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         var newer = index.Paths.FirstOrDefault(path => index.Find(path)!.Value.Version > head.Position.Sequence);
         if (newer is not null)
         {
-            throw new StoreDamagedException(
-                "the store",
-                $"record '{newer}' is newer than the head at {head.Position}: the head was replaced with an older one"
-            );
+            var found = $"record '{newer}' is newer than the head at {head.Position}: the head was replaced with an older one";
+            throw new StoreDamagedException("the store", found);
         }
         var surplus = index.Count - (long)head.Records;
         throw new StoreDamagedException(

@@ -16,13 +16,13 @@ internal static class HeadChain
         CancellationToken cancel
     )
     {
-        Dictionary<HeadPosition, HeadHash> found = [];
+        Dictionary<HeadPosition, HeadHash> hashes = [];
         if (wanted.Count == 0)
         {
-            return found;
+            return hashes;
         }
         await using var watch = store.Watch(Head.Path, await FindStartAsync(store, scan, cancel));
-        VerifiedHead? last = null;
+        VerifiedHead? previous = null;
         while (await watch.CatchUpAsync(cancel) is { Changes: { Count: > 0 } changes })
         {
             foreach (var change in changes.Where(change => change.Path == Head.Path && change.Revision <= scan.At))
@@ -33,28 +33,31 @@ internal static class HeadChain
                 {
                     head = vault.OpenHead(sealedHead, change.Revision);
                 }
-                catch (StoreDamagedException old) when (last is null or { Position.Epoch: 1 } && vault.IsOfDroppedEpoch(old))
+                catch (StoreDamagedException old) when (previous is null or { Position.Epoch: 1 } && vault.IsOfDroppedEpoch(old))
                 {
                     // History whose key was destroyed counts as compacted. A KMS still has its first key after later ones were destroyed.
-                    last = null;
+                    previous = null;
                     continue;
                 }
-                if (last is not null && head.Head.Previous != last.Hash)
+                if (previous is not null && head.Head.Previous != previous.Hash)
                 {
-                    throw new StoreDamagedException("the head", $"in the history, the one at {head.Position} does not follow the one at {last.Position}");
+                    throw new StoreDamagedException("the head", $"in the history, the one at {head.Position} does not follow the one at {previous.Position}");
                 }
                 if (wanted.Contains(head.Position))
                 {
-                    found[head.Position] = head.Hash;
+                    hashes[head.Position] = head.Hash;
                 }
-                last = head;
+                previous = head;
             }
         }
-        if (last is not null && last.Hash != scan.Head.Hash)
+        if (previous is not null && previous.Hash != scan.Head.Hash)
         {
-            throw new StoreDamagedException("the head", $"the history ends with the head at {last.Position}, but the store's head is at {scan.Head.Position}");
+            throw new StoreDamagedException(
+                "the head",
+                $"the history ends with the head at {previous.Position}, but the store's head is at {scan.Head.Position}"
+            );
         }
-        return found;
+        return hashes;
     }
 
     // A restore into etcd deletes the records that are in its way, so the history before that belongs to another store. It counts as compacted. This gives an

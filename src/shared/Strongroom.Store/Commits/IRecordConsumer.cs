@@ -6,6 +6,12 @@ namespace Strongroom.Store.Commits;
 /// </summary>
 public interface IRecordConsumer
 {
+    /// <summary>Whether the content is used after <see cref="Prepare"/>. If not, a scan reuses its memory.</summary>
+    bool NeedsContent => true;
+
+    /// <summary>Called once before all else, with about the number of records that will follow.</summary>
+    void Expect(int records) { }
+
     /// <summary>
     /// Decodes a record. It must have no side effects. It is called from several threads at the same time while the store is opened.
     /// </summary>

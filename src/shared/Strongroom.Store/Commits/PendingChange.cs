@@ -6,7 +6,6 @@ internal abstract class PendingChange
     /// <summary>The changes that the last evaluation proposed; empty if it refused.</summary>
     public IReadOnlyList<Change> Changes { get; protected set; } = [];
 
-    /// <summary>Whether the caller has an answer.</summary>
     public abstract bool Answered { get; }
 
     /// <summary>Ends the change if its caller has cancelled it.</summary>

@@ -13,11 +13,14 @@ internal sealed class PendingChange<T>(Func<ISealedView, Proposal<T>> change, Ca
 
     public override bool Withdraw()
     {
-        if (cancel.IsCancellationRequested)
+        // The token is read only once, because a withdrawn change without an answer would make its caller wait for ever.
+        if (!cancel.IsCancellationRequested)
         {
-            _answer.TrySetCanceled(cancel);
+            return false;
         }
-        return cancel.IsCancellationRequested;
+
+        _answer.TrySetCanceled(cancel);
+        return true;
     }
 
     public override void Judge(ISealedView view)

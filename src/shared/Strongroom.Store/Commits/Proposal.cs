@@ -1,6 +1,5 @@
 namespace Strongroom.Store.Commits;
 
-/// <summary>Creates proposals.</summary>
 public static class Proposal
 {
     /// <summary>Writes these records, either all or none. At most <see cref="Committer.ChangesPerProposal"/>.</summary>

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Strongroom.Store.Commits;
 
 /// <summary>Metadata of an existing record. The consumer stores its content.</summary>
@@ -23,15 +25,18 @@ internal sealed class RecordIndex
 
     public KeyValuePair<ulong, int>[] CountByEpoch() => [.. _countByEpoch];
 
+    public void Expect(int records) => _entries.EnsureCapacity(records);
+
     public void Put(string path, IndexEntry entry)
     {
-        if (_entries.TryGetValue(path, out var old))
+        ref var slot = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, path, out var exists);
+        if (exists)
         {
-            Subtract(old);
+            Subtract(slot);
         }
-        _entries[path] = entry;
+        slot = entry;
         Sum += entry.Tag;
-        _countByEpoch[entry.Epoch] = _countByEpoch.GetValueOrDefault(entry.Epoch) + 1;
+        CollectionsMarshal.GetValueRefOrAddDefault(_countByEpoch, entry.Epoch, out _)++;
     }
 
     public void Remove(string path)

@@ -33,10 +33,21 @@ internal sealed class RecordVault : IDisposable
     /// <exception cref="StoreDamagedException">The record can't be decrypted. The message names it.</exception>
     public (OpenedRecord Opened, ContentSum Tag) Open(string path, ReadOnlyMemory<byte> sealedBytes)
     {
+        using var contexts = new ReusedContexts();
+        var (content, record, tag) = Open(path, sealedBytes, contexts);
+        return (new(content.ToArray(), record.Version, record.Epoch), tag);
+    }
+
+    /// <summary>Opens one of many records. The content is valid until <paramref name="contexts"/> are used again.</summary>
+    /// <exception cref="StoreDamagedException">The record can't be decrypted. The message names it.</exception>
+    public (ReadOnlyMemory<byte> Content, SealedRecord Record, ContentSum Tag) Open(string path, ReadOnlyMemory<byte> sealedBytes, ReusedContexts contexts)
+    {
         try
         {
-            var opened = _records.Open(path, sealedBytes);
-            return (opened, _tags.Of(path, opened.Version, opened.Epoch, sealedBytes.Span));
+            var record = SealedRecord.Parse(sealedBytes);
+            var content = contexts.Buffer(record.Ciphertext.Length - Crypto.Aead.TagSize);
+            _records.OpenInto(path, record, content.Span, contexts);
+            return (content, record, _tags.Of(path, record.Version, record.Epoch, sealedBytes.Span, contexts));
         }
         catch (Exception broken) when (broken is FormatException or UnknownEpochException)
         {

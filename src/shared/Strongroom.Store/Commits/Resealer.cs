@@ -70,11 +70,12 @@ public sealed class Resealer
             _page = new(page.Records ?? []);
             _next = page.Next;
         }
-        if (TakeBatch(rewrite ?? (record => record.Content!.Value)) is { Count: > 0 } batch)
+        var batch = TakeBatch(rewrite ?? (record => record.Content!.Value));
+        if (batch.Count > 0)
         {
             // The tag proves that the record is the current version. Without this check, a deleted or older one could become valid again.
             await _committer.CommitAsync(
-                _ => Proposal.Write(true, [.. batch.Where(one => _state.Index.Find(one.Change.Path)?.Tag == one.Tag).Select(one => one.Change)]),
+                _ => Proposal.Write(true, [.. batch.Where(item => _state.Index.Find(item.Change.Path)?.Tag == item.Tag).Select(item => item.Change)]),
                 cancel
             );
         }
@@ -85,7 +86,8 @@ public sealed class Resealer
     {
         var batch = new List<(Change, ContentSum)>();
         var bytes = 0;
-        while (batch.Count < MaxRecords && _page.TryPeek(out var stored) && (batch.Count == 0 || bytes + stored.Value.Length <= MaxBytes))
+        bool HasRoomFor(int size) => batch.Count == 0 || bytes + size <= MaxBytes;
+        while (batch.Count < MaxRecords && _page.TryPeek(out var stored) && HasRoomFor(stored.Value.Length))
         {
             _page.Dequeue();
             if (stored.Path != Head.Path && TryOpen(stored) is (RecordChange record, ContentSum tag) && record.Epoch < _vault.CurrentEpoch)

@@ -14,9 +14,9 @@ internal sealed class SharedRequests
     /// <exception cref="StoreStoppedException">The store has stopped.</exception>
     public async Task AskAsync(SemaphoreSlim wake, Task<StoreException> stopped)
     {
-        var wanted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var step = (Interlocked.CompareExchange(ref _next, wanted, null) ?? wanted).Task;
-        if (step == wanted.Task && !stopped.IsCompleted)
+        var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var step = (Interlocked.CompareExchange(ref _next, newRequest, null) ?? newRequest).Task;
+        if (step == newRequest.Task && !stopped.IsCompleted)
         {
             wake.Release();
         }

@@ -18,12 +18,8 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
         }
 
         var term = Head.Lineage.TermAt(other.Position.Sequence);
-        if (term == 0 || other.Term == 0)
-        {
-            return false;
-        }
-
-        return term != other.Term || other.Position.Sequence > Position.Sequence;
+        var isComparable = term != 0 && other.Term != 0;
+        return isComparable && (term != other.Term || other.Position.Sequence > Position.Sequence);
     }
 
     /// <summary>Whether a head may belong to a history that was given up. In doubt, a head from before an acceptance does.</summary>
@@ -34,20 +30,20 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
     }
 
     /// <summary>Whether this history lacks a head, and admins have not given that head up. This is the only definition of a fork.</summary>
-    /// <param name="known">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
-    public bool Lacks(WitnessedHead seen, HeadHash? known)
+    /// <param name="keptHash">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
+    public bool Lacks(WitnessedHead witnessed, HeadHash? keptHash)
     {
         // An anchor only moves forward, so it could never follow this store.
-        if (seen.IsOwn && seen.Head.Position > Position)
+        if (witnessed.IsOwn && witnessed.Head.Position > Position)
         {
             return true;
         }
 
-        if (Head.Lineage.Overrules(seen.Head.Position))
+        if (Head.Lineage.Overrules(witnessed.Head.Position))
         {
             return false;
         }
 
-        return known is { } hash ? hash != seen.Head.Hash : Excludes(seen.Head);
+        return keptHash is { } hash ? hash != witnessed.Head.Hash : Excludes(witnessed.Head);
     }
 }

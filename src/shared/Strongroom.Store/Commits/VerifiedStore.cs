@@ -25,7 +25,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     // Written under the gate, read by every thread.
     private volatile VerifiedHead? _current;
     private volatile StrongBox<HeadPosition>? _shown;
-    private volatile KeyValuePair<ulong, int>[] _epochs = [];
+    private volatile KeyValuePair<ulong, int>[] _recordsByEpoch = [];
 
     /// <summary>Guards the index and the consumer. Nobody holds it during a commit, a sync or an ordinary read.</summary>
     public Lock Gate { get; } = new();
@@ -35,7 +35,6 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     /// <summary>The position of <see cref="Current"/>, or of the commit that is being applied.</summary>
     public HeadPosition Shown => _shown?.Value ?? Current.Position;
 
-    /// <summary>The most recent heads.</summary>
     public RecentHeads Recent { get; } = new();
 
     /// <summary>Number of commits that this HSM has made. Other threads may see an older value.</summary>
@@ -67,16 +66,20 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     public Action Skipped { get; set; } = () => { };
 
     /// <summary>Returns how many verified records need the key of an earlier epoch. Every thread may call it.</summary>
-    public int CountBefore(ulong epoch) => _epochs.Where(one => one.Key < epoch).Sum(one => one.Value);
+    public int CountBefore(ulong epoch) => _recordsByEpoch.Where(count => count.Key < epoch).Sum(count => count.Value);
 
     /// <summary>Scans the store for the first time.</summary>
     /// <param name="accepted">The admins' decision to accept a head that does not match the anchor, or null.</param>
     /// <param name="others">Heads that others had seen before this call.</param>
     public async Task OpenAsync(Acceptance? accepted, IEnumerable<WitnessedHead> others, CancellationToken cancel)
     {
-        var own = anchor.Newest;
-        var check = new HistoryCheck(own, others, accepted);
-        check.Require((await FullScan.ReadHeadAsync(store, vault, cancel)).Head);
+        var anchorHead = anchor.Newest;
+        var check = new HistoryCheck(anchorHead, others, accepted);
+        var (head, _) = await FullScan.ReadHeadAsync(store, vault, cancel);
+        check.Require(head);
+        var records = int.CreateSaturating(head.Head.Records);
+        _index.Expect(records);
+        consumer.Expect(records);
         var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel);
         if (check.IsAccepted(scan.Head))
         {
@@ -86,15 +89,15 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         {
             check.Require(scan.Head, await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel));
         }
-        var asked = IsAccepting ? accepted! : Acceptance.Of(own, scan.Head.Id);
+        var asked = IsAccepting ? accepted! : Acceptance.Of(anchorHead, scan.Head.Id);
         if (scan.Damaged.Length > 0 && scan.Damaged != accepted?.Damaged)
         {
             throw new DamagedRecordsException(asked with { Damaged = scan.Damaged });
         }
         Damaged = [.. Acceptance.OfDamage(scan.Damaged).DamagedPaths];
-        Abandoned = scan.Head.MayHaveAbandoned(own) ? own : null;
+        Abandoned = scan.Head.MayHaveAbandoned(anchorHead) ? anchorHead : null;
         _index = scan.Index;
-        Reach(scan.Head);
+        SetCurrent(scan.Head);
         AdvanceAnchor();
         _watch = store.Watch("", scan.At);
     }
@@ -177,7 +180,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         _ownRevision = at;
         Watch.Advance(at);
         Show([.. batch.Records.Select(record => record.Change)], batch.Head.Position);
-        Reach(new(batch.Head, batch.HeadHash, at));
+        SetCurrent(new(batch.Head, batch.HeadHash, at));
     }
 
     // A commit of another HSM is verified like everything in the store. Each record must be authentic, the head must follow the current
@@ -195,9 +198,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             else if (change.Value is { } value)
             {
                 var (opened, tag) = vault.Open(change.Path, value);
-                var read = Preparation.Run(consumer, change.Path, opened.Epoch, opened.Version, opened.Content);
-                _index.Put(change.Path, new(revision, opened.Version, tag, read.Epoch));
-                applied.Add(read);
+                var prepared = Preparation.Run(consumer, change.Path, opened.Epoch, opened.Version, opened.Content);
+                _index.Put(change.Path, new(revision, opened.Version, tag, prepared.Epoch));
+                applied.Add(prepared);
             }
             else
             {
@@ -205,15 +208,20 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
                 applied.Add(new(change.Path, 0, null, null));
             }
         }
-        CheckStep(head ?? throw new StoreDamagedException("the store", $"revision {revision} changed records without the head"));
+        if (head is null)
+        {
+            throw new StoreDamagedException("the store", $"revision {revision} changed records without the head");
+        }
+
+        RequireNextHead(head);
         Show(applied, head.Position);
-        Reach(head);
+        SetCurrent(head);
         Seen(head);
     }
 
-    private void Reach(VerifiedHead head)
+    private void SetCurrent(VerifiedHead head)
     {
-        _epochs = _index.CountByEpoch();
+        _recordsByEpoch = _index.CountByEpoch();
         _current = head;
         Recent.Add(head.Position, head.Hash);
     }
@@ -226,10 +234,11 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         consumer.Apply(changes, position);
     }
 
-    private void CheckStep(VerifiedHead next)
+    private void RequireNextHead(VerifiedHead next)
     {
         var current = Current;
-        if (next.Position.Sequence != current.Position.Sequence + 1 || next.Position.Epoch < current.Position.Epoch || next.Head.Previous != current.Hash)
+        var isNextPosition = next.Position.Sequence == current.Position.Sequence + 1 && next.Position.Epoch >= current.Position.Epoch;
+        if (!isNextPosition || next.Head.Previous != current.Hash)
         {
             throw next.Position > current.Position
                 ? new StoreDamagedException("the head", $"the head at {next.Position} does not follow the one at {current.Position}")
@@ -255,7 +264,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         _ownRevision = Revision.None;
         Show(_differences, scan.Head.Position);
         _differences = [];
-        Reach(scan.Head);
+        SetCurrent(scan.Head);
         Skipped();
     }
 

@@ -23,7 +23,6 @@ internal static unsafe partial class LinuxFile
         return error == NoSuchFile ? null : throw new IOException($"{path}: {Marshal.GetPInvokeErrorMessage(error)}");
     }
 
-    /// <summary>Returns the identity, size and time of an open file.</summary>
     public static FileStamp Stat(SafeFileHandle file)
     {
         var buffer = stackalloc byte[256];

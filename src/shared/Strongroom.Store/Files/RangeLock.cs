@@ -18,25 +18,25 @@ internal static unsafe partial class RangeLock
     private const int TryAgain = 11; // EAGAIN
     private const int AccessDenied = 13; // EACCES: POSIX allows it instead of EAGAIN
 
-    public static bool TryTake(SafeFileHandle file, long place) => Call(file, OfdSetLock, WriteLock, place);
+    public static bool TryTake(SafeFileHandle file, long offset) => Call(file, OfdSetLock, WriteLock, offset);
 
     /// <summary>Blocks until the lock is acquired.</summary>
-    public static void Take(SafeFileHandle file, long place)
+    public static void Take(SafeFileHandle file, long offset)
     {
-        while (!Call(file, OfdSetLockWait, WriteLock, place)) { }
+        while (!Call(file, OfdSetLockWait, WriteLock, offset)) { }
     }
 
     /// <summary>Acquires a shared lock. If this file has an exclusive lock, it becomes a shared one.</summary>
-    public static bool TryShare(SafeFileHandle file, long place) => Call(file, OfdSetLock, ReadLock, place);
+    public static bool TryShare(SafeFileHandle file, long offset) => Call(file, OfdSetLock, ReadLock, offset);
 
-    public static void Give(SafeFileHandle file, long place) => Call(file, OfdSetLock, Unlock, place);
+    public static void Give(SafeFileHandle file, long offset) => Call(file, OfdSetLock, Unlock, offset);
 
-    private static bool Call(SafeFileHandle file, int command, short type, long place)
+    private static bool Call(SafeFileHandle file, int command, short type, long offset)
     {
         var request = new LockRequest
         {
             Type = type,
-            Start = place,
+            Start = offset,
             Length = 1,
         };
         if (fcntl((int)file.DangerousGetHandle(), command, &request) == 0)

@@ -10,7 +10,6 @@ namespace Strongroom.Store.Heads;
 /// <param name="Sum">Sum of the tags of all existing records except the head.</param>
 public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Commit, ContentSum Sum, ulong Records)
 {
-    /// <summary>The path of the head in the store.</summary>
     public const string Path = "head";
 
     private const ulong Format = 1;
@@ -28,9 +27,9 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
                 throw new FormatException("the head has a format that this program does not know");
             }
             var position = new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64());
-            var previous = Exactly(reader, HeadHash.Length);
-            var commit = Exactly(reader, CommitId.Length);
-            var sum = Exactly(reader, ContentSum.Length);
+            var previous = ReadBytes(reader, HeadHash.Length);
+            var commit = ReadBytes(reader, CommitId.Length);
+            var sum = ReadBytes(reader, ContentSum.Length);
             var records = reader.ReadUInt64();
             reader.ReadEndArray();
             return new(position, HeadHash.Read(previous.Span), CommitId.Read(commit.Span), ContentSum.Read(sum.Span), records)
@@ -63,7 +62,7 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
         return [.. cbor.Encode(), .. Lineage.Bytes];
     }
 
-    private static ReadOnlyMemory<byte> Exactly(CborReader reader, int length)
+    private static ReadOnlyMemory<byte> ReadBytes(CborReader reader, int length)
     {
         var bytes = reader.ReadDefiniteLengthByteString();
         return bytes.Length == length ? bytes : throw new FormatException("a part of the head has the wrong length");

@@ -16,10 +16,10 @@ public readonly record struct HeadId(HeadPosition Position, HeadHash Hash, uint 
     {
         Span<byte> hash = stackalloc byte[HeadHash.Length];
         if (
-            text?.Split('/') is [var first, var second, var third, { Length: 2 * HeadHash.Length } hex]
-            && ulong.TryParse(first, CultureInfo.InvariantCulture, out var epoch)
-            && ulong.TryParse(second, CultureInfo.InvariantCulture, out var sequence)
-            && uint.TryParse(third, CultureInfo.InvariantCulture, out var term)
+            text?.Split('/') is [var epochText, var sequenceText, var termText, { Length: 2 * HeadHash.Length } hex]
+            && ulong.TryParse(epochText, CultureInfo.InvariantCulture, out var epoch)
+            && ulong.TryParse(sequenceText, CultureInfo.InvariantCulture, out var sequence)
+            && uint.TryParse(termText, CultureInfo.InvariantCulture, out var term)
             && Convert.FromHexString(hex, hash, out _, out _) == OperationStatus.Done
         )
         {

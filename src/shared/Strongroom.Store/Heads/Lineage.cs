@@ -77,14 +77,14 @@ public sealed class Lineage
     public Lineage BeginTerm(HeadPosition previous, CommitId commit, HeadPosition? accepted)
     {
         // Earlier releases don't record acceptances, so one may have begun the present epoch.
-        var earlier = this == Empty ? new HeadPosition(previous.Epoch, 0) : Accepted;
-        var (epoch, sequence) = accepted ?? earlier;
-        var kept = _bytes.Length == MaxLength ? Terms[TermLength..] : Terms;
+        var lastAccepted = this == Empty ? new HeadPosition(previous.Epoch, 0) : Accepted;
+        var (epoch, sequence) = accepted ?? lastAccepted;
+        var keptTerms = _bytes.Length == MaxLength ? Terms[TermLength..] : Terms;
 
-        var bytes = new byte[AcceptedLength + kept.Length + TermLength];
+        var bytes = new byte[AcceptedLength + keptTerms.Length + TermLength];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, epoch);
         BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(sizeof(ulong)), sequence);
-        kept.CopyTo(bytes.AsSpan(AcceptedLength));
+        keptTerms.CopyTo(bytes.AsSpan(AcceptedLength));
         BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(^TermLength), previous.Sequence);
         BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(^sizeof(uint)), Math.Max(1, unchecked((uint)commit.Value)));
         return new(bytes);

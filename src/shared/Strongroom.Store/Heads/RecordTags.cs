@@ -13,25 +13,29 @@ namespace Strongroom.Store.Heads;
 /// </summary>
 internal sealed class RecordTags(ClusterKeys keys) : IDisposable
 {
-    private readonly ConcurrentDictionary<ulong, SecretBuffer> _keys = new();
+    private readonly ConcurrentDictionary<ulong, SecretBuffer> _tagKeys = new();
 
-    public ContentSum Of(string path, ulong version, ulong epoch, ReadOnlySpan<byte> sealedBytes)
+    public ContentSum Of(string path, ulong version, ulong epoch, ReadOnlySpan<byte> sealedBytes, ReusedContexts? contexts = null)
     {
         Span<byte> name = stackalloc byte[2 + StoreLimits.PathLength + 8];
         var length = Encoding.ASCII.GetBytes(path, name[2..]);
         BinaryPrimitives.WriteUInt16BigEndian(name, (ushort)length);
         BinaryPrimitives.WriteUInt64BigEndian(name[(2 + length)..], version);
         Span<byte> tag = stackalloc byte[HmacSha256.Size];
-        HmacSha256.Compute(Key(epoch).Span, name[..(2 + length + 8)], tag, sealedBytes);
+        using var ownContexts = contexts is null ? new ReusedContexts() : null;
+        var mac = (contexts ?? ownContexts!).StartHmac(Key(epoch).Span);
+        mac.Update(name[..(2 + length + 8)]);
+        mac.Update(sealedBytes);
+        mac.Finish(tag);
         return ContentSum.Read(tag);
     }
 
     /// <summary>Wipes the keys of dropped epochs. No record of these epochs exists, so no tag is being computed with them.</summary>
     public void WipeDropped()
     {
-        foreach (var epoch in _keys.Keys)
+        foreach (var epoch in _tagKeys.Keys)
         {
-            if (!keys.Has(epoch) && _keys.TryRemove(epoch, out var key))
+            if (!keys.Has(epoch) && _tagKeys.TryRemove(epoch, out var key))
             {
                 key.Dispose();
             }
@@ -40,25 +44,25 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
 
     public void Dispose()
     {
-        foreach (var key in _keys.Values)
+        foreach (var key in _tagKeys.Values)
         {
             key.Dispose();
         }
-        _keys.Clear();
+        _tagKeys.Clear();
     }
 
     private SecretBuffer Key(ulong epoch)
     {
-        if (_keys.TryGetValue(epoch, out var key))
+        if (_tagKeys.TryGetValue(epoch, out var key))
         {
             return key;
         }
         key = keys.Derive("sum", epoch);
-        var kept = _keys.GetOrAdd(epoch, key);
-        if (!ReferenceEquals(kept, key))
+        var cached = _tagKeys.GetOrAdd(epoch, key);
+        if (!ReferenceEquals(cached, key))
         {
             key.Dispose();
         }
-        return kept;
+        return cached;
     }
 }

@@ -22,28 +22,26 @@ public sealed class MemoryStore : IStore
             {
                 return ValueTask.FromResult(new ReadPage(null, at, null, _compacted));
             }
-            var then = new SortedDictionary<string, StoredRecord>(_records, StringComparer.Ordinal);
+            var recordsAtRevision = new SortedDictionary<string, StoredRecord>(_records, StringComparer.Ordinal);
             for (var i = _history.Count - 1; i >= 0 && _history[i].Change.Revision > at; i--)
             {
                 var (change, before) = _history[i];
                 if (before is { } old)
                 {
-                    then[change.Path] = old;
+                    recordsAtRevision[change.Path] = old;
                 }
                 else
                 {
-                    then.Remove(change.Path);
+                    recordsAtRevision.Remove(change.Path);
                 }
             }
-            var page = then
-                .Values.Where(record =>
-                    record.Path.StartsWith(request.Prefix, StringComparison.Ordinal)
-                    && (request.After is null || string.CompareOrdinal(record.Path, request.After) > 0)
-                )
+            var page = recordsAtRevision
+                .Values.Where(record => record.Path.StartsWith(request.Prefix, StringComparison.Ordinal))
+                .Where(record => request.After is null || string.CompareOrdinal(record.Path, request.After) > 0)
                 .Take(request.Limit + 1)
                 .ToList();
-            var more = page.Count > request.Limit;
-            return ValueTask.FromResult(new ReadPage(more ? page[..request.Limit] : page, at, more ? page[request.Limit - 1].Path : null, _compacted));
+            var hasMore = page.Count > request.Limit;
+            return ValueTask.FromResult(new ReadPage(hasMore ? page[..request.Limit] : page, at, hasMore ? page[request.Limit - 1].Path : null, _compacted));
         }
     }
 
@@ -53,7 +51,8 @@ public sealed class MemoryStore : IStore
         return new MemoryWriteLock(this);
     }
 
-    public IStoreWatch Watch(string prefix, Revision after) => new MemoryWatch(this, prefix, after);
+    public IStoreWatch Watch(string prefix, Revision after) =>
+        new RevisionWatch(after, revision => ChangesAfter(prefix, revision), async (revision, cancel) => await WhenAfter(revision).WaitAsync(cancel));
 
     public ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
     {
@@ -71,19 +70,14 @@ public sealed class MemoryStore : IStore
         return ValueTask.CompletedTask;
     }
 
-    internal void ReleaseLock() => _writeLock.Release();
-
-    internal CommitOutcome Commit(StoreTransaction transaction)
+    private CommitOutcome Commit(StoreTransaction transaction)
     {
         transaction.Validate();
         lock (_lock)
         {
-            foreach (var compare in transaction.Compares)
+            if (transaction.Compares.Any(compare => _records.GetValueOrDefault(compare.Path).Modified != compare.Modified))
             {
-                if (_records.GetValueOrDefault(compare.Path).Modified != compare.Modified)
-                {
-                    return CommitOutcome.Conflict;
-                }
+                return CommitOutcome.Conflict;
             }
             _revision = new(_revision.Value + 1);
             foreach (var operation in transaction.Operations)
@@ -91,15 +85,14 @@ public sealed class MemoryStore : IStore
                 StoredRecord? before = _records.TryGetValue(operation.Path, out var old) ? old : null;
                 if (operation.Value is { } value)
                 {
-                    _records[operation.Path] = new(operation.Path, value.ToArray(), _revision);
+                    var record = new StoredRecord(operation.Path, value.ToArray(), _revision);
+                    _records[operation.Path] = record;
+                    _history.Add(new(new(operation.Path, record.Value, _revision), before));
                 }
-                else if (!_records.Remove(operation.Path))
+                else if (_records.Remove(operation.Path))
                 {
-                    continue;
+                    _history.Add(new(new(operation.Path, null, _revision), before));
                 }
-                _history.Add(
-                    new(operation.Value is null ? new(operation.Path, null, _revision) : new(operation.Path, _records[operation.Path].Value, _revision), before)
-                );
             }
             var changed = _changed;
             _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -108,23 +101,21 @@ public sealed class MemoryStore : IStore
         }
     }
 
-    internal WatchResult ChangesAfter(string prefix, Revision after)
+    private WatchResult ChangesAfter(string prefix, Revision after)
     {
         lock (_lock)
         {
-            return after < _compacted
-                ? new(null, after)
-                : new(
-                    _history
-                        .Where(entry => entry.Change.Revision > after && entry.Change.Path.StartsWith(prefix, StringComparison.Ordinal))
-                        .Select(entry => entry.Change)
-                        .ToList(),
-                    _revision
-                );
+            if (after < _compacted)
+            {
+                return new(null, after);
+            }
+
+            var later = _history.Select(entry => entry.Change).Where(change => change.Revision > after);
+            return new([.. later.Where(change => change.Path.StartsWith(prefix, StringComparison.Ordinal))], _revision);
         }
     }
 
-    internal Task WhenAfter(Revision revision)
+    private Task WhenAfter(Revision revision)
     {
         lock (_lock)
         {
@@ -133,4 +124,15 @@ public sealed class MemoryStore : IStore
     }
 
     private readonly record struct MemoryChange(StoreChange Change, StoredRecord? Before);
+
+    private sealed class MemoryWriteLock(MemoryStore store) : IWriteLock
+    {
+        public ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel) => ValueTask.FromResult(store.Commit(transaction));
+
+        public ValueTask DisposeAsync()
+        {
+            store._writeLock.Release();
+            return ValueTask.CompletedTask;
+        }
+    }
 }

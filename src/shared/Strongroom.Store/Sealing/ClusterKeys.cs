@@ -72,15 +72,15 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     {
         using var held = _dropping.EnterScope();
         ulong[] epochs = [.. _epochs.Keys.Where(epoch => epoch >= from).Order()];
-        using var all = SecretBuffer.Allocate(epochs.Length * (sizeof(ulong) + KeyLength));
-        var rest = all.Span;
+        using var exported = SecretBuffer.Allocate(epochs.Length * (sizeof(ulong) + KeyLength));
+        var rest = exported.Span;
         foreach (var epoch in epochs)
         {
             BinaryPrimitives.WriteUInt64BigEndian(rest, epoch);
             _epochs[epoch].Span.CopyTo(rest[sizeof(ulong)..]);
             rest = rest[(sizeof(ulong) + KeyLength)..];
         }
-        return all.Move();
+        return exported.Move();
     }
 
     /// <summary>Derives a subkey. The caller must dispose it.</summary>
@@ -94,7 +94,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
             FetchMissing(epoch);
         }
         using var held = _dropping.EnterScope();
-        if (!_epochs.TryGetValue(epoch, out var root))
+        if (!_epochs.TryGetValue(epoch, out var epochKey))
         {
             throw new UnknownEpochException(epoch, isDestroyed: epoch > 0 && epoch < OldestEpoch);
         }
@@ -106,7 +106,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         info[length++] = 0;
         BinaryPrimitives.WriteUInt64BigEndian(info[length..], epoch);
         writer.Write(info[(length + 8)..]);
-        return Hkdf.DeriveKey(root.Span, salt, info[..(length + 8 + WriterId.Length)], KeyLength);
+        return Hkdf.DeriveKey(epochKey.Span, salt, info[..(length + 8 + WriterId.Length)], KeyLength);
     }
 
     public void Dispose()

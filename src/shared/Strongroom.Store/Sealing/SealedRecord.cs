@@ -41,7 +41,8 @@ internal readonly record struct SealedRecord(ulong Epoch, WriterId Writer, ulong
             var nonce = reader.ReadDefiniteLengthByteString();
             var ciphertext = reader.ReadDefiniteLengthByteString();
             reader.ReadEndArray();
-            return writer.Length == WriterId.Length && nonce.Length == Aead.NonceSize && ciphertext.Length >= Aead.TagSize && reader.BytesRemaining == 0
+            var haveRightLengths = writer.Length == WriterId.Length && nonce.Length == Aead.NonceSize && ciphertext.Length >= Aead.TagSize;
+            return haveRightLengths && reader.BytesRemaining == 0
                 ? new(epoch, WriterId.Read(writer.Span), version, nonce, ciphertext)
                 : throw new FormatException("a part of the sealed record has the wrong length");
         }

@@ -19,7 +19,7 @@ public sealed class Sealer : IDisposable
 
     // If there are more keys than this, the others are derived for each use, because locked memory is scarce. Only a store that this many
     // processes have written needs so many.
-    private const int CachedKeys = 1024;
+    private const int MaxCachedKeys = 1024;
 
     private readonly ClusterKeys _keys;
     private readonly string _purpose;
@@ -111,20 +111,15 @@ public sealed class Sealer : IDisposable
         _subkeys.Clear();
     }
 
-    private void OpenInto(string path, SealedRecord record, Span<byte> content)
+    internal void OpenInto(string path, SealedRecord record, Span<byte> content, ReusedContexts? contexts = null)
     {
         var subkey = Subkey(record.Epoch, record.Writer, out var transient);
         try
         {
-            if (
-                !Aead.TryOpen(
-                    subkey.Span,
-                    record.Nonce.Span,
-                    Associated(path, record.Version, stackalloc byte[AssociatedLength]),
-                    record.Ciphertext.Span,
-                    content
-                )
-            )
+            var associated = Associated(path, record.Version, stackalloc byte[AssociatedLength]);
+            var isAuthentic = contexts?.TryOpen(subkey, record, associated, content)
+                ?? Aead.TryOpen(subkey.Span, record.Nonce.Span, associated, record.Ciphertext.Span, content);
+            if (!isAuthentic)
             {
                 throw new FormatException("it can't be decrypted: its bytes were changed, or it was encrypted for another path, version, cluster or purpose");
             }
@@ -163,13 +158,13 @@ public sealed class Sealer : IDisposable
     private Span<byte> Associated(string path, ulong version, Span<byte> buffer)
     {
         buffer[0] = (byte)SealedRecord.Format;
-        var length = 1 + Text(buffer[1..], _keys.Cluster.Value);
-        length += Text(buffer[length..], path);
+        var length = 1 + WriteText(buffer[1..], _keys.Cluster.Value);
+        length += WriteText(buffer[length..], path);
         BinaryPrimitives.WriteUInt64BigEndian(buffer[length..], version);
         return buffer[..(length + 8)];
     }
 
-    private static int Text(Span<byte> buffer, string text)
+    private static int WriteText(Span<byte> buffer, string text)
     {
         var length = Encoding.UTF8.GetBytes(text, buffer[2..]);
         BinaryPrimitives.WriteUInt16BigEndian(buffer, (ushort)length);
@@ -195,16 +190,17 @@ public sealed class Sealer : IDisposable
             return subkey;
         }
         subkey = _keys.Derive(_purpose, epoch, writer);
-        if (_subkeys.Count < CachedKeys)
+        if (_subkeys.Count < MaxCachedKeys)
         {
-            var kept = _subkeys.GetOrAdd((epoch, writer), subkey);
-            if (!ReferenceEquals(kept, subkey))
+            var cached = _subkeys.GetOrAdd((epoch, writer), subkey);
+            if (!ReferenceEquals(cached, subkey))
             {
                 subkey.Dispose();
             }
-            return kept;
+            return cached;
         }
-        return transient = subkey;
+        transient = subkey;
+        return subkey;
     }
 
     private sealed class WritingKey(ulong epoch, WriterId writer)

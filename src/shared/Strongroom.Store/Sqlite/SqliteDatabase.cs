@@ -44,7 +44,6 @@ internal static class SqliteDatabase
             before_revision INTEGER NOT NULL);
         """;
 
-    /// <summary>Creates an empty database.</summary>
     /// <exception cref="IOException">Something exists at this path already.</exception>
     public static void Create(string path)
     {
@@ -58,15 +57,9 @@ internal static class SqliteDatabase
             }
             using (var connection = Connect(draft))
             {
-                Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA page_size={PageSize}; PRAGMA synchronous=FULL; BEGIN IMMEDIATE;"));
+                Execute(connection, $"PRAGMA page_size={PageSize}; PRAGMA synchronous=FULL; BEGIN IMMEDIATE;");
                 Execute(connection, Schema);
-                Execute(
-                    connection,
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"PRAGMA application_id={ApplicationId}; PRAGMA user_version={FormatVersion}; COMMIT; PRAGMA journal_mode=WAL;"
-                    )
-                );
+                Execute(connection, $"PRAGMA application_id={ApplicationId}; PRAGMA user_version={FormatVersion}; COMMIT; PRAGMA journal_mode=WAL;");
             }
             if (!File.Exists(path))
             {
@@ -108,10 +101,10 @@ internal static class SqliteDatabase
             "PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384; PRAGMA trusted_schema=OFF; PRAGMA cell_size_check=ON;"
         );
         Verify(connection, path);
-        Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA wal_autocheckpoint={WalBytes / Number(connection, "PRAGMA page_size")}"));
+        Execute(connection, $"PRAGMA wal_autocheckpoint={WalBytes / Number(connection, "PRAGMA page_size")}");
         if (options.MaxPages is { } pages)
         {
-            Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA max_page_count={pages}"));
+            Execute(connection, $"PRAGMA max_page_count={pages}");
         }
         return connection;
     }

@@ -8,7 +8,6 @@ namespace Strongroom.Store.Sqlite;
 /// them. After a temporary fault, such as a full disk, it tries again at the next tick.
 /// </summary>
 /// <param name="checkFiles">Throws if a file of the database was replaced (<see cref="SqliteFiles.Check"/>).</param>
-/// <param name="lockFile">The writers' queue.</param>
 /// <param name="reader">Disposed together with this object.</param>
 /// <param name="first">The revision of the store when it was opened.</param>
 internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, SqliteReader reader, Revision first, SqliteStoreOptions options)
@@ -21,12 +20,12 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
 
     // Replaced by the loop. A waiting caller takes the current source before it compares the revision, so that it can't miss a commit.
     private volatile TaskCompletionSource _news = NewSource();
-    private long _seen = first.Value;
+    private long _newestRevision = first.Value;
     private volatile StoreException? _fault;
 
     // Used only by the loop. The initial value makes the first comparison find all commits since the store was opened.
     private long _version = -1;
-    private long _noted = options.Clock.GetTimestamp();
+    private long _noteCheckedAt = options.Clock.GetTimestamp();
 
     public void Start() => _loop = Task.Run(LoopAsync);
 
@@ -41,7 +40,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
             {
                 throw fault;
             }
-            if (Volatile.Read(ref _seen) > revision.Value)
+            if (Volatile.Read(ref _newestRevision) > revision.Value)
             {
                 return;
             }
@@ -62,37 +61,39 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
     private async Task LoopAsync()
     {
         using var timer = new PeriodicTimer(options.PollInterval, options.Clock);
+
+        // A cancelled wait would build a stack trace, and the first one of a process costs 20 ms.
+        using var stopping = _stop.Token.Register(timer.Dispose);
         try
         {
             do
             {
-                Look();
-            } while (await timer.WaitForNextTickAsync(_stop.Token));
+                Poll();
+            } while (await timer.WaitForNextTickAsync(CancellationToken.None));
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested) { }
 #pragma warning disable CA1031 // Only closing the store awaits the loop, so callers that wait for commits must get the cause here.
-        catch (Exception found)
+        catch (Exception failure)
         {
-            _fault = found as StoreException ?? new StoreException($"looking for other HSMs' commits failed: {found.Message}", found);
+            _fault = failure as StoreException ?? new StoreException($"looking for other HSMs' commits failed: {failure.Message}", failure);
             _news.TrySetResult();
         }
 #pragma warning restore CA1031
     }
 
-    private void Look()
+    private void Poll()
     {
         try
         {
             checkFiles();
-            var now = reader.DataVersion();
-            if (now != _version)
+            var version = reader.DataVersion();
+            if (version != _version)
             {
-                Tell(reader.Revision());
-                _version = now; // set only after success, so that the next attempt finds the same commits again
+                Announce(reader.Revision());
+                _version = version; // set only after success, so that the next attempt finds the same commits again
             }
-            if (options.Clock.GetElapsedTime(_noted) >= NoteInterval && lockFile.TryTake())
+            if (options.Clock.GetElapsedTime(_noteCheckedAt) >= NoteInterval && lockFile.TryTake())
             {
-                _noted = options.Clock.GetTimestamp();
+                _noteCheckedAt = options.Clock.GetTimestamp();
                 try
                 {
                     checkFiles(); // check again, because a file may have been truncated since, and CheckNote reads all of the shared memory
@@ -110,9 +111,9 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
         }
     }
 
-    private void Tell(Revision revision)
+    private void Announce(Revision revision)
     {
-        Volatile.Write(ref _seen, revision.Value);
+        Volatile.Write(ref _newestRevision, revision.Value);
         var news = _news;
         _news = NewSource();
         news.TrySetResult();

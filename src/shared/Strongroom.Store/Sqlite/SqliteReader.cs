@@ -14,29 +14,29 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     private readonly Lock _lock = new();
 
     /// <summary>Changes when another connection commits, in this or another process.</summary>
-    public long DataVersion() => Reading(() => SqliteDatabase.Number(_connection, "PRAGMA data_version"));
+    public long DataVersion() => UnderLock(() => SqliteDatabase.Number(_connection, "PRAGMA data_version"));
 
-    public Revision Revision() => Reading(() => new Revision(SqliteDatabase.Number(_connection, "SELECT revision FROM state")));
+    public Revision Revision() => UnderLock(() => new Revision(SqliteDatabase.Number(_connection, "SELECT revision FROM state")));
 
     public ReadPage Read(ReadRequest request) =>
         InTransaction(() =>
         {
-            var (revision, compacted) = State();
+            var (revision, compacted) = ReadState();
             var at = request.At ?? revision;
             if (at < compacted || at > revision)
             {
                 return new ReadPage(null, at, null, compacted);
             }
-            var page = Live(request, out var more);
+            var page = ReadCurrent(request, out var more);
             var next = more ? page[^1].Path : null;
-            return new ReadPage(at < revision ? AsBefore(page, at, request, next) : page, at, next, compacted);
+            return new ReadPage(at < revision ? RollBackTo(page, at, request, next) : page, at, next, compacted);
         });
 
     public WatchResult ChangesAfter(string prefix, Revision after) =>
         InTransaction(() =>
         {
             files.Check();
-            var (revision, compacted) = State();
+            var (revision, compacted) = ReadState();
             if (revision < after)
             {
                 throw new StoreDamagedException(
@@ -74,24 +74,16 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
 
     public void Dispose() => _connection.Dispose();
 
-    private List<StoredRecord> Live(ReadRequest request, out bool more)
+    private List<StoredRecord> ReadCurrent(ReadRequest request, out bool more)
     {
         // The query has only one lower bound. With two, SQLite seeks to the first one, and then reads every row up to the second one.
-        using var command = request.After is { } after
-            ? Command(
-                "SELECT path, value, revision FROM records WHERE path > $after AND path < $end ORDER BY path LIMIT $limit",
-                after,
-                End(request.Prefix),
-                request.Limit + 1
-            )
-            : Command(
-                "SELECT path, value, revision FROM records WHERE path >= $prefix AND path < $end ORDER BY path LIMIT $limit",
-                request.Prefix,
-                End(request.Prefix),
-                request.Limit + 1
-            );
+        var sql = request.After is null
+            ? "SELECT path, value, revision FROM records WHERE path >= $prefix AND path < $end ORDER BY path LIMIT $limit"
+            : "SELECT path, value, revision FROM records WHERE path > $after AND path < $end ORDER BY path LIMIT $limit";
+        using var command = Command(sql, request.After ?? request.Prefix, End(request.Prefix), request.Limit + 1);
         using var reader = command.ExecuteReader();
         var page = new List<StoredRecord>(Math.Min(request.Limit, 1024));
+        var free = request.Buffer;
         while (reader.Read())
         {
             if (page.Count == request.Limit)
@@ -99,7 +91,18 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
                 more = true;
                 return page;
             }
-            page.Add(new(reader.GetString(0), reader.GetFieldValue<byte[]>(1), new(reader.GetInt64(2))));
+            var stored = SQLitePCL.raw.sqlite3_column_blob(reader.Handle, 1);
+            Memory<byte> value;
+            if (stored.TryCopyTo(free.Span))
+            {
+                value = free[..stored.Length];
+                free = free[stored.Length..];
+            }
+            else
+            {
+                value = stored.ToArray();
+            }
+            page.Add(new(reader.GetString(0), value, new(reader.GetInt64(2))));
         }
         more = false;
         return page;
@@ -107,7 +110,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
 
     // Restores the state at an older revision. If a record of the page changed after that revision, its first later change contains the old
     // value. With min(place), SQLite takes the other columns from the row of the minimum (sqlite.org/lang_select.html 2.4).
-    private List<StoredRecord> AsBefore(List<StoredRecord> page, Revision at, ReadRequest request, string? last)
+    private List<StoredRecord> RollBackTo(List<StoredRecord> page, Revision at, ReadRequest request, string? lastPath)
     {
         using var command = Command(
             "SELECT path, before, before_revision, min(place) FROM changes WHERE place >= $first AND path >= $prefix AND path < $end AND path > $after AND ($last IS NULL OR path <= $last) GROUP BY path",
@@ -115,26 +118,26 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             request.Prefix,
             End(request.Prefix),
             request.After ?? "",
-            (object?)last ?? DBNull.Value
+            (object?)lastPath ?? DBNull.Value
         );
         using var reader = command.ExecuteReader();
-        var then = new SortedDictionary<string, StoredRecord>(page.ToDictionary(record => record.Path), StringComparer.Ordinal);
+        var records = new SortedDictionary<string, StoredRecord>(page.ToDictionary(record => record.Path), StringComparer.Ordinal);
         while (reader.Read())
         {
             var path = reader.GetString(0);
             if (reader.IsDBNull(1))
             {
-                then.Remove(path);
+                records.Remove(path);
             }
             else
             {
-                then[path] = new(path, reader.GetFieldValue<byte[]>(1), new(reader.GetInt64(2)));
+                records[path] = new(path, reader.GetFieldValue<byte[]>(1), new(reader.GetInt64(2)));
             }
         }
-        return [.. then.Values];
+        return [.. records.Values];
     }
 
-    private (Revision Revision, Revision Compacted) State()
+    private (Revision Revision, Revision Compacted) ReadState()
     {
         using var command = Command("SELECT revision, compacted FROM state");
         using var reader = command.ExecuteReader();
@@ -147,7 +150,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     private static string End(string prefix) => prefix + "\u007f";
 
     private T InTransaction<T>(Func<T> read) =>
-        Reading(() =>
+        UnderLock(() =>
         {
             SqliteDatabase.Execute(_connection, "BEGIN");
             try
@@ -160,7 +163,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             }
         });
 
-    private T Reading<T>(Func<T> read)
+    private T UnderLock<T>(Func<T> read)
     {
         lock (_lock)
         {
@@ -181,16 +184,16 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
 #pragma warning disable CA2100 // All SQL texts are in this file, and values are parameters.
         command.CommandText = sql;
 #pragma warning restore CA2100
-        var at = 0;
+        var nameStart = 0;
         foreach (var value in values)
         {
-            at = sql.IndexOf('$', at) + 1;
-            var end = at;
-            while (end < sql.Length && char.IsAsciiLetter(sql[end]))
+            nameStart = sql.IndexOf('$', nameStart) + 1;
+            var nameEnd = nameStart;
+            while (nameEnd < sql.Length && char.IsAsciiLetter(sql[nameEnd]))
             {
-                end++;
+                nameEnd++;
             }
-            command.Parameters.AddWithValue(sql[(at - 1)..end], value);
+            command.Parameters.AddWithValue(sql[(nameStart - 1)..nameEnd], value);
         }
         return command;
     }

@@ -16,7 +16,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     /// <summary>Number of pages that are free, or reserved after the end of the database, after each commit that makes it grow.</summary>
     public const int SparePages = 32;
 
-    private const int Chunk = 256 << 10;
+    private const int ChunkBytes = 256 << 10;
     private const long WalBytes = 1 << 20;
     private const long MinFree = 1 << 20;
     private const int SizeHint = 5; // SQLITE_FCNTL_SIZE_HINT
@@ -28,7 +28,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     /// <summary>Reserves the space. Called once, after the connection has opened its files.</summary>
     public void SetAside()
     {
-        var chunk = Chunk;
+        var chunk = ChunkBytes;
         Control(ChunkSize, &chunk);
         try
         {
@@ -57,7 +57,6 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
         }
     }
 
-    /// <summary>Number of unused pages in the database.</summary>
     public long FreePages => SqliteDatabase.Number(connection, "PRAGMA freelist_count");
 
     /// <summary>

@@ -28,7 +28,6 @@ public sealed class SqliteStore : IStore
         _poller = poller;
     }
 
-    /// <summary>Creates an empty store.</summary>
     /// <exception cref="IOException">Something exists at this path already.</exception>
     public static void Create(string path) => SqliteDatabase.Create(path);
 
@@ -44,7 +43,8 @@ public sealed class SqliteStore : IStore
             await lockFile.TakeAsync(cancel);
             try
             {
-                if (!lockFile.Join())
+                var isAlone = lockFile.Join();
+                if (!isAlone)
                 {
                     lockFile.CheckNote();
                 }
@@ -52,9 +52,9 @@ public sealed class SqliteStore : IStore
                 {
                     WriteWalAgain(files.Wal);
                 }
-                var writer = Opened(new SqliteWriter(Connect(), files, options));
-                var reader = Opened(new SqliteReader(Connect(), files));
-                var poller = new SqlitePoller(files.Check, lockFile, Opened(new SqliteReader(Connect(), files)), reader.Revision(), options);
+                var writer = DisposeOnFailure(new SqliteWriter(Connect(), files, options));
+                var reader = DisposeOnFailure(new SqliteReader(Connect(), files));
+                var poller = new SqlitePoller(files.Check, lockFile, DisposeOnFailure(new SqliteReader(Connect(), files)), reader.Revision(), options);
                 files.Remember();
                 if (LinuxFile.Stat(files.Database)?.Identity != before.Identity)
                 {
@@ -83,9 +83,9 @@ public sealed class SqliteStore : IStore
             throw;
         }
 
-        SqliteConnection Connect() => Opened(SqliteDatabase.Connect(files.Database));
+        SqliteConnection Connect() => DisposeOnFailure(SqliteDatabase.Connect(files.Database));
 
-        T Opened<T>(T part)
+        T DisposeOnFailure<T>(T part)
             where T : IDisposable
         {
             opened.Push(part);
@@ -116,7 +116,8 @@ public sealed class SqliteStore : IStore
 
     public ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) => ValueTask.FromResult(_reader.Read(request));
 
-    public IStoreWatch Watch(string prefix, Revision after) => new SqliteWatch(_reader, _poller, prefix, after);
+    public IStoreWatch Watch(string prefix, Revision after) =>
+        new RevisionWatch(after, revision => _reader.ChangesAfter(prefix, revision), _poller.WhenAfterAsync);
 
     public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel)
     {
@@ -140,7 +141,7 @@ public sealed class SqliteStore : IStore
         ((SqliteWriteLock)writeLock).Write(() =>
         {
             _writer.Compact(upTo);
-            return CommitOutcome.Conflict;
+            return CommitOutcome.Conflict; // The result is not used.
         });
     }
 

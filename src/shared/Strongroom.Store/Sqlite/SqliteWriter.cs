@@ -49,7 +49,6 @@ internal sealed class SqliteWriter : IDisposable
         _forget = Prepare("DELETE FROM changes WHERE place BETWEEN $first AND $last", "$first", "$last");
     }
 
-    /// <summary>The index of the WAL, to be checked.</summary>
     public WalIndex Index { get; }
 
     /// <summary>Commits and fsyncs. If the disk is full, a transaction that makes no record longer uses the reserved space.</summary>
@@ -99,18 +98,23 @@ internal sealed class SqliteWriter : IDisposable
 
     private CommitOutcome Write(StoreTransaction transaction, out bool grows)
     {
-        var found = new Dictionary<string, (Revision Revision, byte[]? Value)>(transaction.Operations.Count, StringComparer.Ordinal);
+        var oldRecords = new Dictionary<string, (Revision Revision, byte[]? Value)>(transaction.Operations.Count, StringComparer.Ordinal);
         grows = false;
         foreach (var compare in transaction.Compares)
         {
-            if ((found[compare.Path] = Find(compare.Path)).Revision != compare.Modified)
+            oldRecords[compare.Path] = Find(compare.Path);
+            if (oldRecords[compare.Path].Revision != compare.Modified)
             {
                 return CommitOutcome.Conflict;
             }
         }
         foreach (var operation in transaction.Operations)
         {
-            var before = found.TryGetValue(operation.Path, out var known) ? known : found[operation.Path] = Find(operation.Path);
+            if (!oldRecords.TryGetValue(operation.Path, out var before))
+            {
+                before = Find(operation.Path);
+                oldRecords[operation.Path] = before;
+            }
             grows |= operation.Value is { } value && (before.Value is null || value.Length > before.Value.Length + RecordSlack);
         }
         var state = ReadState();
@@ -118,7 +122,7 @@ internal sealed class SqliteWriter : IDisposable
         var place = Place(revision);
         foreach (var operation in transaction.Operations)
         {
-            var before = found[operation.Path];
+            var before = oldRecords[operation.Path];
             if (operation.Value is null && before.Value is null)
             {
                 continue;
@@ -163,8 +167,8 @@ internal sealed class SqliteWriter : IDisposable
         var state = ReadState();
         while (state.Revision.Value - state.Compacted.Value > 1 && _room.FreePages < SqliteRoom.SparePages)
         {
-            var kept = state.Revision.Value - state.Compacted.Value;
-            Forget(ref state, new(state.Compacted.Value + Math.Min(kept - 1, 16)));
+            var keptCommits = state.Revision.Value - state.Compacted.Value;
+            Forget(ref state, new(state.Compacted.Value + Math.Min(keptCommits - 1, 16)));
         }
         WriteState(state);
     }
@@ -211,8 +215,8 @@ internal sealed class SqliteWriter : IDisposable
     {
         for (var i = 0; i < 4; i++)
         {
-            var kept = state.Revision.Value - state.Compacted.Value;
-            if (kept <= 1 || (kept <= _options.HistoryCommits && state.HistoryBytes <= _options.HistoryBytes))
+            var keptCommits = state.Revision.Value - state.Compacted.Value;
+            if (keptCommits <= 1 || (keptCommits <= _options.HistoryCommits && state.HistoryBytes <= _options.HistoryBytes))
             {
                 return;
             }
@@ -241,12 +245,7 @@ internal sealed class SqliteWriter : IDisposable
     {
         using var reader = _readState.ExecuteReader();
         return reader.Read()
-            ? new()
-            {
-                Revision = new(reader.GetInt64(0)),
-                Compacted = new(reader.GetInt64(1)),
-                HistoryBytes = reader.GetInt64(2),
-            }
+            ? new(new(reader.GetInt64(0)), new(reader.GetInt64(1)), reader.GetInt64(2))
             : throw new StoreDamagedException(_files.Database, "the row with the store's revision is missing");
     }
 
@@ -279,10 +278,5 @@ internal sealed class SqliteWriter : IDisposable
         return command;
     }
 
-    private struct State
-    {
-        public Revision Revision;
-        public Revision Compacted;
-        public long HistoryBytes;
-    }
+    private record struct State(Revision Revision, Revision Compacted, long HistoryBytes);
 }

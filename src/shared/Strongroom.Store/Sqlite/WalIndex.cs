@@ -39,7 +39,13 @@ internal sealed unsafe partial class WalIndex
         byte* region;
         for (var number = 0; _map(_file, number, RegionSize, 0, &region) == 0 && region != null; number++)
         {
-            sum = number == 0 ? Add(Add(sum, region, ReadMarks), region + AfterReadMarks, RegionSize - AfterReadMarks) : Add(sum, region, RegionSize);
+            var start = 0;
+            if (number == 0)
+            {
+                sum = Add(sum, region, ReadMarks);
+                start = AfterReadMarks;
+            }
+            sum = Add(sum, region + start, RegionSize - start);
         }
         return sum;
     }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using Strongroom.Files;
 using Strongroom.Store.Files;
@@ -15,9 +14,9 @@ namespace Strongroom.Store.Sqlite;
 /// </summary>
 internal sealed class WriteLockFile : IDisposable
 {
-    private const long Place = 0;
-    private const long Holder = 1;
-    private const long Presence = 2; // shared lock of all processes that have the database open
+    private const long NextWriterByte = 0;
+    private const long HolderByte = 1;
+    private const long PresenceByte = 2; // shared lock of all processes that have the database open
     private const int NoteLength = TurnHolder.Offset;
     private const int WalNote = 33;
     private const int IndexNote = 60; // zero if the last writer had closed the database
@@ -31,7 +30,7 @@ internal sealed class WriteLockFile : IDisposable
     private WalIndex? _index;
 
     // Excludes the other threads of this process, because byte locks only exclude other open files.
-    private readonly SemaphoreSlim _own = new(1);
+    private readonly SemaphoreSlim _processLock = new(1);
 
     // The open file that has the write lock. It is this process's own file, or the one that waited for the lock. Changed only
     // under the write lock.
@@ -55,11 +54,10 @@ internal sealed class WriteLockFile : IDisposable
         }
     }
 
-    /// <summary>Waits for the lock.</summary>
     /// <exception cref="StoreBusyException">The lock was not free before the deadline.</exception>
     public async ValueTask TakeAsync(CancellationToken cancel)
     {
-        if (!await _own.WaitAsync(_options.LockDeadline, cancel))
+        if (!await _processLock.WaitAsync(_options.LockDeadline, cancel))
         {
             throw Busy();
         }
@@ -69,16 +67,15 @@ internal sealed class WriteLockFile : IDisposable
         }
         catch
         {
-            _own.Release();
+            _processLock.Release();
             throw;
         }
         NoteHolder();
     }
 
-    /// <summary>Takes the lock if no other writer has it.</summary>
     public bool TryTake()
     {
-        if (!_own.Wait(0, CancellationToken.None))
+        if (!_processLock.Wait(0, CancellationToken.None))
         {
             return false;
         }
@@ -91,7 +88,7 @@ internal sealed class WriteLockFile : IDisposable
         {
             if (!taken)
             {
-                _own.Release();
+                _processLock.Release();
             }
         }
         if (taken)
@@ -110,7 +107,7 @@ internal sealed class WriteLockFile : IDisposable
         }
         finally
         {
-            End();
+            Release();
         }
     }
 
@@ -119,8 +116,8 @@ internal sealed class WriteLockFile : IDisposable
     /// times of the files.</returns>
     public bool Join()
     {
-        var alone = RangeLock.TryTake(_file, Presence);
-        return RangeLock.TryShare(_file, Presence)
+        var alone = RangeLock.TryTake(_file, PresenceByte);
+        return RangeLock.TryShare(_file, PresenceByte)
             ? alone
             : throw new StoreException($"{_files.Lock}: another program holds the lock with which HSMs show that they have the store open.");
     }
@@ -134,23 +131,24 @@ internal sealed class WriteLockFile : IDisposable
             throw new StoreDamagedException(_files.Lock, "the lock file was removed or replaced while this process had it open");
         }
         Span<byte> noted = stackalloc byte[NoteLength];
-        Span<byte> found = stackalloc byte[NoteLength];
+        Span<byte> actual = stackalloc byte[NoteLength];
         if (RandomAccess.Read(_file, noted, 0) != NoteLength || noted[0] != Idle)
         {
             return; // The last writer died with the lock, or there was none yet. So there is nothing to compare.
         }
-        Describe(found);
-        if (!noted[1..WalNote].SequenceEqual(found[1..WalNote]))
+        Describe(actual);
+        if (!noted[1..WalNote].SequenceEqual(actual[1..WalNote]))
         {
-            throw Foreign(_files.Database);
+            throw WrittenByOtherProgram(_files.Database);
         }
-        if (!noted[WalNote..IndexNote].SequenceEqual(found[WalNote..IndexNote]))
+        if (!noted[WalNote..IndexNote].SequenceEqual(actual[WalNote..IndexNote]))
         {
-            throw Foreign(_files.Wal);
+            throw WrittenByOtherProgram(_files.Wal);
         }
-        if (_index is not null && noted[IndexNote..].ContainsAnyExcept((byte)0) && !noted[IndexNote..].SequenceEqual(found[IndexNote..]))
+        var hasIndexNote = noted[IndexNote..].ContainsAnyExcept((byte)0);
+        if (_index is not null && hasIndexNote && !noted[IndexNote..].SequenceEqual(actual[IndexNote..]))
         {
-            throw Foreign(_files.Shm);
+            throw WrittenByOtherProgram(_files.Shm);
         }
     }
 
@@ -159,7 +157,7 @@ internal sealed class WriteLockFile : IDisposable
     public void LookAfter(WalIndex? index) => _index = index;
 
     /// <summary>Notes that the files are about to be written. Call it under the write lock.</summary>
-    public void NoteBusy() => RandomAccess.Write(_file, [Busied], 0);
+    public void NoteBusy() => RandomAccess.Write(_file, [Writing], 0);
 
     /// <summary>Notes the present state of the files. Call it under the write lock.</summary>
     public void NoteIdle()
@@ -172,13 +170,13 @@ internal sealed class WriteLockFile : IDisposable
     public void Dispose()
     {
         _file.Dispose();
-        _own.Dispose();
+        _processLock.Dispose();
     }
 
     private const byte Idle = 1;
-    private const byte Busied = 2;
+    private const byte Writing = 2;
 
-    private static StoreDamagedException Foreign(string path) =>
+    private static StoreDamagedException WrittenByOtherProgram(string path) =>
         new(path, "since the last commit, a program that is not an HSM of this cluster has written to the file");
 
     private void Describe(Span<byte> note)
@@ -212,32 +210,32 @@ internal sealed class WriteLockFile : IDisposable
         }
         catch
         {
-            End();
+            Release();
             throw;
         }
     }
 
-    private void End()
+    private void Release()
     {
         if (_lockedFile == _file)
         {
-            RangeLock.Give(_file, Holder);
+            RangeLock.Give(_file, HolderByte);
         }
         else
         {
             _lockedFile.Dispose(); // this also releases its lock
         }
-        _own.Release();
+        _processLock.Release();
     }
 
     private bool TryTakeBoth()
     {
-        if (!RangeLock.TryTake(_file, Place))
+        if (!RangeLock.TryTake(_file, NextWriterByte))
         {
             return false;
         }
-        var taken = RangeLock.TryTake(_file, Holder);
-        RangeLock.Give(_file, Place);
+        var taken = RangeLock.TryTake(_file, HolderByte);
+        RangeLock.Give(_file, NextWriterByte);
         return taken;
     }
 
@@ -247,18 +245,13 @@ internal sealed class WriteLockFile : IDisposable
     // later.
     private async Task<SafeFileHandle> WaitInKernelAsync(CancellationToken cancel)
     {
-        var file = File.OpenHandle(
-            string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{_file.DangerousGetHandle()}"),
-            FileMode.Open,
-            FileAccess.ReadWrite,
-            FileShare.ReadWrite
-        );
+        var file = File.OpenHandle($"/proc/self/fd/{_file.DangerousGetHandle()}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
         var waiting = Task.Factory.StartNew(
             () =>
             {
-                RangeLock.Take(file, Place);
-                RangeLock.Take(file, Holder);
-                RangeLock.Give(file, Place);
+                RangeLock.Take(file, NextWriterByte);
+                RangeLock.Take(file, HolderByte);
+                RangeLock.Give(file, NextWriterByte);
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
@@ -277,10 +270,5 @@ internal sealed class WriteLockFile : IDisposable
     }
 
     private StoreBusyException Busy() =>
-        new(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{_files.Lock}: another writer has not ended its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written."
-            )
-        );
+        new($"{_files.Lock}: another writer has not ended its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written.");
 }

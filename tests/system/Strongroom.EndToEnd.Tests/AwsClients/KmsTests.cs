@@ -56,7 +56,7 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
         );
         var run = Run(
                 """
-                strongroom kms seed --file keys.json
+                strongroom kms seed keys.json
                 strongroom trail follow >followed &
                 /usr/bin/python3 - <<'END'
                 import boto3, os, time

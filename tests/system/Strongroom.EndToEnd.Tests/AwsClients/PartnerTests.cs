@@ -15,16 +15,16 @@ public sealed class PartnerTests(QuickstartDeployment deployment)
         here() { (. "$DIR/env"; loopback; "$@"); }
         there() { (. "$OTHER/env"; loopback; export AWS_REGION=eu-west-3 AWS_DEFAULT_REGION=eu-west-3; "$@"); }
         allow="--as-password-file customer/admin.password"
-        (cd "$DIR" && here strongroom kms partner address --file "$FILES/here.address" $allow)
-        (cd "$OTHER" && there strongroom kms partner address --file "$FILES/there.address" $allow)
-        (cd "$DIR" && here strongroom kms partner add --name there --address "$FILES/there.address" $allow)
-        (cd "$OTHER" && there strongroom kms partner add --name here --address "$FILES/here.address" $allow)
+        (cd "$DIR" && here strongroom kms address export --out "$FILES/here.address" $allow)
+        (cd "$OTHER" && there strongroom kms address export --out "$FILES/there.address" $allow)
+        (cd "$DIR" && here strongroom kms partner create there --address-file "$FILES/there.address" $allow)
+        (cd "$OTHER" && there strongroom kms partner create here --address-file "$FILES/here.address" $allow)
 
         cd "$FILES"
         key=$(here aws kms create-key --multi-region --query KeyMetadata.KeyId --output text)
         here aws kms encrypt --key-id "$key" --plaintext aGVsbG8K --query CiphertextBlob --output text | base64 -d > encrypted
-        here strongroom kms send-key --key "$key" --address there.address --file key.parcel
-        there strongroom kms receive-key --file key.parcel
+        here strongroom kms send-key "$key" --address-file there.address --out key.parcel
+        there strongroom kms receive-key key.parcel
         there aws kms decrypt --ciphertext-blob fileb://encrypted --query Plaintext --output text | base64 -d
 
         there aws kms decrypt --ciphertext-blob "fileb://$OTHER/made/received.encrypted" --query Plaintext --output text | base64 -d | cmp - "$OTHER/made/message"
@@ -33,9 +33,9 @@ public sealed class PartnerTests(QuickstartDeployment deployment)
         (cd "$DIR" && here env CLOUDHSM_ROLE=admin "CLOUDHSM_PIN=admin:$(cat customer/admin.password)" cloudhsm-cli audit list --operation EnrolKeyPartner) > log
         (cd "$OTHER" && there strongroom kms partner list $allow) | sed -n 's/^(this one) */there, which signs with /p' | grep -F -f - log
 
-        (cd "$DIR" && here strongroom kms partner remove --name there $allow)
-        ! here strongroom kms send-key --key "$key" --address there.address --file second.parcel 2>&1 || exit 1
-        ! here strongroom kms receive-key --file there.address 2>&1 || exit 1
+        (cd "$DIR" && here strongroom kms partner delete there $allow)
+        ! here strongroom kms send-key "$key" --address-file there.address --out second.parcel 2>&1 || exit 1
+        ! here strongroom kms receive-key there.address 2>&1 || exit 1
         """;
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class RegionTests(QuickstartDeployment lost) : IClassFixture<Quick
         new StringBuilder()
             .AppendLine($"source '{lost.Dir}/env'; cp '{lost.Dir}'/customer/*.password .")
             .AppendLine(commands[0])
-            .AppendLine($"strongroom backup --dir '{lost.Dir}' --region xx-central-1")
+            .AppendLine($"strongroom backup create --dir '{lost.Dir}' --region xx-central-1")
             .AppendLine(commands[1])
             .AppendLine(
                 "until ls backups/*.json && [ \"$(. "

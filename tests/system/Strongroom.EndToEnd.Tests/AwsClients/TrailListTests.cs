@@ -38,7 +38,7 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
         Assert.Empty(Operations("--key", key, "--user", "nobody"));
         deployment.Strongroom("trail", "list", "--since", "soon").MustFail("is not a time");
         Assert.Matches($"key/{key} .* alias/listed\n", deployment.Strongroom("trail", "list", "--key", key, "--failures").MustSucceed().Output);
-        Assert.Matches("admin +Decrypt +alias/listed +Disabled", OnTerminal($"strongroom trail list --key {key} --failures"));
+        Assert.Matches("admin +Decrypt +alias/listed +Disabled", OnTerminal($"strongroom trail list --kms-key {key} --failures"));
         Assert.True((bool)JsonNode.Parse(deployment.Strongroom("trail", "verify", "--json").MustSucceed().Output)!["intact"]!);
     }
 

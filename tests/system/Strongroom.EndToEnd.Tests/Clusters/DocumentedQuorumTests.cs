@@ -161,7 +161,7 @@ public sealed partial class DocumentedQuorumTests : IDisposable
         _deployment.Strongroom([.. delete, _scratch["password"]]).MustSucceed();
 
         using var terminal = new PseudoTerminal(
-            $"cd {_scratch.Folder} && {Programs.Repository}/strongroom hsm add --dir {_deployment.Dir} {string.Join(' ', login)} --approval hsm.token",
+            $"cd {_scratch.Folder} && {Programs.Repository}/strongroom hsm create --dir {_deployment.Dir} {string.Join(' ', login)} --approval hsm.token",
             new Dictionary<string, string>()
         );
         terminal.Await("press Enter");
@@ -177,7 +177,7 @@ public sealed partial class DocumentedQuorumTests : IDisposable
     // A new command waits on a terminal by itself. An interruption leaves its request open.
     private void WaitForApprovals(string[] login)
     {
-        foreach (var command in (string[])["setting set named-approvals on", $"user create --name app4 --password-file {_scratch["password"]} --wait"])
+        foreach (var command in (string[])["setting set named-approvals on", $"user create app4 --password-file {_scratch["password"]} --wait"])
         {
             var line = $"exec {Programs.Repository}/strongroom {command} --dir {_deployment.Dir} --as admin {string.Join(' ', login)}";
             using (var interrupted = new PseudoTerminal(line, new Dictionary<string, string>()))

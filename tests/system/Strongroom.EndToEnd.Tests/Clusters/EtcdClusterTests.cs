@@ -24,7 +24,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         /usr/sbin/sshd -D -e -f /dev/null -p "$PORT" -o ListenAddress=127.0.0.1 -o HostKey="$PWD/host" -o AuthorizedKeysFile="$PWD/user.pub" -o StrictModes=no -o PidFile=none -o SetEnv=PATH="$PATH" 2>sshd.log &
         trap 'kill $!' EXIT
         until ssh-keyscan -p "$PORT" 127.0.0.1 >known 2>/dev/null && [ -s known ]; do sleep 0.1; done
-        strongroom host add --zone b --address "$ADDRESS" --remote-dir "$OTHER" --etcd-ca "$ETCD/ca.crt" --etcd-cert "$ETCD/hsms.crt" --etcd-key "$ETCD/hsms.key" \
+        strongroom hsm host create "$ADDRESS" --zone b --remote-dir "$OTHER" --etcd-ca "$ETCD/ca.crt" --etcd-cert "$ETCD/hsms.crt" --etcd-key "$ETCD/hsms.key" \
             --reach "ssh -p $PORT -i $PWD/user -o UserKnownHostsFile=$PWD/known -o BatchMode=yes 127.0.0.1"
         CLOUDHSM_ROLE=admin CLOUDHSM_PIN="admin:$(cat "$DIR/customer/admin.password")" cloudhsm-cli cluster setting set --auto-join on
 
@@ -32,10 +32,10 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         made=$(aws cloudhsmv2 create-hsm --cluster-id "$cluster" --availability-zone "${AWS_REGION}b" --query Hsm.HsmId --output text)
         await 'length(Hsms[?State==`ACTIVE`])' 2
         for try in $(seq 20); do strongroom status --dir "$OTHER" --json | grep "$made" && echo "active there" && break; sleep 1; done
-        if strongroom host remove --address "$ADDRESS"; then exit 1; fi
+        if strongroom hsm host delete "$ADDRESS"; then exit 1; fi
         aws cloudhsmv2 delete-hsm --cluster-id "$cluster" --hsm-id "$made"
         await 'length(Hsms)' 1
-        strongroom host remove --address "$ADDRESS"
+        strongroom hsm host delete "$ADDRESS"
         """;
 
     /// <summary>A cluster with an etcd of its own.</summary>

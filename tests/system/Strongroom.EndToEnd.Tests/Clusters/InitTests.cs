@@ -83,7 +83,7 @@ public sealed class InitTests : IDisposable
             )
             .MustFail("2 admins must approve this");
         using var terminal = new PseudoTerminal(
-            $"{Programs.Repository}/strongroom cluster create-user --dir {_deployment.Dir} --name other --as alice --as-password-file {_scratch["alice"]} --password-file {_scratch["bob"]} --approval {_scratch["other.token"]}",
+            $"{Programs.Repository}/strongroom user create --dir {_deployment.Dir} other --as alice --as-password-file {_scratch["alice"]} --password-file {_scratch["bob"]} --approval {_scratch["other.token"]}",
             new Dictionary<string, string>()
         );
         terminal.Await("press Enter");

@@ -127,7 +127,7 @@ public sealed class PrintedCommandsTests : IDisposable
             typed.Await("Activation code");
             typed.Await("--out cluster.csr");
             Assert.Equal(0, typed.AwaitEnd());
-            Assert.Contains($"{Script} cluster csr --dir {_deployment.Dir} --cluster cluster-", typed.Text, StringComparison.Ordinal);
+            Assert.Contains($"{Script} cluster csr show --dir {_deployment.Dir} --cluster cluster-", typed.Text, StringComparison.Ordinal);
         }
 
         var cluster = _deployment.OnlyHsm().GetProperty("cluster").GetString()!;

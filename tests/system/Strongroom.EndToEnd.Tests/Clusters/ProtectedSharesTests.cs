@@ -25,7 +25,7 @@ public sealed class ProtectedSharesTests : IDisposable
     {
         var card = ManualPage.Examples("reference/unsealing.md", "Keep a share on a smart card");
         Shell($"pkcs11-tool --module $CARD --pin {SoftHsmToken.Pin} --keypairgen --key-type rsa:2048 --id 03\n{card[0].Text}").MustSucceed();
-        using (var ceremony = Terminal("strongroom ceremony shares --out shares --threshold 2 --holders cem=password,dora=card:dora.der"))
+        using (var ceremony = Terminal("strongroom shares create --out shares --threshold 2 --holders cem=password,dora=card:dora.der"))
         {
             Answer(ceremony, "Enter passphrase", Password);
             Answer(ceremony, "Confirm passphrase", Password);
@@ -47,7 +47,7 @@ public sealed class ProtectedSharesTests : IDisposable
     [Fact]
     public void Prompt_skips_the_comments_of_a_pasted_file()
     {
-        Shell("strongroom ceremony shares --out shares --threshold 2 --holders ana,ben").MustSucceed();
+        Shell("strongroom shares create --out shares --threshold 2 --holders ana,ben").MustSucceed();
         CreateSealedHsm();
         var pasted = Shell("cat shares/share-?-*.txt").MustSucceed().Output;
         Assert.Contains("\n#", pasted, StringComparison.Ordinal);
@@ -79,7 +79,7 @@ public sealed class ProtectedSharesTests : IDisposable
         Ceremony("dora=card:dora.crt,eli=card:dora.pem").MustFail("two holders have the same");
         Assert.Empty(Directory.GetDirectories(_scratch.Folder, "shares*"));
 
-        Finished Ceremony(string holders) => Shell($"strongroom ceremony shares --out shares --threshold 1 --holders {holders}");
+        Finished Ceremony(string holders) => Shell($"strongroom shares create --out shares --threshold 1 --holders {holders}");
     }
 
     public void Dispose()

@@ -24,8 +24,8 @@ public sealed class ReplacedHsmTests(ReplacedHsmTests.Own own) : IClassFixture<R
     }
 
     [Theory]
-    [InlineData($"strongroom hsm add {Admin}", $"strongroom hsm remove --hsm $HSM {Admin}")]
-    [InlineData($"strongroom hsm add {Admin}", $"strongroom hsm zeroize --hsm $HSM --yes && strongroom hsm remove --hsm $HSM {Admin}")]
+    [InlineData($"strongroom hsm create {Admin}", $"strongroom hsm delete $HSM {Admin}")]
+    [InlineData($"strongroom hsm create {Admin}", $"strongroom hsm zeroize $HSM --yes && strongroom hsm delete $HSM {Admin}")]
     [InlineData($"{Api} create-hsm --cluster-id $CLUSTER --availability-zone ${{AWS_REGION}}b", $"{Api} delete-hsm --cluster-id $CLUSTER --hsm-id $HSM")]
     [InlineData(
         $$"""echo '{"cluster": {"hsms": [{"zone": "a"}, {"zone": "b"}] } }' >wanted.json && {{Apply}}""",

@@ -66,7 +66,7 @@ public sealed class SealedHsmTests : IDisposable
         _deployment.Strongroom("setting", "set", "restart-unsealed", "off", "--as", "admin", "--as-password-file", adminPassword).MustSucceed();
     }
 
-    // `hsm add` needs the passphrase in its pipe only once.
+    // `hsm create` needs the passphrase in its pipe only once.
     private void AnotherHsmHasAPassphraseToo(string adminPassword)
     {
         _deployment.StrongroomWith(Passphrase + "\n", "hsm", "add", "--zone", "b", "--as-password-file", adminPassword).MustSucceed();

@@ -12,8 +12,7 @@ public sealed class WholeDeploymentTests : IDisposable
         a() { "$STRONGROOM" "$@" --dir "$A"; }
         b() { "$STRONGROOM" "$@" --dir "$B"; }
         n() { "$STRONGROOM" "$@" --dir "$N"; }
-        refused() { if "${@:2}" >said 2>&1; then echo "this should have failed: ${*:2}" >&2; exit 1; fi; cat said; grep -q -- "$1" said; }
-        eventually() { local end=$((SECONDS + 120)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.5; done; }
+        . "$REPOSITORY/tests/system/expect.sh"
         kms() (
             . "$1/env"
             curl -sS --noproxy '*' --fail-with-body --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" -u "${KEY:-$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY}" \
@@ -80,7 +79,8 @@ public sealed class WholeDeploymentTests : IDisposable
             a vault add-secret --mount mariadb --id 1 --key "$key"
             token=$(a vault create-token --user admin --name db)
             secret() (. "$1/env" && curl -sS --noproxy '*' --fail --cacert "$AWS_CA_BUNDLE" -H "X-Vault-Token: $token" "${AWS_ENDPOINT_URL%:*}:8200/v1/mariadb/data/1" | field data)
-            first=$(eventually secret "$A")
+            eventually secret "$A"
+            first=$(cat attempt)
             b backup --out no-server.backup
             b backup --region "$AWS_REGION"
             b backup test "${admin[@]}" --ceremony ceremony --user crypto_user --password-file crypto_user.password
@@ -89,7 +89,8 @@ public sealed class WholeDeploymentTests : IDisposable
             refused "kms create" n store accept "${admin[@]}"
             n kms create "${admin[@]}"
             eventually decrypts "$N"
-            [ "$(eventually secret "$N")" = "$first" ]
+            eventually secret "$N"
+            [ "$(cat attempt)" = "$first" ]
             cmp {"$A","$N"}/client/endpoint-ca.crt
             [ "$(n iam key list --json | field access_key_id)" = "$(a iam key list --json | field access_key_id)" ]
             n cluster delete --yes
@@ -182,6 +183,7 @@ public sealed class WholeDeploymentTests : IDisposable
                 new Dictionary<string, string>
                 {
                     ["STRONGROOM"] = Path.Combine(Programs.Repository, "strongroom"),
+                    ["REPOSITORY"] = Programs.Repository,
                     ["A"] = _a.Dir,
                     ["B"] = _b.Dir,
                     ["N"] = _n.Dir,

@@ -43,7 +43,7 @@ public sealed class KmipCommandTests : IDisposable
 
         File.WriteAllText(Path.Combine(_first.Dir, "kms", "records", "set-aside"), "kmip-clients/account/region/lost");
         Assert.Contains(
-            "kmip create-client",
+            "kmip client create",
             _first.Strongroom("kms", "restore-records", "--from", _restored.Dir).MustSucceed().Errors,
             StringComparison.Ordinal
         );
@@ -93,7 +93,7 @@ public sealed class KmipCommandTests : IDisposable
         Assert.Equal(("", key), (repeated.Errors, File.ReadAllText(_files["a/client.key"])));
         Assert.Contains($"rgw crypt kmip client key = {_files["a/client.key"]}", repeated.Output, StringComparison.Ordinal);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_files["a/client.key"]));
-        Kmip($"create-client --user db --out {_files["other"]}").MustFail("renew-client");
+        Kmip($"create-client --user db --out {_files["other"]}").MustFail("kmip client renew");
         File.WriteAllText(_files["ca.crt"], "another CA");
         Kmip($"create-client --user db --name other --out {_files["."]}").MustFail("is not overwritten");
         return Json(create);
@@ -111,7 +111,7 @@ public sealed class KmipCommandTests : IDisposable
 
     private JsonNode Renew(JsonNode old)
     {
-        _first.WaitForText("status", "kmip renew-client");
+        _first.WaitForText("status", "kmip client renew");
         Kmip($"renew-client --name db --out {_files["a"]}").MustFail("is in use");
         var renewed = Json($"renew-client --name db --out {_files["b"]}");
         Assert.Equal($"{renewed}", $"{Json($"renew-client --name db --out {_files["b"]}")}");

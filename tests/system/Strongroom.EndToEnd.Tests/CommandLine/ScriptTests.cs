@@ -21,14 +21,15 @@ public sealed class ScriptTests : IDisposable
             "ceremony change-passphrase",
             "cluster",
             "cluster create",
-            "cluster csr",
-            "cluster certificates",
+            "cluster csr show",
+            "cluster certificate export",
             "cluster initialize",
             "cluster activate",
-            "cluster describe",
+            "cluster list",
             "cluster delete",
             "unseal",
             "backup",
+            "backup create",
             "restore",
             "store accept",
             "hsm host enroll",
@@ -37,7 +38,7 @@ public sealed class ScriptTests : IDisposable
             "hsm set-address",
             "hsm set-root-of-trust",
             "hsm zeroize",
-            "ceremony shares",
+            "shares create",
             "user create",
             "user list",
             "user delete",
@@ -51,12 +52,12 @@ public sealed class ScriptTests : IDisposable
             "iam key",
             "iam key create",
             "iam key delete",
-            "iam policy put",
+            "iam policy create",
             "iam policy delete"
         );
 
     [Theory]
-    [InlineData("region store", "backup region store")]
+    [InlineData("region store", "backup region set")]
     [InlineData("host leave", "hsm host leave")]
     [InlineData("cluster create-user", "user create")]
     [InlineData("cluster --dir x list-users", "user list")]

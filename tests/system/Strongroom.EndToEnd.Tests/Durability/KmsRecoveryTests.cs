@@ -7,7 +7,7 @@ public sealed class KmsRecoveryTests : IDisposable
     private const string Script = """
         run() { "$REPOSITORY/strongroom" "$@" --dir "$PWD/d"; }
         as_admin() { run "$@" --as admin --as-password-file d/customer/admin.password; }
-        refused() { local text=$1; shift; if "$@" >said 2>&1; then echo "succeeded: $*" >&2; exit 1; fi; grep -q "$text" said || { cat said >&2; exit 1; }; }
+        . "$REPOSITORY/tests/system/expect.sh"
         decrypts() { [ "$(aws kms decrypt --ciphertext-blob fileb://secret --query Plaintext --output text)" = aGVsbG8= ]; }
         server() { grep -o 'kms-[^"]*' d/kms/kms.json; }
         put_back() { run stop; rm d/clusters/*/store.db* d/kms/records/kms.db*; cp -p copy/store.db* d/clusters/*/; cp -p copy/kms.db* d/kms/records; run up || true; }

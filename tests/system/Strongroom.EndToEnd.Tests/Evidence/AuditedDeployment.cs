@@ -10,7 +10,7 @@ public sealed class AuditedDeployment : QuickstartDeployment
     private const string Functions = """
         . "$DIR/env"
         admin() { CLOUDHSM_ROLE=admin CLOUDHSM_PIN="admin:$(cat "$DIR/customer/admin.password")" cloudhsm-cli "$@"; }
-        evidence() { strongroom evidence --as-password-file "$DIR/customer/admin.password" "$@"; }
+        evidence() { strongroom evidence create --as-password-file "$DIR/customer/admin.password" "$@"; }
         kms() {
             curl --silent --show-error --fail-with-body --noproxy '*' --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" \
                 --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" --header "X-Amz-Target: TrentService.$1" \
@@ -37,7 +37,7 @@ public sealed class AuditedDeployment : QuickstartDeployment
         kms CreateKey '{"Origin": "EXTERNAL"}' | jq -r .KeyMetadata.KeyId >imported.id
         kms CreateAlias "{\"AliasName\": \"alias/payroll\", \"TargetKeyId\": \"$(cat rotated.id)\"}"
         AWS_REGION=xx-west-1 kms CreateKey '{"Origin": "EXTERNAL"}' | jq -r .KeyMetadata.KeyId >western.id
-        strongroom backup --out cluster.backup --without-kms
+        strongroom backup create --out cluster.backup --without-kms
         echo '{"clusters": {"*": {"rotate_within_days": 30, "non_extractable": true, "second_approver": true} },
                "accounts": {"*": {"rotate_within_days": 30, "non_extractable": true} } }' >rules.json
         cp "$DIR/ceremony/owner-root.crt" .

@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Evidence;
 
-/// <summary><c>strongroom evidence</c>, and what an auditor does with its folder.</summary>
+/// <summary><c>strongroom evidence create</c>, and what an auditor does with its folder.</summary>
 public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<AuditedDeployment>
 {
     [Fact]
@@ -82,14 +82,14 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
             .Run(
                 $$"""
                 echo audrey-password >audrey.password
-                strongroom user create --name audrey --role auditor --password-file audrey.password --as-password-file "$DIR/customer/admin.password"
+                strongroom user create audrey --role auditor --password-file audrey.password --as-password-file "$DIR/customer/admin.password"
                 strongroom app bundle --out cluster.bundle
                 as_audrey() { "$@" --as audrey --as-password-file audrey.password; }
-                fails as_audrey strongroom user create --name mine --password-file audrey.password
+                fails as_audrey strongroom user create mine --password-file audrey.password
                 fails as_audrey strongroom audit list --since 2027-01-02 --until 2026-12-01
                 fails strongroom trail list --since 2027-01-02 --until 2026-12-01
                 fails as_audrey strongroom setting set auto-join on
-                as_audrey strongroom audit list --key gone --operation DestroyObject | grep DestroyObject
+                as_audrey strongroom audit list --hsm-key gone --operation DestroyObject | grep DestroyObject
                 search() { as_audrey strongroom audit list "$@" >found || [ $? = 2 ]; }
                 selects() { search "${@:3}" && grep -q "$1" found && ! grep "$2" found; }
                 selects DestroyObject CreateUser --key gone
@@ -101,16 +101,16 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 test ! -s found
                 search --until 2020-01-01T00:00:00Z
                 test ! -s found
-                STRONGROOM_DIR=$PWD/missing as_audrey strongroom evidence --out remote --bundle cluster.bundle --kms
+                STRONGROOM_DIR=$PWD/missing as_audrey strongroom evidence create --out remote --bundle cluster.bundle --kms
                 bash remote/verify.sh owner-root.crt | grep 'the auditor audrey'
                 python3 remote/verify-logs.py owner-root.crt
-                as_audrey strongroom evidence --out local --kms
+                as_audrey strongroom evidence create --out local --kms
                 for section in kms_calls violations backups; do
                     for kind in local remote; do jq -r ".sections.$section[] | select(.facts.intact == null) | .text" $kind/evidence.json >$kind.txt; done
                     test -s remote.txt && diff local.txt remote.txt
                 done
                 jq '.endpoint = "https://127.0.0.1:1"' cluster.bundle >stale.bundle
-                as_audrey strongroom evidence --out partial --bundle stale.bundle || [ $? = 2 ]
+                as_audrey strongroom evidence create --out partial --bundle stale.bundle || [ $? = 2 ]
                 jq -e '.sections.key_exports[0] and (.gaps | any(test("trails.*gave no answer")))' partial/evidence.json
                 jq -e '.sections.key_access == [.sections.key_access[0] | select(.facts.finding == "unchecked" and .attention)]' partial/evidence.json
                 relay={{Path.Combine(Programs.Repository, "tests", "support", "clients", "changing_relay.py")}}
@@ -118,7 +118,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 trap "kill $!" EXIT
                 read -r -u 3 port
                 jq ".endpoint = \"http://127.0.0.1:$port\"" cluster.bundle >relayed.bundle
-                as_audrey strongroom evidence --out changed --bundle relayed.bundle || [ $? = 2 ]
+                as_audrey strongroom evidence create --out changed --bundle relayed.bundle || [ $? = 2 ]
                 jq -e '.gaps | any(test("may be forged"))' changed/evidence.json
                 """
             )

@@ -18,39 +18,39 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         pg stop
 
         # A detached volume contains no plaintext. It can be attached after its key was rotated.
-        strongroom volume detach --file data.volume
+        strongroom volume detach data.volume
         fails grep --quiet --text 'Ada Lovelace' data.volume
         id=$(aws kms describe-key --key-id alias/volumes --query KeyMetadata.KeyId --output text)
         rotate "$id"
-        strongroom volume attach --file data.volume --at data
+        strongroom volume attach data.volume --at data
         start
         psql -Atc 'SELECT name FROM people'
         pg stop
-        strongroom volume detach --file data.volume
+        strongroom volume detach data.volume
 
         """;
 
     // A user whose only permission is to attach one volume.
     private const string Granted = """
-        strongroom iam user create --user host
+        strongroom iam user create host
         arn=$(aws sts get-caller-identity --query Arn --output text | sed 's,user/.*,user/host,')
-        strongroom volume create --file one.volume --size 64M --key alias/volumes --grantee "$arn" | tee made
-        strongroom volume create --file other.volume --size 64M --key alias/volumes
+        strongroom volume create one.volume --size 64M --kms-key alias/volumes --grantee "$arn" | tee made
+        strongroom volume create other.volume --size 64M --kms-key alias/volumes
         eval "$(strongroom iam key create --user host | sed 's/export /host_/')"
-        attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume attach --file "$1" --at data; }
+        attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume attach "$1" --at data; }
         fails attach other.volume
         attach one.volume
         fails attach one.volume
-        strongroom volume detach --file one.volume
+        strongroom volume detach one.volume
         aws kms revoke-grant --key-id "$id" --grant-id "$(sed -n 's/.*grant //p' made)"
         fails attach one.volume
 
         # A copy for another key, after an attempt that was killed.
         echo "half a copy" >copy.volume.unfinished
-        strongroom volume copy --file one.volume --to copy.volume --key "$(aws kms create-key --query KeyMetadata.KeyId --output text)"
+        strongroom volume copy one.volume --out copy.volume --kms-key "$(aws kms create-key --query KeyMetadata.KeyId --output text)"
         aws kms disable-key --key-id "$id"
-        strongroom volume attach --file copy.volume --at data
-        strongroom volume detach --file copy.volume
+        strongroom volume attach copy.volume --at data
+        strongroom volume detach copy.volume
         aws kms enable-key --key-id "$id"
         fails ls *.unfinished
         echo "a copy under another key"
@@ -62,24 +62,24 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         cp "$(command -v mount)" real-mount
         printf '#!/bin/sh\n"%s/real-mount" "$@" || exit\ncase $1 in --bind | /dev/mapper/*) kill -KILL $PPID ;; esac\n' "$PWD" >killing-mount
         chmod +x killing-mount
-        strongroom volume create --file cut.volume --size 64M --key alias/volumes
+        strongroom volume create cut.volume --size 64M --kms-key alias/volumes
         unshare --mount sh -ec '
             ./real-mount --bind killing-mount "$(command -v mount)"
-            if strongroom volume attach --file cut.volume --at data; then exit 1; fi
+            if strongroom volume attach cut.volume --at data; then exit 1; fi
             echo "written before it was killed" >data/file
-            strongroom volume detach --file cut.volume'
-        strongroom volume attach --file cut.volume --at data
+            strongroom volume detach cut.volume'
+        strongroom volume attach cut.volume --at data
         cat data/file
-        strongroom volume detach --file cut.volume
+        strongroom volume detach cut.volume
 
         """;
 
     // The shell prints its process id after unshare has copied the mount.
     private const string InUse = """
-        strongroom volume attach --file cut.volume --at data
+        strongroom volume attach cut.volume --at data
         exec 3< <(exec unshare --mount sh -c 'echo $$; exec sleep 600')
         read -r holder <&3
-        strongroom volume detach --file cut.volume >refusal 2>&1 && code=0 || code=$?
+        strongroom volume detach cut.volume >refusal 2>&1 && code=0 || code=$?
         kill "$holder"
         test "$code" -ne 0
         grep --quiet 'mountinfo' refusal
@@ -88,8 +88,8 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
     // By hand, as the manual says. A kernel without a device mapper makes a LUKS volume, and tells whether a key opens it, but can't mount it.
     private const string Luks = """
-        strongroom volume create --file luks.volume --size 64M --key alias/volumes --kind luks2
-        if strongroom volume attach --file luks.volume --at data; then strongroom volume detach --file luks.volume; fi
+        strongroom volume create luks.volume --size 64M --kms-key alias/volumes --kind luks2
+        if strongroom volume attach luks.volume --at data; then strongroom volume detach luks.volume; fi
         value() { head -c 4096 luks.volume | tr -d '\0' | sed -n "s/.*\"$1\": \"\(.*\)\".*/\1/p"; }
         value data_key | base64 -d >encrypted
         aws kms decrypt --ciphertext-blob fileb://encrypted --encryption-context "aws:ebs:id=$(value id)" --query Plaintext --output text | base64 -d >key
@@ -102,8 +102,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         """;
 
-    private const string CleanUp =
-        "trap 'for volume in *.volume; do strongroom volume detach --file $volume >/dev/null 2>&1 || true; done' EXIT\nchmod 711 .\n";
+    private const string CleanUp = "trap 'for volume in *.volume; do strongroom volume detach $volume >/dev/null 2>&1 || true; done' EXIT\nchmod 711 .\n";
 
     private readonly Scratch _scratch = new();
 

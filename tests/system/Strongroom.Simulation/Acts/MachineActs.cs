@@ -1,6 +1,9 @@
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Machines.Removing;
 
 namespace Strongroom.Simulation.Acts;
 
@@ -11,12 +14,12 @@ internal static class MachineActs
 
     public static Act[] All =>
         [
-            new("add-machine", 25, 400, (site, _) => site.HasSharedStores && site.Hosts.Count < MaxHosts ? Add(site) : null) { RunsAlone = true },
+            new("add-machine", 25, 900, (site, _) => CanJoin(site) ? Add(site) : null) { RunsAlone = true },
             new("stop-machine", 5, 0, (site, _) => Leave(site, "stops", StopAsync)),
             new("cut-off-machine", 5, 0, (site, _) => Leave(site, "is cut off from the store", host => Task.FromResult(host.IsCutOff = true))),
             new("machine-returns", 12, 0, (site, _) => Act.On(site.Hosts.Except(site.Serving), 0, Return)),
             new("lose-machine", 2, 800, (site, _) => site.Hosts.Count == 1 ? RestoreActs.Restore(site)
-                : site.Serving.Length > 1 ? Lose(site)
+                : HasSpareMachine(site) && site.AreAllHsmsServing ? Lose(site)
                 : null) { RunsAlone = true },
         ];
 
@@ -52,6 +55,12 @@ internal static class MachineActs
         site.Model.MayLackLogs = true;
     }
 
+    // The admission waits until all machines work.
+    private static bool CanJoin(Site site) => site.HasSharedStores && site.Hosts.Count < MaxHosts && site.AreAllHsmsServing;
+
+    // With fewer machines, etcd can lose its majority.
+    private static bool HasSpareMachine(Site site) => site.Serving.Length == MaxHosts;
+
     private static Task StopAsync(Host host)
     {
         host.IsStopped = true;
@@ -59,7 +68,7 @@ internal static class MachineActs
     }
 
     private static Plan? Leave(Site site, string text, Func<Host, Task> leave) =>
-        site.Hosts.Count > 1 && !site.IsAnyAway && site.Here is var host ? Plan.Event($"{host.Name} {text}", () => leave(host)) : null;
+        HasSpareMachine(site) && site.Here is var host ? Plan.Event($"{host.Name} {text}", () => leave(host)) : null;
 
     private static Plan Return(Host host) => Plan.Event($"{host.Name} is back", async () =>
         {
@@ -71,53 +80,66 @@ internal static class MachineActs
     private static Plan Lose(Site site)
     {
         var (host, hsms) = (site.Here, site.Hsms.Select(hsm => hsm.Hsm).ToArray());
-        return new($"{host.Name} is lost; remove it", async cancel =>
-        {
-            foreach (var hsm in hsms)
-            {
-                await HsmActs.RemoveAsync(site, hsm, cancel);
-            }
-
-            await TrustActs.WithdrawLostServersAsync(site, cancel);
-        })
+        return new($"{host.Name} is lost; remove it", cancel => RemoveAsync(site, host, cancel))
         {
             BeforeAsync = () =>
             {
                 site.Model.LeftSealed.ExceptWith(hsms);
+
+                // A machine that can't prove its erasure ends all login tickets.
+                site.Model.MustRestartPrograms = true;
                 return DestroyAsync(site, host);
             },
-            Acknowledged = () => site.Model.Removed.UnionWith(hsms),
+            Acknowledged = () =>
+            {
+                site.Model.Removed.UnionWith(hsms);
+                SessionActs.NoteEnd(site);
+            },
             BeginsEpoch = true,
         };
     }
 
-    // As in `strongroom join`, admins approve one request for the HSM and the servers. After a fault, a person repeats only the command that has failed.
-    private static async Task JoinAsync(Site site, Host member, CancellationToken cancel)
+    private static async Task RemoveAsync(Site site, Host lost, CancellationToken cancel)
     {
-        var (cluster, time) = (ClusterId.Parse(site.ClusterId), TimeProvider.System);
-        var (application, admission) = (Path.Combine(site.Layout.Root, "application"), Path.Combine(site.Layout.Root, "admission"));
-        var wanted = new NewHsm(RootsOfTrust.InFile, "b", Site.Safe, Store: site.Etcd!.StoreOf(cluster));
-        var addition = new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, time);
-        var applied = await site.OnceAsync("enroll", async () =>
-            (await addition.EnrollAsync(cluster, wanted.RootOfTrust, () => wanted, application, cancel, withServers: true)).Sha256
-        );
-        var admitted = await site.OnceAsync("admit", () => AdmitAsync(site, member, HostAdmission.Read(application, applied), admission, cancel));
-        await site.OnceAsync("join", async () => (await new HsmApplicant(site.Layout, time).JoinAsync(admission, admitted, cancel)).Hsm.Hsm);
-        await MtlsActs.ConfigureAsync(site);
+        // After a fault at the very end, nothing is left to remove.
+        if (MachineList.Require(site.Layout).Read().Any(machine => machine.Name == lost.Name))
+        {
+            await site.Admins.RunApprovedAsync(site.Here, RunAsync, cancel);
+        }
+
+        Task RunAsync() => new MachineRemoval(site.Layout, [lost.Name], Transcript.Commands, TimeProvider.System) { Waits = false }.RunAsync(cancel);
     }
 
-    private static async Task<string> AdmitAsync(Site site, Host member, SentApplication application, string file, CancellationToken cancel)
+    // After a fault, a person gets a new token, and repeats the command.
+    private static async Task JoinAsync(Site site, Host inviter, CancellationToken cancel)
     {
-        var admission = new HostAdmission(member.Layout, Transcript.Commands, TimeProvider.System) { Waits = false };
-        try
+        var (host, time) = (site.Here, TimeProvider.System);
+        var invitation = new Invitation(inviter.Layout, MachineList.Require(inviter.Layout), time);
+        var line = await invitation.CreateAsync(TimeSpan.FromHours(Invitation.DefaultValidHours), cancel);
+        var token = JoinToken.Parse(line.Split(' ')[^1]);
+        var wanted = new NewHsm(RootsOfTrust.InFile, "b", "", host.Address);
+        var joining = site.Admins.RunApprovedAsync(inviter, RunAsync, cancel);
+        await Task.WhenAll(joining, ConfigureClientAsync(site, joining, cancel));
+
+        Task RunAsync() =>
+            new MachineJoin(host.Layout, inviter.Address, token, host.Name, wanted, site.Passphrases, Transcript.Commands, time) { Waits = false }.RunAsync(
+                cancel
+            );
+    }
+
+    // With mTLS, the new servers need a client certificate while the join waits for them. So a person sets it in a second terminal.
+    private static async Task ConfigureClientAsync(Site site, Task joining, CancellationToken cancel)
+    {
+        while (!new EndpointFiles(site.Layout).Exist)
         {
-            return await admission.RunAsync(application, file, cancel);
+            if (joining.IsCompleted)
+            {
+                return;
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), cancel);
         }
-        catch (RefusalException waiting)
-        {
-            Transcript.Add(waiting.Message);
-            await site.AtAsync([member], () => site.Admins.ApproveRequestsAsync(cancel));
-            return await admission.RunAsync(application, file, cancel);
-        }
+
+        await MtlsActs.ConfigureAsync(site);
     }
 }

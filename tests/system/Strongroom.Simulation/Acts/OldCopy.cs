@@ -5,6 +5,9 @@ internal sealed record OldCopy(string Folder, Facts Facts, TimeSpan Made, Backup
 {
     public bool HadShortRetention { get; set; }
 
+    /// <summary>The machines that the deployment had.</summary>
+    public required Host[] Hosts { get; init; }
+
     /// <summary>Whether the HSMs may have destroyed keys that the copy needs.</summary>
     public bool IsPastRetention => (Clock.Passed - Made).TotalDays >= (HadShortRetention ? 2 : 30);
 

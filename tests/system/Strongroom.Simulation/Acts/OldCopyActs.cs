@@ -12,9 +12,10 @@ internal static class OldCopyActs
     public static Act[] All =>
         [
             new("copy-disk", 10, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("copy the disk", () => CopyAsync(site))),
-            OnCopy("old-cluster-store", 5, 150, (site, copy, _) => ClusterStore(site, copy)),
-            OnCopy("old-kms-store", 2, 80, (site, copy, _) => site.Etcd is null ? KmsStore(site, copy) : null),
-            OnCopy("old-kms-folder", 1, 0, (site, copy, _) => site.Etcd is null ? KmsFolder(site, copy) : null),
+            // The store lists the machines, and the operator can't repair an older list.
+            OnCopy("old-cluster-store", 5, 150, (site, copy, _) => copy.Hosts.SequenceEqual(site.Hosts) ? ClusterStore(site, copy) : null),
+            OnCopy("old-kms-store", 2, 80, (site, copy, _) => site.HasLocalStores ? KmsStore(site, copy) : null),
+            OnCopy("old-kms-folder", 1, 0, (site, copy, _) => site.HasLocalStores ? KmsFolder(site, copy) : null),
             OnCopy("old-hsm-folder", 2, 0, (site, copy, number) =>
                 site.HasSharedStores
                     ? null
@@ -38,6 +39,7 @@ internal static class OldCopyActs
 
         var copy = new OldCopy(Path.Combine(Site.Scratch, site.Model.NewName("copy")), site.Model.Facts, Clock.Passed, site.Backups.Last!, site.Model.Epoch)
         {
+            Hosts = [.. site.Hosts],
             HadShortRetention = site.Model.Is(UserActs.Retention, UserActs.ShortRetention),
         };
         await site.Machine.PauseAsync(() => Folders.Copy(Disk.Root, copy.Folder));
@@ -46,13 +48,13 @@ internal static class OldCopyActs
 
     private static Plan ClusterStore(Site site, OldCopy copy)
     {
-        var plan = site.Etcd is null
+        var plan = site.HasLocalStores
             ? PutBack(site, copy, site.Layout.Cluster(ClusterId.Parse(site.Cluster.Cluster)), Model.Cluster)
             : PutBack(site, copy, EtcdServer.Data, Model.Cluster, Model.Kms);
         site.Model.Scheduled.Clear();
         return WithAcceptance(site, copy, plan, Model.Cluster) with
         {
-            MayNeedRestore = site.Etcd is null ? copy.IsPastRetention && copy.Epoch < site.Model.Epoch : MayHaveUnusableKeys(copy),
+            MayNeedRestore = site.HasLocalStores ? copy.IsPastRetention && copy.Epoch < site.Model.Epoch : MayHaveUnusableKeys(copy),
         };
     }
 

@@ -71,6 +71,9 @@ internal static class RestoreActs
             if (site.HasSharedStores)
             {
                 SharedStores.Delete(site.ClusterId);
+
+                // The servers close the port for other machines.
+                await site.Machine.PassAsync(TimeSpan.FromSeconds(5));
             }
         });
 
@@ -120,8 +123,14 @@ internal static class RestoreActs
     {
         var backup = BackupFile.Read(file);
         var options = new RestoreOptions(FindRootKey(file, backup), address, false, false, false);
-
         var wanted = new NewHsm(null, "a", Site.Safe, Store: site.Etcd?.StoreOf(ClusterId.Parse(backup.Cluster)));
+        if (site.HasSharedStores)
+        {
+            // Other machines can join only if Strongroom runs the etcd.
+            options = options with { Machine = site.Here.Name, Address = site.Here.Address };
+            wanted = wanted with { Address = site.Here.Address };
+        }
+
         var restore = new ClusterRestore(site.Layout, new(file, backup, wanted, options), site.Passphrases, Transcript.Commands, TimeProvider.System);
         return await restore.RunAsync(cancel) is [var missing, ..] ? throw missing : file;
     }

@@ -21,6 +21,9 @@ internal static class Clock
     /// <summary>The simulated time that has passed, whatever the wall clock shows.</summary>
     public static TimeSpan Passed => Stopwatch.GetElapsedTime(0);
 
+    /// <summary>Whether skips also wait for the scripts that replace etcd. That check slows down each skip.</summary>
+    public static bool WaitsForScripts { get; set; }
+
     public static unsafe DateTimeOffset Real =>
         DateTimeOffset.UnixEpoch.AddTicks(
             ((delegate* unmanaged<int, long>)MachineState.Export("machine_real_time"))(RealWallClock) / TimeSpan.NanosecondsPerTick
@@ -53,6 +56,7 @@ internal static class Clock
     private static unsafe void WatchThreads()
     {
         var waitUntilIdle = (delegate* unmanaged<void>)MachineState.Export("machine_wait_until_idle");
+        var descendants = new Descendants();
         for (var skip = FirstSkip; ; )
         {
             waitUntilIdle();
@@ -61,7 +65,7 @@ internal static class Clock
                 skip = FirstSkip;
                 waiter.SetResult();
             }
-            else if (!SimulatedProcess.IsAnyBusy)
+            else if (!Tests.SimulatedProcess.IsAnyBusy && !(WaitsForScripts && descendants.IsAnyBusy()))
             {
                 Skip(skip);
                 skip = skip * 1.5 < MaxSkip ? skip * 1.5 : MaxSkip;

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Net;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Files;
 
@@ -11,6 +12,9 @@ internal sealed class Host(Site site, string root, IMachine machine)
     private HttpClient? _http;
 
     public string Name { get; } = Path.GetFileName(root);
+
+    /// <summary>Where the other machines reach it. Only stories with several machines use it.</summary>
+    public IPAddress Address { get; } = HsmAddress.Choose(new HashSet<string>());
 
     /// <summary>A new one each time, because each has its own view of the deployment's records, as a process has.</summary>
     public Layout Layout => new(root);

@@ -1,27 +1,34 @@
 using System.Collections.Concurrent;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Store;
+using Strongroom.Store.Etcd;
 using Strongroom.Store.Sqlite;
+using Strongroom.Tests;
 
 namespace Strongroom.Simulation.Machines;
 
 /// <summary>
 /// Takes etcd's place for several machines in one process. Each store is a SQLite database on the simulated disk, so crashes and old copies include it.
 /// </summary>
-/// <param name="etcd">Certificates that the programs can read. Nothing listens at the address.</param>
-internal sealed class SharedStores(EtcdAccess etcd) : IStoreKind
+internal sealed class SharedStores : IStoreKind
 {
     private readonly SqliteStoreKind _files = new();
-    private readonly ConcurrentDictionary<string, Host> _hostsByKey = [];
+    private readonly ConcurrentDictionary<string, Host> _hostsByName = [];
 
-    /// <summary>Gives a machine its own key file. The file's name in a location shows which machine connects.</summary>
-    public EtcdAccess AccessOf(Host host)
+    /// <summary>From now on, the stores in etcd are these, and <see cref="SimulatedEtcd"/> answers for the members.</summary>
+    /// <param name="scripts">The folder with the scripts that replace etcd's programs.</param>
+    public static SharedStores ReplaceEtcd(string scripts)
     {
-        var key = $"{etcd.Key}.{host.Name}";
-        File.Copy(etcd.Key, key, overwrite: true);
-        _hostsByKey[key] = host;
-        return etcd with { Key = key };
+        var stores = new SharedStores();
+        SystemPrograms.SearchPath = $"{scripts}:{SystemPrograms.SearchPath}";
+        MemberView.Simulated = new SimulatedEtcd { IsCutOff = stores.IsCutOff };
+        EtcdStoreKind.Simulated = stores;
+        return stores;
     }
+
+    public void Add(Host host) => _hostsByName[host.Name] = host;
 
     /// <summary>Does what <c>etcdctl del --prefix NAME/</c> does.</summary>
     public static void Delete(string name) => Array.ForEach(Directory.GetFiles(EtcdServer.Data, $"{name}.db*"), File.Delete);
@@ -41,7 +48,10 @@ internal sealed class SharedStores(EtcdAccess etcd) : IStoreKind
 
     private static string FileOf(string location) => Path.Combine(EtcdServer.Data, $"{Path.GetFileName(location.Split('?')[0])}.db");
 
-    private Host HostOf(string location) => _hostsByKey[EtcdAccess.Parse(location)!.Key];
+    private bool IsCutOff(string address) => _hostsByName.Any(host => host.Value.IsCutOff && $"{host.Value.Address}" == address);
+
+    // A location names a key file in the folder of the machine that connects.
+    private Host HostOf(string location) => _hostsByName[Path.GetRelativePath(Disk.Root, EtcdAccess.Parse(location)!.Key).Split('/')[0]];
 
     private string Reach(string location) => StoreLink.Reach(HostOf(location), FileOf(location));
 }

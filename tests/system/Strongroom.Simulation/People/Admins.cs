@@ -58,22 +58,45 @@ internal sealed class Admins(Site site)
         await act();
     }
 
-    /// <summary>Does what <c>strongroom approve</c> does for each request of a new machine, until it has enough approvals.</summary>
-    public async Task ApproveRequestsAsync(CancellationToken cancel)
+    /// <summary>Runs a command that opens a request, approves that on the given machine, and repeats the command.</summary>
+    public async Task RunApprovedAsync(Host member, Func<Task> command, CancellationToken cancel)
     {
+        try
+        {
+            await command();
+        }
+        catch (RefusalException refused)
+        {
+            Transcript.Add(refused.Message);
+            if (!await ApproveRequestsAsync(member, cancel))
+            {
+                throw;
+            }
+
+            await command();
+        }
+    }
+
+    // Does what `strongroom approve` does for each request, until it has enough approvals. Returns whether a request was waiting.
+    private async Task<bool> ApproveRequestsAsync(Host member, CancellationToken cancel)
+    {
+        site.Here = member;
         await using var client = await site.Clusters.ConnectAsync(site.Cluster, cancel);
-        foreach (var listed in (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests)
+        var requests = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
+        foreach (var listed in requests)
         {
             var request = listed;
             foreach (var name in Names.TakeWhile(_ => PendingRequests.WaitOf(request) is not null))
             {
                 using var key = ApprovalKey.FromPkcs8(_keys[name]);
-                var certificates = request.Answer is ""
+                var certificates = request is { Question: not "", Answer: "" }
                     ? HsmCertificates.Issue(new CeremonyRoots(Site.Safe), request.Question, [], DateTimeOffset.UtcNow)
                     : null;
                 request = await RequestApproval.ApproveAsync(client, site.ClusterId, request, name, key, certificates?.Text ?? "", cancel);
             }
         }
+
+        return requests.Any(request => PendingRequests.WaitOf(request) is not null);
     }
 
     private Task<HsmClient> LoginAsync(string name) =>

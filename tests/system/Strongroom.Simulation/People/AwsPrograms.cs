@@ -25,8 +25,8 @@ internal sealed class AwsPrograms(Site site)
     /// <summary>All access keys that <see cref="Employee"/> was ever to get.</summary>
     public List<AccessKey> EmployeeKeys { get; } = [];
 
-    /// <summary>The newest temporary credentials.</summary>
-    public (AccessKey Key, string Token, DateTimeOffset Expires)? Session { get; set; }
+    /// <summary>The newest temporary credentials, and the model's names for the key that may have sealed them.</summary>
+    public (AccessKey Key, string Token, DateTimeOffset Expires, string[] SealedBy)? Session { get; set; }
 
     /// <summary>All tokens for Vault's API that were created.</summary>
     public List<string> VaultTokens { get; } = [];

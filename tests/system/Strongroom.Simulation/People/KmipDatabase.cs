@@ -18,7 +18,7 @@ internal sealed class KmipDatabase(Site site)
     /// <summary>It is valid for longer than any story.</summary>
     public static X509Certificate2 Certificate { get; } = CreateCertificate();
 
-    /// <summary>Turns the server on, without the KMS key that <c>kmip serve</c> would add to the story's keys.</summary>
+    /// <summary>Turns the server on, without the KMS key that <c>kmip enable</c> would add to the story's keys.</summary>
     public void StartServer()
     {
         using var free = new TcpListener(new EndpointFiles(site.Layout).Read()!.Listens.Address, 0);

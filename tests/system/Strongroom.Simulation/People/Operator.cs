@@ -4,6 +4,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Kms;
 using Strongroom.Simulation.Acts;
@@ -85,6 +86,7 @@ internal sealed class Operator(Site site)
                 ),
             ],
             Elsewhere = [.. status.Elsewhere.Where(hsm => !IsAway(hsm))],
+            Machines = status.Machines is { IsRemoved: false } machines ? WithoutExpectedFaults(machines) : status.Machines,
         };
         if (
             !new HealthFacts(status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }, now) { Certificates = certificates }
@@ -163,6 +165,20 @@ internal sealed class Operator(Site site)
 
     // Status reports the HSMs of other machines that don't serve. That is expected while the story keeps their machine away.
     private bool IsAway(HsmDescription hsm) => site.Hosts.Except(site.Serving).Any(host => Directory.Exists(host.Layout.Hsm(HsmId.Parse(hsm.Hsm))));
+
+    // A machine that is away may fail. The others also report the faults that the story maintains, so the operator reads their own status instead.
+    private MachinesStatus WithoutExpectedFaults(MachinesStatus machines)
+    {
+        var away = site.Hosts.Except(site.Serving).Select(host => host.Name);
+        var present =
+            from seen in machines.Observed
+            where !away.Contains(seen.Machine.Name)
+            select seen with
+            {
+                State = seen.State is { } state ? state with { Faults = [] } : null,
+            };
+        return MachinesStatus.Of([.. present], spareVoters: machines.HasLeader ? 0 : -1, machines.Alarm);
+    }
 
     private HsmStatus[] Wanted(DeploymentStatus status) => [.. status.Hsms.Where(hsm => !site.Model.LeftSealed.Contains(hsm.Hsm))];
 

@@ -1,4 +1,4 @@
-"""A project that was written for SoftHSM. Run with: strongroom dev --pin 1234 --label tests -- pytest"""
+"""A project that was written for SoftHSM. Run with: strongroom dev --pin 1234 --token-label tests -- pytest"""
 
 import os
 import urllib.request

@@ -129,7 +129,7 @@ def limit_log(mebibytes: int) -> Harm:
     def limit(scene: Scene, machine: Machine) -> None:
         with machine.edited("hsms/*/hsm.json") as settings:
             settings["audit"].update(whenFull="refuse", segmentMiB=1, capacityMiB=mebibytes)
-        machine.run(f"strongroom hsm restart --hsm {machine.hsm}", scene.lab.shares)
+        machine.run(f"strongroom hsm restart {machine.hsm}", scene.lab.shares)
 
     return limit
 
@@ -148,11 +148,11 @@ def add_dead_receiver(scene: Scene, machine: Machine) -> None:
         settings["audit"]["forward"] = [{"name": "siem", "kind": "syslog", "to": f"{scene.lab.client.address}:6514", "ca": "/media/siem.crt"}]
     key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout siem.key"
     scene.lab.client.run(f"openssl req -x509 -days 365 {key} -subj /CN=siem -addext subjectAltName=IP:{scene.lab.client.address} -out /media/siem.crt")
-    machine.run(f"strongroom hsm restart --hsm {machine.hsm}", scene.lab.shares)
+    machine.run(f"strongroom hsm restart {machine.hsm}", scene.lab.shares)
 
     # The other machines get the setting too, and warn until their HSMs have started with it.
     for other in (scene.lab[name] for name in scene.lab.members if name != machine.name):
-        other.run(f"strongroom hsm restart --hsm {other.hsm}", scene.lab.shares)
+        other.run(f"strongroom hsm restart {other.hsm}", scene.lab.shares)
         assert 'receiver="siem"' in other.run(f"curl -s http://{other.address}:9223/metrics")
 
 
@@ -208,7 +208,7 @@ def use_external_key(scene: Scene, machine: Machine) -> None:
 
 
 def use_other_shares(scene: Scene, machine: Machine) -> None:
-    machine.run(f"strongroom ceremony shares --out {VAULT}/other --holders dora,emil --threshold 2")
+    machine.run(f"strongroom shares create --out {VAULT}/other --holders dora,emil --threshold 2")
     _change_shares(scene, machine, "hsm set-root-of-trust --root-of-trust shares", "shares", "other")
 
 
@@ -236,7 +236,7 @@ def set_policy(alias: str, *denied: str) -> Harm:
 
 def withdraw_server(scene: Scene, machine: Machine) -> None:
     server = json.loads(machine.file("kms/kms.json").read_text())["server"]
-    scene.lab.admins.run(scene.lab["a"], f"strongroom kms withdraw --name {server} {ALICE}")
+    scene.lab.admins.run(scene.lab["a"], f"strongroom kms server delete {server} {ALICE}")
 
 
 def spoil(file: str) -> Harm:

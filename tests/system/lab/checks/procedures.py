@@ -15,7 +15,7 @@ from machines.waiting import wait_for
 from snapshots import Scene
 
 Act = Callable[[Scene], object]
-RESTORE = f"restore --from /media/offsite --address 10.0.0.21 {ROOTS} {ADMINS}"
+RESTORE = f"restore --repository /media/offsite --address 10.0.0.21 {ROOTS} {ADMINS}"
 
 
 @dataclass(frozen=True)
@@ -60,7 +60,7 @@ def check_new_repository(scene: Scene) -> None:
 
 def check_advice_keeps_stolen(scene: Scene) -> None:
     status = scene.lab["a"].attempt("strongroom status").text
-    assert "machine-leaving" not in status or "machine remove c --stolen" in status, status
+    assert "machine-leaving" not in status or "machine delete c --stolen" in status, status
 
 
 def of_job(job: jobs.Job) -> Procedure:
@@ -77,10 +77,10 @@ PROCEDURES = [
     Procedure("init", "init --answers answers.json --yes", "y", "single", before=write_other_answers, after=check("y", "strongroom status")),
     Procedure("store-move", "store move", start="single", after=check("a", "strongroom status | grep leader"), makes_another=True),
     Procedure("join", "join 10.0.0.11 --zone d --token $TOKEN --no-wait", "d", before=invite, after=lambda scene: follow_machines(scene, "abcd")),
-    Procedure("remove", "machine remove c --no-wait", after=lambda scene: follow_removal(scene, "ab"), rival_on="b", makes_another=True),
+    Procedure("remove", "machine delete c --no-wait", after=lambda scene: follow_removal(scene, "ab"), rival_on="b", makes_another=True),
     Procedure(
         "remove-stolen",
-        "machine remove c --stolen --no-wait",
+        "machine delete c --stolen --no-wait",
         after_kill=check_advice_keeps_stolen,
         after=lambda scene: follow_removal(scene, "ab"),
         rival_on="b",
@@ -95,7 +95,7 @@ PROCEDURES = [
         "single",
         after=check("x", "strongroom ready && ! strongroom backup region list | grep offsite"),
     ),
-    Procedure("backup", f"backup --region {REGION}", start="single", makes_another=True),
+    Procedure("backup", f"backup create --region {REGION}", start="single", makes_another=True),
     Procedure(
         "backup-test",
         f"backup test {ROOTS} {ADMINS} --user web --password-file web.password",
@@ -106,7 +106,7 @@ PROCEDURES = [
     ),
     Procedure(
         "new-repository",
-        f"backup region store --store /media/offsite-new --key {VAULT}/backups.key",
+        f"backup region set --repository /media/offsite-new --region-key {VAULT}/backups.key",
         before=check("a", "mkdir /media/offsite-new"),
         after=check_new_repository,
         rival_on="b",
@@ -115,6 +115,6 @@ PROCEDURES = [
     Procedure("metadata-key", f"kms rotate-key {ALICE}", rival_on="b", makes_another=True),
     Procedure("app-create", f"app create shop --out new.bundle {ALICE}", after=promise_bundle),
     Procedure("app-rotate", f"app rotate web --out new.bundle {ALICE}", after=promise_bundle),
-    Procedure("endpoint-certificate", "endpoint certificate", start="single"),
+    Procedure("endpoint-certificate", "endpoint certificate renew", start="single"),
     Procedure("identity-cas", f"certificate renew-roots {ROOTS}", start="single", after=check("a", f"strongroom certificate renew-hsms {ROOTS}")),
 ]

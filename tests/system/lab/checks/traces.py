@@ -19,7 +19,7 @@ BOOKKEEPING = re.compile(
             LOGS,
             r"lock$|\.pid$|\.db(-\w+)?$|anchor$|/member/|/etcd/|/offsite[^/]*/|/regions/[^/]+/backups/|/backup-positions/",
             r"/(time|usage|audit-forward-[^/]+|cloudhsm-api|etcd-members|members|machines|last-used|key-uses|had-records)\.json$",
-            r"/(last-contact(\.next)?|last-backup|backup-check|common-settings|withdrawn|trusted\.loaded|etcd\.version|kmip-scopes|kmip-certificates|db-at-start)$",
+            r"/(last-contact(\.next)?|last-backup|backup-check|backup-epoch|common-settings|withdrawn|trusted\.loaded|etcd\.version|kmip-scopes|kmip-certificates|db-at-start)$",
             r"/(records|last-members|members|kms-keys)\.sealed$|/clusters/[^/]+/identity-ca$",
             r"/check-request$",  # only makes the servers check the backup repository before the regular time
         ]

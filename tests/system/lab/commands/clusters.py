@@ -20,7 +20,6 @@ SIGN_REQUEST = (
     f"openssl x509 -req -in cluster.csr -CA {CUSTOMER_CA} -CAkey {VAULT}/ca/customerCA.key -passin file:{VAULT}/roots.password -days 999 -out cluster.crt"
 )
 SHOWN_SERIAL = "openssl s_client -connect $(hostname -I | tr -d ' '):2223 </dev/null 2>/dev/null | openssl x509 -noout -serial"
-OWN_HSM = "--hsm $HSM"
 
 # The servers delete the folder former-logs-… when they have copied the logs.
 USES_NEW_REPOSITORY = "strongroom backup region list | grep offsite-new && ! ls -d strongroom/regions/*/former-logs-*"
@@ -108,7 +107,7 @@ MACHINES = Chain(
             on="d",
             within=SETTINGS,
         ),
-        Row("machine remove c --stolen --no-wait", has_members("abd"), "other", needs_approval=True, on="b", seen_on="a b d", within=SETTINGS),
+        Row("machine delete c --stolen --no-wait", has_members("abd"), "other", needs_approval=True, on="b", seen_on="a b d", within=SETTINGS),
     ],
     after=lambda scene: follow_removal(scene, "abd"),
 )
@@ -118,7 +117,7 @@ DISASTERS = Chain(
     [
         Row(f"machine recover --off a --off b {ADMINS}", serves, "--off other", on="c", within=SETTINGS, before=lose_majority),
         Row(
-            f"restore --from /media/offsite --store etcd --address 10.0.0.21 {ROOTS}",
+            f"restore --repository /media/offsite --store etcd --address 10.0.0.21 {ROOTS}",
             shows("status", "unaccepted"),
             "--address 10.0.0.99",
             on="x",
@@ -134,9 +133,9 @@ TRUST = Chain(
     [
         Row(f"cluster rotate-key {ALICE}", changes(EPOCH), "--every 0", needs_approval=True, makes_another=True),
         Row(
-            f"hsm restart {OWN_HSM}",
+            "hsm restart $HSM",
             changes("stat -c %y strongroom/hsms/*/control.sock"),
-            "--hsm hsm-aaaaaaaaaaa",
+            "hsm-aaaaaaaaaaa",
             on="b",
             seen_on="b",
             before=lambda scene: name_hsm(scene, "b"),
@@ -151,15 +150,15 @@ TRUST = Chain(
             "--trust-anchor /media/db/ca.crt",
             before=SIGN_REQUEST,
         ),
-        Row(f"certificate renew-client-ca --trust-anchor {CUSTOMER_CA} {ADMINS}", shows("certificate list", "client-ca"), "--replace 9", on="b"),
+        Row(f"certificate renew-client-ca --trust-anchor {CUSTOMER_CA} {ADMINS}", shows("certificate list", "client-ca"), "--replace-anchor 9", on="b"),
         Row(f"certificate renew-roots {ROOTS}", changes(f"sha256sum {VAULT}/roots/*.crt"), "--ceremony /media", seen_on="a"),
         Row(f"certificate renew-hsms {ROOTS}", changes("sha256sum strongroom/hsms/*/owner-hardware.crt"), "--hsm hsm-aaaaaaaaaaa", on="c", seen_on="c"),
-        Row("ceremony shares --out shares --threshold 2 --holders dan,eva", succeeds("test -s shares/share-2-eva.txt"), "--threshold 3", seen_on="a"),
+        Row("shares create --out shares --threshold 2 --holders dan,eva", succeeds("test -s shares/share-2-eva.txt"), "--threshold 3", seen_on="a"),
         Row("ceremony create --out roots --no-passphrase", succeeds("test -s roots/owner-root.crt"), "--out /proc/missing", seen_on="a"),
         Row(
-            "ceremony certify --ceremony roots --request identity.csr --out certified",
+            "ceremony certify --ceremony roots --csr identity.csr --out certified",
             succeeds("openssl verify -CAfile roots/owner-root.crt certified/owner.crt"),
-            "--request answers.json",
+            "--csr answers.json",
             seen_on="a",
             before="cp strongroom/hsms/*/identity.csr .",
         ),
@@ -176,16 +175,16 @@ TRUST = Chain(
 BACKUPS = Chain(
     "backups",
     [
-        Row("backup --out /media/cluster.backup", succeeds("test -s /media/cluster.backup"), "--out /proc/missing/x", seen_on="a"),
+        Row("backup create --out /media/cluster.backup", succeeds("test -s /media/cluster.backup"), "--out /proc/missing/x", seen_on="a"),
         Row(
-            "backup --out /media/joined.backup",
+            "backup create --out /media/joined.backup",
             succeeds('test -s /media/joined.backup && test "$CAS" = FOLDER-OF-IDENTITY-CAS'),
             on="b",
             seen_on="b",
             saves={"CAS": r"--ceremony (\S+)"},
         ),
         Row(
-            f"backup --region {REGION}",
+            f"backup create --region {REGION}",
             succeeds('strongroom backup list | grep "${MADE:?}"'),
             "--region 'two words'",
             saves={"MADE": r"(backup-[a-z2-7]{11,})"},
@@ -200,28 +199,28 @@ BACKUPS = Chain(
             before=lambda scene: (scene.lab["c"].disk / "web.password").write_text(scene.promises.logins["web"].split(":")[1]),
         ),
         Row(
-            f"backup region store --store /media/offsite-new --key {VAULT}/backups.key",
-            succeeds(f"{USES_NEW_REPOSITORY} && strongroom backup list --from /media/offsite-new | grep $MADE"),
-            "--store /proc/missing",
+            f"backup region set --repository /media/offsite-new --region-key {VAULT}/backups.key",
+            succeeds(f"{USES_NEW_REPOSITORY} && strongroom backup list --repository /media/offsite-new | grep $MADE"),
+            "--repository /proc/missing",
             needs_approval=True,
             within=2 * SETTINGS,
             before="mkdir /media/offsite-new",
         ),
         Row(
-            f"backup region expire --region {REGION} --cluster $LOST --yes",
+            f"backup region expire {REGION} --cluster $LOST --yes",
             succeeds('find /media/offsite-new -name "$BACKUP.*" -empty | grep .'),
             "--keep-days 9999",
             seen_on="a",
             before=leave_lost_backups,
         ),
         Row(
-            f"backup region keep --region {REGION} --cluster $LOST",
+            f"backup region keep {REGION} --cluster $LOST",
             succeeds('! find /media/offsite-new -name "$BACKUP.*" -empty | grep .'),
             "--cluster cluster-aaaaaaaaaaa",
             seen_on="a",
         ),
         Row(
-            "backup expire --from /media/offsite-new --keep-days 0 --including-last $LOST",
+            "backup expire --repository /media/offsite-new --keep-days 0 --including-last-of $LOST",
             succeeds("! strongroom backup list | grep $BACKUP"),
             "--keep-days 9999",
             on="client",
@@ -241,7 +240,7 @@ HSMS = Chain(
     "hsms",
     [
         Row(
-            f"hsm add --zone b --address 10.0.0.31 {ROOTS} {ADMINS}",
+            f"hsm create --zone b --address 10.0.0.31 {ROOTS} {ADMINS}",
             shows("hsm list", r"(?i)active.*10.0.0.31|10.0.0.31.*active"),
             "--address 10.0.0.99",
             # The request names the new HSM's identity, so that HSM must exist.
@@ -249,10 +248,10 @@ HSMS = Chain(
             saves={"HSM": r"(hsm-[a-z2-7]{11,})"},
             before="ip address add 10.0.0.31/24 dev eth0; ip address add 10.0.0.32/24 dev eth0",
         ),
-        Row(f"hsm set-address {OWN_HSM} --address 10.0.0.32", shows("hsm list", "10.0.0.32"), "--address 10.0.0.11"),
-        Row(f"hsm remove {OWN_HSM} {ADMINS}", lacks("hsm list", "10.0.0.32"), "--hsm hsm-aaaaaaaaaaa"),
+        Row("hsm set-address $HSM --address 10.0.0.32", shows("hsm list", "10.0.0.32"), "--address 10.0.0.11"),
+        Row(f"hsm delete $HSM {ADMINS}", lacks("hsm list", "10.0.0.32"), "hsm-aaaaaaaaaaa"),
         Row("store move", shows("status", r"^a .* leader +active +ok"), "--machine 'two words'", within=SETTINGS),
-        Row(f"endpoint certificate --name {BALANCER}", succeeds(f"openssl x509 -in strongroom/endpoint/server.crt -text | grep {BALANCER}"), "--name ''"),
+        Row(f"endpoint certificate renew --host-name {BALANCER}", succeeds(f"openssl x509 -in strongroom/endpoint/server.crt -text | grep {BALANCER}"), "--host-name ''"),
     ],
     "single",
 )
@@ -261,14 +260,14 @@ RETIREMENT = Chain(
     "retirement",
     [
         Row(
-            f"hsm host leave {OWN_HSM} --out receipt",
+            "hsm host leave $HSM --out receipt",
             succeeds("test -s receipt && ! strongroom ready"),
             "--out /proc/missing/x",
             on="c",
             seen_on="c",
             before=lambda scene: name_hsm(scene, "c"),
         ),
-        Row("machine remove c --no-wait", has_members("ab"), "a", needs_approval=True, seen_on="a b", within=SETTINGS),
+        Row("machine delete c --no-wait", has_members("ab"), "a", needs_approval=True, seen_on="a b", within=SETTINGS),
     ],
     after=lambda scene: follow_removal(scene, "ab"),
 )

@@ -16,6 +16,9 @@ FOLDER = ROOT / "docs/operate"
 RUN_ELSEWHERE = ("machines", "incidents", "routine", "cluster-key", "repair")
 PAGES = [page for page in sorted(FOLDER.glob("*.md")) if page.stem not in RUN_ELSEWHERE]
 
+# They also run the sections of other pages that have such a mark.
+RUN_ELSEWHERE_MARK = re.compile(r"<!-- tested by: .*(tests/system/runbooks|test_page\.py)")
+
 
 @dataclass(frozen=True)
 class Example:
@@ -40,7 +43,8 @@ class Example:
 
 def read_blocks(page: Path, language: str) -> list[str]:
     """Removes the indentation of numbered steps, and joins continued lines."""
-    blocks = re.findall(r"^ *```(\w*)\n(.*?)^ *```$", page.read_text(), re.MULTILINE | re.DOTALL)
+    sections = [section for section in page.read_text().split("\n## ") if not RUN_ELSEWHERE_MARK.search(section)]
+    blocks = re.findall(r"^ *```(\w*)\n(.*?)^ *```$", "\n".join(sections), re.MULTILINE | re.DOTALL)
     return [textwrap.dedent(text).replace("\\\n", "") for name, text in blocks if name == language]
 
 

@@ -14,8 +14,8 @@ from probe.signers import hsm_at
 from snapshots import Scene
 
 WHO_AM_I, LIST_KEYS = with_saved_key("sts", "get_caller_identity"), with_saved_key("kms", "list_keys")
-ISSUER = "--issuer https://issuer.example"
-CREATE_DAVE = f"user create --name dave --password-file {VAULT}/new.password {ALICE}"
+ISSUER = "https://issuer.example"
+CREATE_DAVE = f"user create dave --password-file {VAULT}/new.password {ALICE}"
 
 
 def access_key(name: str) -> Call:
@@ -51,8 +51,8 @@ def open_request(scene: Scene) -> None:
 IAM = Chain(
     "iam",
     [
-        Row("iam account create --number 111122223333", shows("iam account list", "111122223333"), "--number 12"),
-        Row("iam user create --user carol", shows("iam user list", "carol"), "--user 'two words'", on="b"),
+        Row("iam account create 111122223333", shows("iam account list", "111122223333"), "12"),
+        Row("iam user create carol", shows("iam user list", "carol"), "'two words'", on="b"),
         Row(
             "iam key create --user carol --json",
             works(WHO_AM_I),
@@ -61,42 +61,42 @@ IAM = Chain(
             saves={"KEY": r'"(AKIA\w+)', "SECRET": r'"secret_access_key": "(.*)"'},
             on="c",
         ),
-        Row("iam key disable --access-key-id $KEY", is_denied(WHO_AM_I), "--access-key-id $SECRET"),
-        Row("iam key enable --access-key-id $KEY", works(WHO_AM_I), "--access-key-id AKIA0", needs_approval=True, on="b"),
-        Row("iam policy put --user carol --name own --file /media/allow.json", works(LIST_KEYS), "--file /media/trust.json", needs_approval=True),
-        Row("iam policy delete --user carol --name own", is_denied(LIST_KEYS), "--name other", on="c"),
-        Row("iam group create --group team", shows("iam group list", "team"), "--group 'two words'"),
-        Row("iam policy put --group team --name teams --file /media/allow.json", shows("iam policy list", "teams"), "--group other"),
-        Row("iam group add --group team --user carol", works(LIST_KEYS), "--user nobody", needs_approval=True, on="b"),
-        Row("iam group remove --group team --user carol", is_denied(LIST_KEYS), "--user nobody", on="c"),
-        Row("iam group delete --group team", lacks("iam policy list", "teams"), "--group other"),
-        Row("iam key delete --access-key-id $KEY", is_denied(WHO_AM_I), "--access-key-id $SECRET", on="b"),
-        Row("iam user delete --user carol", lacks("iam key list", "carol"), "--user nobody", on="c"),
-        Row("iam role create --role night --trust /media/trust.json", shows("iam role list", "night"), "--trust /media/allow.json", needs_approval=True),
+        Row("iam key disable $KEY", is_denied(WHO_AM_I), "$SECRET"),
+        Row("iam key enable $KEY", works(WHO_AM_I), "AKIA0", needs_approval=True, on="b"),
+        Row("iam policy create own --user carol --policy-file /media/allow.json", works(LIST_KEYS), "--policy-file /media/trust.json", needs_approval=True),
+        Row("iam policy delete own --user carol", is_denied(LIST_KEYS), "other", on="c"),
+        Row("iam group create team", shows("iam group list", "team"), "'two words'"),
+        Row("iam policy create teams --group team --policy-file /media/allow.json", shows("iam policy list", "teams"), "--group other"),
+        Row("iam group add team --user carol", works(LIST_KEYS), "--user nobody", needs_approval=True, on="b"),
+        Row("iam group remove team --user carol", is_denied(LIST_KEYS), "--user nobody", on="c"),
+        Row("iam group delete team", lacks("iam policy list", "teams"), "other"),
+        Row("iam key delete $KEY", is_denied(WHO_AM_I), "$SECRET", on="b"),
+        Row("iam user delete carol", lacks("iam key list", "carol"), "nobody", on="c"),
+        Row("iam role create night --trust /media/trust.json", shows("iam role list", "night"), "--trust /media/allow.json", needs_approval=True),
         Row(
-            "iam role update --role night --longest-session 7200",
+            "iam role update night --longest-session 7200",
             shows("iam role list --json", r"(?s)night(?=.*7200)(?=.*sts:AssumeRole)"),
             "--longest-session 1",
             needs_approval=True,
             on="b",
         ),
         Row(
-            "iam role update --role night --trust /media/wider.json",
+            "iam role update night --trust /media/wider.json",
             shows("iam role list --json", r"(?s)night(?=.*7200)(?=.*sts:TagSession)"),
             "--trust /media/allow.json",
             needs_approval=True,
             before="""jq '.Statement.Action |= [., "sts:TagSession"]' /media/trust.json >/media/wider.json""",
         ),
-        Row("iam role delete --role night", lacks("iam role list", "night"), "--role other", on="c"),
+        Row("iam role delete night", lacks("iam role list", "night"), "other", on="c"),
         Row(
-            f"iam provider put {ISSUER} --audience first --keys /media/keys.json",
+            f"iam provider create {ISSUER} --audience first --keys /media/keys.json",
             shows("iam provider list", "first +stored"),
             "--keys /media/db/client.key",
             needs_approval=True,
             before=write_issuers_keys,
         ),
-        Row(f"iam provider put {ISSUER} --audience second", shows("iam provider list", "second +stored"), "--issuer ftp://x", needs_approval=True, on="b"),
-        Row(f"iam provider delete {ISSUER}", lacks("iam provider list", "issuer.example"), "--issuer https://other.example", on="c"),
+        Row(f"iam provider create {ISSUER} --audience second", shows("iam provider list", "second +stored"), "ftp://x", needs_approval=True, on="b"),
+        Row(f"iam provider delete {ISSUER}", lacks("iam provider list", "issuer.example"), "https://other.example", on="c"),
         Row("iam api enable", works(as_admin("iam", "list_users")), needs_approval=True),
         Row("iam api disable", is_denied(as_admin("iam", "list_users")), on="b"),
         Row("iam end-sessions", is_denied(use_session), on="c"),
@@ -122,7 +122,7 @@ CONTROL = Chain(
     [
         Row(f"admin create carol --password-file {VAULT}/new.password", succeeds("test -s carol.admin"), "a:b", seen_on="a"),
         Row(
-            f"admin create carol --from carol.admin {ALICE}",
+            f"admin create carol --from-file carol.admin {ALICE}",
             both(shows("quorum show", "can approve:.*carol"), succeeds(f"strongroom setting list --as carol --as-password-file {VAULT}/new.password")),
             "dave",
             needs_approval=True,
@@ -147,20 +147,20 @@ USERS = Chain(
     "users",
     [
         Row(
-            f"user create --name carol --password-file {VAULT}/new.password {ALICE}",
+            f"user create carol --password-file {VAULT}/new.password {ALICE}",
             works(login("carol", "vault/new.password")),
-            "--name a:b",
+            "a:b",
             needs_approval=True,
         ),
         Row(
-            f"user change-password --name carol --password-file /media/second.password {ALICE}",
+            f"user change-password carol --password-file /media/second.password {ALICE}",
             both(works(login("carol", "second.password")), is_denied(login("carol", "vault/new.password"))),
             "--password-file /dev/null",
             needs_approval=True,
             on="b",
             before="echo second-password >/media/second.password",
         ),
-        Row(f"user delete --name carol {ALICE}", is_denied(login("carol", "second.password")), "--name nobody", needs_approval=True, on="c"),
+        Row(f"user delete carol {ALICE}", is_denied(login("carol", "second.password")), "nobody", needs_approval=True, on="c"),
         Row(f"approve {key_of('bob')} --request $CODE", shows(CREATE_DAVE, "waits for 1"), "--request 000-000", on="client", seen_on="a", before=open_request),
         Row(f"app create shop --out /media/shop.bundle {ALICE}", works(bundle("shop.bundle")), "--out /proc/missing/x", needs_approval=True),
         Row(
@@ -188,7 +188,7 @@ USERS = Chain(
             "nobody",
             needs_approval=True,
         ),
-        Row(f"evidence --out /media/evidence {ALICE}", succeeds("grep -rq carol /media/evidence"), "--since never", on="c", seen_on="c"),
+        Row(f"evidence create --out /media/evidence {ALICE}", succeeds("grep -rq carol /media/evidence"), "--since never", on="c", seen_on="c"),
     ],
     "strict",
 )

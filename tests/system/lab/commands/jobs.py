@@ -43,7 +43,7 @@ def runs_installed_code(_: Scene, machine: Machine) -> bool:
 
 
 def create_shares(scene: Scene) -> None:
-    scene.lab["a"].run(f"strongroom ceremony shares --out {VAULT}/next --threshold 2 --holders dan,eva")
+    scene.lab["a"].run(f"strongroom shares create --out {VAULT}/next --threshold 2 --holders dan,eva")
     scene.lab["a"].run(f"cat {VAULT}/shares/share-[12]-*.txt {VAULT}/next/share-[12]-*.txt >{VAULT}/both-shares")
 
 
@@ -84,11 +84,11 @@ CERTIFICATES = Job(
 )
 REPOSITORY = Job(
     "repository",
-    "backup move --store /media/offsite-new --no-wait",
+    "backup move /media/offsite-new --no-wait",
     lambda scene: (scene.lab.media / "offsite-new").mkdir(),
     succeeds(f"{USES_NEW_REPOSITORY} && strongroom backup list"),
 )
-RECEIVER = Job("receiver", "audit add-receiver --name siem --to $RECEIVER --ca /media/receiver.crt --no-wait", start_receiver, sends_events)
+RECEIVER = Job("receiver", "audit receiver create siem --to $RECEIVER --ca /media/receiver.crt --no-wait", start_receiver, sends_events)
 JOBS = [UPGRADE, SHARES, CERTIFICATES, REPOSITORY, RECEIVER]
 
 SET_ADDRESS = f"machine set-address --address {NEW_ADDRESS} --no-wait"
@@ -103,7 +103,7 @@ def fail_on_b(scene: Scene, folder: str) -> None:
     lab = scene.lab
     (lab.media / folder).mkdir()
     lab["b"].run(f"mount -t tmpfs empty /media/{folder}")  # like a mount point without its mount
-    result = lab.admins.attempt(lab["a"], f"strongroom backup move --store /media/{folder} --no-wait")
+    result = lab.admins.attempt(lab["a"], f"strongroom backup move /media/{folder} --no-wait")
     assert result.code == 1 and "has stopped at b" in result.text, result.text
     assert f"/media/{folder}" not in lab["a"].run("strongroom backup region list")
     lab["b"].run(f"umount /media/{folder}")
@@ -117,7 +117,7 @@ ROUTINE = Chain(
         RECEIVER.row("--to 10.0.0.1:1"),
         # The first approval renews the CA's own certificate on the admin's computer.
         CERTIFICATES.row("--ceremony /media/none", keeps="media/vault/ca/customerCA.crt"),
-        REPOSITORY.row("--store /proc/missing"),
+        REPOSITORY.row("/proc/missing"),
         Row("job cancel", lacks("status --json || :", "job-failed"), "--cluster cluster-aaaaaaaaaaa", on="c", before=lambda scene: fail_on_b(scene, "unwanted")),
         Row(
             "job continue",

@@ -46,15 +46,15 @@ def damage_key(scene: Scene) -> None:
 
 
 def restore_beside(scene: Scene) -> None:
-    scene.lab["a"].run(f"strongroom restore --dir /srv/rescue --from /media/offsite --without-region-store {ROOTS}", scene.lab.shares * 2)
+    scene.lab["a"].run(f"strongroom restore --dir /srv/rescue --repository /media/offsite --drill {ROOTS}", scene.lab.shares * 2)
 
 
 def start_partner(scene: Scene) -> None:
     partner = scene.lab["d"]
     partner.boot()
     partner.run("strongroom quickstart")
-    partner.run(f"strongroom kms partner address --file /media/d.address {ADMIN_OF_D}")
-    partner.run(f"strongroom kms partner add --name lab --address /media/lab.address {ADMIN_OF_D}")
+    partner.run(f"strongroom kms address export --out /media/d.address {ADMIN_OF_D}")
+    partner.run(f"strongroom kms partner create lab --address-file /media/lab.address {ADMIN_OF_D}")
     save(scene, KEY=find(r'"KeyId": "(.*)"', partner.run("aws kms create-key --multi-region --region eu-west-3")))
 
 
@@ -96,11 +96,11 @@ def name_other_kms(scene: Scene) -> None:
 KMS = Chain(
     "kms",
     [
-        Row(f"kms replace-policy --key $KEY {ADMINS}", works(describe_key), "--policy-file /media/haproxy.cfg", before=lock_out),
+        Row(f"kms policy replace $KEY {ADMINS}", works(describe_key), "--policy-file /media/haproxy.cfg", before=lock_out),
         Row(
-            f"kms withdraw --name $SERVER {ALICE}",
+            f"kms server delete $SERVER {ALICE}",
             both(fails(USE_KEY), succeeds("! strongroom ready")),
-            "--name other",
+            "other",
             needs_approval=True,
             seen_on="c",
             before=lambda scene: save(scene, SERVER=json.loads(scene.lab["c"].file("kms/kms.json").read_text())["server"]),
@@ -108,7 +108,7 @@ KMS = Chain(
         Row(f"kms create {ALICE}", works(USE_KEY), needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
         Row(
             f"kms rotate-key {ALICE}",
-            changes(f"strongroom kms domain-keys {ALICE} | wc -l"),
+            changes(f"strongroom kms domain-key list {ALICE} | wc -l"),
             "--every 0",
             needs_approval=True,
             keeps="b/strongroom/kms/identity.next",
@@ -117,9 +117,9 @@ KMS = Chain(
         ),
         Row(f"kms set-aside {ADMINS}", works(as_admin("kms", "list_keys")), "--give-up keys/none", within=SETTINGS, before=damage_key),
         Row(
-            f"kms restore-records --from /srv/rescue {ADMINS}",
+            f"kms restore-records --from-dir /srv/rescue {ADMINS}",
             works(as_admin("kms", "describe_key", KeyId="alias/new")),
-            "--from /media",
+            "--from-dir /media",
             before=restore_beside,
         ),
     ],
@@ -128,35 +128,35 @@ KMS = Chain(
 TRANSFERS = Chain(
     "transfers",
     [
-        Row(f"kms partner address --file /media/lab.address {ALICE}", succeeds("test -s /media/lab.address"), "--file /media/allow.json", seen_on="a"),
+        Row(f"kms address export --out /media/lab.address {ALICE}", succeeds("test -s /media/lab.address"), "--out /media/allow.json", seen_on="a"),
         Row(
-            f"kms partner add --name paris --address /media/d.address {ALICE}",
+            f"kms partner create paris --address-file /media/d.address {ALICE}",
             shows(f"kms partner list {ALICE}", "paris"),
-            "--address /media/allow.json",
+            "--address-file /media/allow.json",
             needs_approval=True,
             before=start_partner,
         ),
         Row(
-            "kms send-key --key $KEY --address /media/lab.address --file /media/parcel",
+            "kms send-key $KEY --address-file /media/lab.address --out /media/parcel",
             succeeds("test -s /media/parcel"),
-            "--address /media/allow.json",
+            "--address-file /media/allow.json",
             on="d",
             seen_on="d",
             before="cp strongroom/env saved; echo export AWS_REGION=eu-west-3 >>strongroom/env",
         ),
-        Row("kms receive-key --file /media/parcel", works(describe_key), "--file /media/allow.json", on="b"),
-        Row(f"kms partner remove --name paris {ALICE}", lacks(f"kms partner list {ALICE}", "paris"), "--name other", needs_approval=True, on="c"),
+        Row("kms receive-key /media/parcel", works(describe_key), "/media/allow.json", on="b"),
+        Row(f"kms partner delete paris {ALICE}", lacks(f"kms partner list {ALICE}", "paris"), "other", needs_approval=True, on="c"),
         Row(
-            "kms seed --file seed.yaml",
-            shows("kms access alias/seeded", "user/admin"),
-            "--file /media/allow.json",
+            "kms seed seed.yaml",
+            shows("kms access show alias/seeded", "user/admin"),
+            "/media/allow.json",
             on="d",
             seen_on="d",
             before=f"cp saved strongroom/env; echo 'keys: [{{id: {SEEDED}, aliases: [alias/seeded]}}]' >seed.yaml",
         ),
         Row(
             "migrate local-kms local.yaml",
-            shows("kms access alias/local", "user/admin"),
+            shows("kms access show alias/local", "user/admin"),
             "/media/haproxy.cfg",
             code=2,
             on="d",
@@ -164,17 +164,17 @@ TRANSFERS = Chain(
             before=f"""echo 'Keys: {{Symmetric: {{Aes: [{{Metadata: {{KeyId: a{SEEDED[1:]}}}, BackingKeys: [{"ab" * 32}]}}]}}}}
 Aliases: [{{AliasName: alias/local, TargetKeyId: a{SEEDED[1:]}}}]' >local.yaml""",
         ),
-        Row("migrate kms", shows("kms access alias/far", "user/admin"), "--material /proc/missing", code=2, on="d", seen_on="d", before=name_other_kms),
+        Row("migrate kms", shows("kms access show alias/far", "user/admin"), "--material /proc/missing", code=2, on="d", seen_on="d", before=name_other_kms),
         Row(
             "migrate kmip --from 10.0.0.11:5696 --from-client /media/db --to $(ss -Htln 'sport = 5696' | awk '{ print $4 }') --to-client target",
-            shows("kmip list-objects", "master"),
+            shows("kmip object list", "master"),
             "--from-client /media/former",
             on="d",
             seen_on="d",
-            before="strongroom kmip serve; strongroom kmip create-client --user admin --out target",
+            before="strongroom kmip enable; strongroom kmip client create --user admin --out target",
         ),
         Row("migrate files /media/db/client.key --label imported", has_hsm_key("imported"), "/media/allow.json", on="client"),
-        Row(f"migrate pkcs11 {SOFTHSM} --token old --pin-file old.pin", has_hsm_key("moved"), "--token other", on="client", before=fill_softhsm),
+        Row(f"migrate pkcs11 {SOFTHSM} --token-label old --pin-file old.pin", has_hsm_key("moved"), "--token-label other", on="client", before=fill_softhsm),
         Row("migrate vault", has_hsm_key("orders-v1"), "--mount other", code=2, on="client", before=start_vault),
     ],
 )
@@ -183,14 +183,14 @@ VOLUMES = Chain(
     "volumes",
     [
         Row(
-            "volume create --file data.volume --size 64M --kind ext4 --key alias/old",
-            shows("volume describe --file data.volume", REGION),
-            "--key alias/former",
+            "volume create data.volume --size 64M --kind ext4 --kms-key alias/old",
+            shows("volume show data.volume", REGION),
+            "--kms-key alias/former",
             seen_on="a",
         ),
-        Row("volume attach --file data.volume --at data", succeeds("mountpoint data"), "--at /proc/missing", seen_on="a", before="mkdir data"),
-        Row("volume detach --file data.volume", succeeds("! mountpoint data"), "--file answers.json", seen_on="a"),
-        Row("volume copy --file data.volume --to copy.volume", shows("volume describe --file copy.volume", REGION), "--key alias/former", seen_on="a"),
+        Row("volume attach data.volume --at data", succeeds("mountpoint data"), "--at /proc/missing", seen_on="a", before="mkdir data"),
+        Row("volume detach data.volume", succeeds("! mountpoint data"), "answers.json", seen_on="a"),
+        Row("volume copy data.volume --out copy.volume", shows("volume show copy.volume", REGION), "--kms-key alias/former", seen_on="a"),
     ],
     "single",
 )

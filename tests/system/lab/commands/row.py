@@ -28,7 +28,7 @@ def command_of(line: str) -> str:
 
 @dataclass(frozen=True)
 class Row:
-    # The arguments of `strongroom`. Two shares are on its standard input.
+    # The program's arguments. Two shares are on its standard input.
     line: str
     effect: Effect
 
@@ -47,6 +47,7 @@ class Row:
     # A migration exits with 2 if the source keeps a part.
     code: int = 0
 
+    program: Literal["strongroom", "cloudhsm-cli"] = "strongroom"
     on: str = "a"
 
     # The machines that must show the effect, separated by spaces. Without names, all members must.
@@ -64,6 +65,8 @@ class Row:
 
     @property
     def command(self) -> str:
+        if self.program == "cloudhsm-cli":
+            return f"cloudhsm-cli {self.line.partition(' --')[0]}"
         return command_of(self.line)
 
     @property

@@ -12,7 +12,7 @@ SHOWN_CERTIFICATE = f"openssl s_client -connect {OWN_ADDRESS}:2226 </dev/null 2>
 PREFLIGHT = "curl -si --cacert $AWS_CA_BUNDLE -X OPTIONS -H 'Origin: https://app.example' -H 'Access-Control-Request-Method: POST' $AWS_ENDPOINT_URL"
 CONSOLE = "curl -sS -o /dev/null http://127.0.0.1:2280/"
 XKS_SERVE = (
-    f"xks serve --listen {OWN_ADDRESS}:8443 --certificate /media/own.crt --certificate-key /media/own.key --user web --password-file /media/web.password"
+    f"xks enable --listen {OWN_ADDRESS}:8443 --certificate /media/own.crt --certificate-key /media/own.key --user web --password-file /media/web.password"
 )
 XKS_HEALTH = (
     'curl -sS --cacert /media/own-ca.crt --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy --user "$KEY:$SECRET" -o /dev/null -w %{http_code} '
@@ -39,7 +39,7 @@ def serve_xks_everywhere(scene: Scene) -> None:
 
 def hand_out_new_ca(scene: Scene) -> None:
     for name in "bc":
-        scene.lab[name].run("strongroom endpoint certificate")
+        scene.lab[name].run("strongroom endpoint certificate renew")
     copy(scene.lab["a"].file("client/endpoint-ca.crt"), scene.lab.client.file("client"))
 
 
@@ -52,18 +52,18 @@ def fetch(client: str) -> Call:
 
 
 def has_moved(scene: Scene, machine: Machine) -> bool:
-    return machine.succeeds('strongroom kmip list-scopes | grep -E "^shop .*($TARGET|alias/new)"')
+    return machine.succeeds('strongroom kmip scope list | grep -E "^shop .*($TARGET|alias/new)"')
 
 
 ENDPOINT = Chain(
     "endpoint",
     [
-        Row("endpoint origins --allow https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "--allow 'not an origin'"),
-        Row("endpoint proxies --allow 10.0.0.77", shows("endpoint proxies", "10.0.0.77"), "--allow 10.0.0.777", needs_approval=True, on="b"),
-        Row("endpoint proxies --none", lacks("endpoint proxies", "10.0.0.77"), "--allow 10.0.0.78", on="c"),
+        Row("endpoint origins set --allow https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "--allow 'not an origin'"),
+        Row("endpoint proxies set --allow 10.0.0.77", shows("endpoint proxies show", "10.0.0.77"), "--allow 10.0.0.777", needs_approval=True, on="b"),
+        Row("endpoint proxies set --none", lacks("endpoint proxies show", "10.0.0.77"), "--allow 10.0.0.78", on="c"),
         Row("console enable", succeeds(CONSOLE), "--idle-minutes 0", within=SETTINGS),
         Row(
-            "console",
+            "console login",
             succeeds('[ -n "$LINK" ] && curl -sSkf -o /dev/null "$LINK"'),
             "--user nobody",
             needs_approval=True,
@@ -72,13 +72,14 @@ ENDPOINT = Chain(
             saves={"LINK": r"(https?://\S+)"},
         ),
         Row(
-            "console oidc --issuer https://issuer.example --client-id lab --role staff=job",
+            "console oidc set --issuer https://issuer.example --client-id lab --group-role staff=job",
             succeeds("grep -r issuer.example strongroom/console"),
-            "--role staff=missing",
+            "--group-role staff=missing",
             needs_approval=True,
             within=SETTINGS,
             on="b",
         ),
+        Row("console oidc delete", succeeds("! grep issuer.example strongroom/console/console.json"), within=SETTINGS),
         Row("console disable", succeeds(f"! {CONSOLE}"), within=SETTINGS, on="c"),
         Row(
             XKS_SERVE,
@@ -88,24 +89,24 @@ ENDPOINT = Chain(
             before=issue_certificate,
         ),
         Row(
-            "xks add-store --prefix team --key outer",
+            "xks store create team --hsm-key outer",
             succeeds(f"{XKS_HEALTH} | grep 200"),
-            "--prefix 'two words'",
+            "'two words'",
             needs_approval=True,
             saves=XKS_CREDENTIAL,
             before=serve_xks_everywhere,
         ),
-        Row("xks remove-credential --prefix team --access-key-id $KEY", succeeds(f"{XKS_HEALTH} | grep '^40'"), "--access-key-id $SECRET", on="b"),
-        Row("xks add-credential --prefix team", succeeds(f"{XKS_HEALTH} | grep 200"), "--prefix other", needs_approval=True, saves=XKS_CREDENTIAL, on="c"),
-        Row("xks remove-store --prefix team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "--prefix other"),
+        Row("xks credential delete $KEY --prefix team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "$SECRET", on="b"),
+        Row("xks credential create --prefix team", succeeds(f"{XKS_HEALTH} | grep 200"), "--prefix other", needs_approval=True, saves=XKS_CREDENTIAL, on="c"),
+        Row("xks store delete team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "other"),
         Row(
-            "endpoint install-certificate --certificate /media/own.crt --key /media/own.key --ca /media/own-ca.crt",
+            "endpoint certificate install --certificate /media/own.crt --certificate-key /media/own.key --ca /media/own-ca.crt",
             succeeds(f"{SHOWN_CERTIFICATE} -issuer | grep own-ca"),
-            "--key /media/own-ca.key",
+            "--certificate-key /media/own-ca.key",
             seen_on="a",
         ),
-        Row("endpoint certificate --built-in", succeeds(f"{SHOWN_CERTIFICATE} -issuer | grep -v own-ca"), "--name 'two words'", seen_on="a"),
-        Row("endpoint certificate --new-ca", changes("sha256sum $AWS_CA_BUNDLE"), "--name 'two words'", seen_on="a"),
+        Row("endpoint certificate renew --built-in", succeeds(f"{SHOWN_CERTIFICATE} -issuer | grep -v own-ca"), "--host-name 'two words'", seen_on="a"),
+        Row("endpoint certificate renew --new-ca", changes("sha256sum $AWS_CA_BUNDLE"), "--host-name 'two words'", seen_on="a"),
     ],
     "strict",
     after=hand_out_new_ca,
@@ -115,49 +116,49 @@ DATABASES = Chain(
     "databases",
     [
         Row(
-            "vault create-token --user db --name second --json",
+            "vault token create second --user db --json",
             works(read_secret("mariadb/data/1")),
             "--user nobody",
             needs_approval=True,
             saves={"VAULT_SECRET": r'"token": "(.*)"'},
         ),
-        Row("vault add-secret --mount shop --id 1 --key alias/mariadb", works(read_secret("shop/data/1")), "--key alias/missing", on="b"),
+        Row("vault secret create 1 --mount shop --kms-key alias/mariadb", works(read_secret("shop/data/1")), "--kms-key alias/missing", on="b"),
         Row(
-            "vault rename-secret --mount shop --id 1 --new-mount store",
+            "vault secret rename 1 --mount shop --new-mount store",
             both(works(read_secret("store/data/1")), is_denied(read_secret("shop/data/1"))),
             "--new-mount mariadb",
             on="c",
         ),
-        Row("vault serve --port 8201", succeeds(f"curl -sSf --cacert $AWS_CA_BUNDLE https://{OWN_ADDRESS}:8201/healthz"), "--port 2226", seen_on="a"),
-        Row("vault serve --port 8200", works(read_secret("store/data/1")), "--port 70000", seen_on="a"),
-        Row("vault delete-token --name second", is_denied(read_secret("store/data/1")), "--name $VAULT_SECRET", on="b"),
+        Row("vault enable --port 8201", succeeds(f"curl -sSf --cacert $AWS_CA_BUNDLE https://{OWN_ADDRESS}:8201/healthz"), "--port 2226", seen_on="a"),
+        Row("vault enable --port 8200", works(read_secret("store/data/1")), "--port 70000", seen_on="a"),
+        Row("vault token delete second", is_denied(read_secret("store/data/1")), "$VAULT_SECRET", on="b"),
         Row(
-            "kmip create-client --user db --name node --scope shop --out /media/node",
-            shows("kmip list-clients", "^node"),
-            "--key alias/missing",
+            "kmip client create node --user db --scope shop --out /media/node",
+            shows("kmip client list", "^node"),
+            "--kms-key alias/missing",
             needs_approval=True,
             keeps="media/node/",
         ),
-        Row("kmip create-key --client node --name first", works(fetch("node")), "--client other", saves={"OBJECT": r"([0-9a-f-]{32,})"}, on="b"),
+        Row("kmip object create first --client node", works(fetch("node")), "--client other", saves={"OBJECT": r"([0-9a-f-]{32,})"}, on="b"),
         Row(
-            "kmip renew-client --name node --out /media/renewed",
+            "kmip client renew node --out /media/renewed",
             both(works(fetch("renewed")), works(fetch("node"))),
             "--days 0",
             needs_approval=True,
             keeps="media/renewed/",
             on="c",
         ),
-        Row("kmip rename --id $OBJECT --name renamed", shows("kmip list-objects", "renamed"), "--id 0"),
-        Row("kmip revoke --id $OBJECT", shows("kmip list-objects --scope shop", "(?i)deactivated"), "--scope db", on="b"),
-        Row("kmip destroy --id $OBJECT --force", is_denied(fetch("node")), "--scope db", on="c"),
-        Row("kmip restore --id $OBJECT", works(fetch("node")), "--id 0"),
+        Row("kmip object rename $OBJECT --new-name renamed", shows("kmip object list", "renamed"), "0"),
+        Row("kmip object revoke $OBJECT", shows("kmip object list --scope shop", "(?i)deactivated"), "--scope db", on="b"),
+        Row("kmip object delete $OBJECT --force", is_denied(fetch("node")), "--scope db", on="c"),
+        Row("kmip object restore $OBJECT", works(fetch("node")), "0"),
         Row("kmip disable", fails(fetch("node")), within=SETTINGS, on="b"),
-        Row("kmip serve", works(fetch("node")), "--key alias/missing", within=SETTINGS, on="c"),
-        Row("kmip revoke-client --name node", both(fails(fetch("node")), fails(fetch("renewed"))), "--fingerprint 00"),
+        Row("kmip enable", works(fetch("node")), "--kms-key alias/missing", within=SETTINGS, on="c"),
+        Row("kmip client revoke node", both(fails(fetch("node")), fails(fetch("renewed"))), "--fingerprint 00"),
         Row(
-            "kmip move-scope --scope shop --key alias/new",
+            "kmip scope move shop --kms-key alias/new",
             has_moved,
-            "--key alias/former",
+            "--kms-key alias/former",
             needs_approval=True,
             on="b",
             before=lambda scene: save(scene, TARGET=scene.promises.key_id(scene.lab, "new")),

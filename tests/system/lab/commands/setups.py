@@ -34,7 +34,7 @@ BY_HAND = Chain(
             f"cluster initialize --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA}",
             shows("status", r"\binitialized"),
             "--trust-anchor /media/db/ca.crt",
-            before=f"strongroom cluster csr --cluster $CLUSTER --out cluster.csr; {SIGN_REQUEST}",
+            before=f"strongroom cluster csr show --cluster $CLUSTER --out cluster.csr; {SIGN_REQUEST}",
         ),
         OnD(
             f"cluster activate --cluster $CLUSTER --code-file code --password-file {VAULT}/admin.password",
@@ -44,11 +44,11 @@ BY_HAND = Chain(
         ),
         OnD("endpoint create --address 10.0.0.14", succeeds("curl -sSk https://10.0.0.14:2226/healthz"), "--address 10.0.0.99"),
         OnD(
-            f"fips use --fips-module {FIPS}/fips.so --fips-config {FIPS}/fips.cnf",
-            succeeds("grep fips.so strongroom/hsms/*/hsm.json"),
+            f"fips use --fips-module {FIPS}/fips.so --fips-config {FIPS}/fips.cnf --fips-certificate 4985",
+            succeeds("grep fips.so strongroom/hsms/*/hsm.json && grep 'certificate.*4985' strongroom/hsms/*/hsm.json"),
             "--fips-config /media/allow.json",
         ),
-        OnD("cluster delete --cluster $CLUSTER --yes", succeeds("! strongroom status | grep $CLUSTER"), "--cluster cluster-aaaaaaaaaaa"),
+        OnD("cluster delete $CLUSTER --yes", succeeds("! strongroom status | grep $CLUSTER"), "cluster-aaaaaaaaaaa"),
     ],
     "single",
 )
@@ -56,17 +56,17 @@ BY_HAND = Chain(
 SETUPS = Chain(
     "setups",
     [
-        Row("init --answers answers.json --yes", succeeds("strongroom ready"), "--name 'two words'", on="y", seen_on="y", before=write_other_answers),
+        Row("init --answers answers.json --yes", succeeds("strongroom ready"), "--host-name 'two words'", on="y", seen_on="y", before=write_other_answers),
         OnD("dev --dir dev -- true", succeeds("test -e dev/strongroom.json"), "--dir /media"),
         OnX("quickstart --store etcd", succeeds("strongroom ready"), "--hsms 0"),
         OnX("certificate renew-etcd", changes("find strongroom/clusters/*/etcd -name '*.crt' | sort | xargs sha256sum"), "--cluster cluster-aaaaaaaaaaa"),
         OnX(
-            f"hsm host add --address 10.0.0.21 --zone z --reach 'sh -c' --remote-dir /srv/pool {ETCD_FILES}",
+            f"hsm host create 10.0.0.21 --zone z --reach 'sh -c' --remote-dir /srv/pool {ETCD_FILES}",
             succeeds("grep /srv/pool strongroom/hosts.json"),
-            "--address x",
+            "x",
         ),
-        OnX("hsm host remove --address 10.0.0.21", succeeds("! grep /srv/pool strongroom/hosts.json"), "--address 10.0.0.99"),
-        OnX("hsm zeroize --hsm $HSM --yes", succeeds("! cloudhsm-cli cluster health"), "--hsm hsm-aaaaaaaaaaa", before=lambda scene: name_hsm(scene, "x")),
+        OnX("hsm host delete 10.0.0.21", succeeds("! grep /srv/pool strongroom/hosts.json"), "10.0.0.99"),
+        OnX("hsm zeroize $HSM --yes", succeeds("! cloudhsm-cli cluster health"), "hsm-aaaaaaaaaaa", before=lambda scene: name_hsm(scene, "x")),
     ],
     "single",
 )

@@ -17,8 +17,9 @@ from snapshots import Scene
 PLANTED = "planted-5ecret-value"
 STRANGER = 'setpriv --reuid nobody --regid nogroup --clear-groups env -i PATH="$PATH" STRONGROOM_DIR="$STRONGROOM_DIR"'
 
-# These records count the attempts to log in.
-FAILED_LOGINS = ("/users/admin/alice", "/users/admin/bob")
+# These records count the attempts to log in. While a cluster is closed, the HSM saves them for its audit log in events.sealed.
+FAILED_LOGINS = ("/users/admin/alice", "/users/admin/bob", "/events.sealed")
+LOGINS_OF_CLOUDHSM_CLI = ("/users/crypto-user/web",)
 
 # The locks of a command's own event, of its own bundle, and of its own job.
 OWN_LOCK = re.compile(r"/commands/|\.new\.lock$|/job-[^/]+\.lock$")
@@ -29,7 +30,7 @@ class Trial:
     def __init__(self, scene: Scene, row: Row, findings: Findings) -> None:
         self._scene, self._row, self._findings = scene, row, findings
         self._lab, self._machine = scene.lab, scene.lab[row.on]
-        self._line = f"strongroom {row.line}"
+        self._line = f"{row.program} {row.line}"
 
     def run(self) -> str:
         """Returns what the command has printed when it opened its request, if any, and when it first succeeded."""
@@ -60,7 +61,7 @@ class Trial:
 
     def _forbidden_lines(self) -> Iterator[tuple[str, str]]:
         line = self._line
-        yield "with a bad value", f"strongroom {self._row.bad_line}"
+        yield "with a bad value", f"{self._row.program} {self._row.bad_line}"
         yield "as another Unix user", f"{STRANGER} {line}"
         if secret_file := re.search(r"(?:password|passphrase|pin)-file (\S+)", line):
             yield "with a secret in place of its file", line.replace(secret_file[1], PLANTED, 1)
@@ -86,7 +87,7 @@ class Trial:
 
     def _interrupt_wait(self, before: dict[str, str]) -> None:
         """Admins can take hours. Meanwhile the command must block no other, and must have written nothing that a kill would leave behind."""
-        process = f"^strongroom {self._row.command} "
+        process = f"^strongroom {self._row.command}( |$)"
         waiting = self._machine.begin(f"strongroom {self._row.waiting_line}", self._lab.shares * 2)
         wait_for("the wait", lambda: waiting.has_ended or "waits for" in waiting.text)
         locks = self._machine.attempt(f"cd /proc/$(pgrep -f '{process}')/fd && readlink $(cd ../fdinfo && grep -l 'FLOCK.*WRITE' *) /dev/null").text
@@ -130,7 +131,8 @@ class Trial:
         self._assert_unchanged(before, kept, result.text)
 
     def _assert_unchanged(self, before: dict[str, str], kept: str, printed: str) -> None:
-        changed = [name for name in traces.changes(before, self._read_state()) if not name.startswith(tuple(kept.split())) and not name.endswith(FAILED_LOGINS)]
+        logins = LOGINS_OF_CLOUDHSM_CLI if self._row.program == "cloudhsm-cli" else FAILED_LOGINS
+        changed = [name for name in traces.changes(before, self._read_state()) if not name.startswith(tuple(kept.split())) and not name.endswith(logins)]
 
         # Some seconds after a rotation, the KMS encrypts all its keys again. No command changes several keys.
         if len(keys := [name for name in changed if "-kms/records/keys/" in name and name in before]) > 1:

@@ -29,6 +29,14 @@ BACK_UP = f"strongroom backup --region {REGION}"
 ANSWERS = "--answers /srv/answers.json --yes"
 STATUS = "strongroom status"
 PAGE = ROOT / "docs/operate/machines.md"
+RESTORE_PAGE = ROOT / "docs/operate/restore.md"
+RELEASED_NAMES = {
+    "shares create": "ceremony shares",
+    "config show": "config",
+    "backup create": "backup",
+    "endpoint proxies set": "endpoint proxies",
+    "machine delete": "machine remove",
+}
 
 
 def find(pattern: str, text: str) -> str:
@@ -37,9 +45,20 @@ def find(pattern: str, text: str) -> str:
     return found[1]
 
 
+def read_pages() -> str:
+    return PAGE.read_text() + RESTORE_PAGE.read_text()
+
+
 def page(name: str, beginning: str, token: str = "") -> str:
-    """Returns the first command of the page that runs on this machine, and has this beginning."""
-    return find(rf"^{name}\$ (strongroom {re.escape(beginning)}.*)", PAGE.read_text()).replace("TOKEN", token)
+    """Returns the first command of the two pages that runs on this machine, and has this beginning."""
+    return find(rf"^{name}\$ (strongroom {re.escape(beginning)}.*)", read_pages()).replace("TOKEN", token)
+
+
+def as_released(command: str) -> str:
+    """Returns a page's command in the spelling that earlier releases know too."""
+    for present, released in RELEASED_NAMES.items():
+        command = command.replace(f"strongroom {present}", f"strongroom {released}")
+    return command.replace(" --host-name ", " --name ")
 
 
 def token_in(text: str) -> str:
@@ -76,8 +95,8 @@ class Lab:
     def assert_as_shown(self, name: str, beginning: str, printed: str) -> None:
         """Checks the output that the page shows for `page(name, beginning)`. The page does not describe earlier releases."""
         if self["a"].programs == PROGRAMS:
-            missing = first_missing(shown_lines(PAGE.read_text(), name, beginning), printed)
-            assert missing is None, f"{PAGE.name} shows the line\n{missing}\nbut `{beginning}` has printed:\n{printed}"
+            missing = first_missing(shown_lines(read_pages(), name, beginning), printed)
+            assert missing is None, f"the manual shows the line\n{missing}\nbut `{beginning}` has printed:\n{printed}"
 
     def prepare(self, offline: str = "a", **answers: object) -> None:
         """Creates what `init` needs on the machine a. `offline` is the machine that creates the shares."""
@@ -87,8 +106,8 @@ class Lab:
         self["a"].boot()
 
         # The lab also plays the holders, so it keeps their shares where its snapshots include them.
-        ceremony = page("offline", "ceremony shares").replace("/dev/shm", VAULT)
-        self.assert_as_shown("offline", "ceremony shares", self[offline].run(ceremony))
+        ceremony = page("offline", "shares create").replace("/dev/shm", VAULT)
+        self.assert_as_shown("offline", "shares create", self[offline].run(ceremony if self[offline].programs == PROGRAMS else as_released(ceremony)))
         self._write_answers(answers)
 
     def create(self, init: str) -> str:
@@ -187,7 +206,7 @@ class Lab:
 
     def balance(self) -> None:
         """Gives the load balancer the present machines."""
-        self[self.members[0]].run(f"{page('a', 'config haproxy')} >/media/haproxy.cfg")
+        self[self.members[0]].run(f"{as_released(page('a', 'config show haproxy'))} >/media/haproxy.cfg")
         self._is_balancing = False
         self.start_balancer()
 

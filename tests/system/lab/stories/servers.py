@@ -5,7 +5,7 @@ from pathlib import Path
 
 from machines.admins import REQUEST
 from machines.host import PACKAGES, Host
-from machines.lab import ANSWERS, STATUS, Lab, page, token_in
+from machines.lab import ANSWERS, STATUS, Lab, as_released, page, token_in
 from machines.manual import blocks, quoted
 from machines.waiting import wait_for
 from probe.promises import Promises
@@ -38,7 +38,8 @@ def create(lab: Lab, packages: Path, **answers: object) -> str:
     lab.prepare(offline="client", **answers)
     install(a, packages)
     a.run(quoted(MACHINES, "Before you begin", "chown"))
-    token = token_in(a.run(f"{page('a', 'init')} {ANSWERS}"))
+    init = page("a", "init") if packages == PACKAGES else as_released(page("a", "init"))
+    token = token_in(a.run(f"{init} {ANSWERS}"))
     lab.members = "a"
     lab.weaken_passphrases()
     connect_client(lab)
@@ -75,8 +76,8 @@ def build(lab: Lab, snapshots: Snapshots, packages: Path) -> Scene:
         join(lab, name, page(name, "join", token))
     for name in lab.members if packages != PACKAGES else "":
         restart_service(lab, name)
-    lab["a"].run(quoted(MACHINES, "Build", "strongroom backup"))
-    lab["a"].run(page("a", "endpoint proxies"))
+    for command in (quoted(MACHINES, "Build", "strongroom backup create"), page("a", "endpoint proxies set")):
+        lab["a"].run(command if packages == PACKAGES else as_released(command))
     lab.balance()
     connect_client(lab)
 
@@ -115,7 +116,7 @@ def go_back(lab: Lab, name: str, packages: Path) -> None:
 
 
 def remove(lab: Lab, name: str, member: str) -> None:
-    lab.admins.run(lab[member], f"{page('b', 'machine remove').removesuffix(' a')} {name} --no-wait")
+    lab.admins.run(lab[member], f"{as_released(page('b', 'machine delete')).removesuffix(' a')} {name} --no-wait")
     lab.members = lab.members.replace(name, "")
 
 

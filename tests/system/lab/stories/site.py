@@ -35,8 +35,8 @@ class Site:
         self.services.run(f"etcd --data-dir /srv/etcd {urls} --initial-cluster default={peers} {tls} >etcd.log 2>&1 &")
         self.services.wait_until_succeeds("grep -q 'ready to serve' etcd.log")
 
-    def create(self) -> None:
-        """Creates the cluster on the machine a, without servers."""
+    def prepare(self) -> None:
+        """Boots the client and the machine a, and starts etcd."""
         lab, a = self.lab, self.lab["a"]
         (lab.media / "offsite").mkdir(parents=True)
         (lab.media / "password").write_text("admin-password")
@@ -49,6 +49,10 @@ class Site:
         a.run(f"cd /media && {NEW_CERTIFICATE} -subj /CN=all -CA ca.crt -CAkey ca.key {names} -keyout all.key -out all.crt")
         self.start_etcd()
 
+    def create(self) -> None:
+        """Creates the cluster on the machine a, without servers."""
+        a = self.lab["a"]
+        self.prepare()
         a.run("strongroom ceremony create --out /media/roots --no-passphrase")
         created = a.run(f"strongroom cluster create --store etcd {self._store} --address {a.address} --root-of-trust file --ceremony /media/roots --json")
         self.cluster = find(r"(cluster-[a-z2-7]{11,})", created)

@@ -19,15 +19,15 @@ def add_application(scene: Scene, name: str) -> list[str]:
     lab, promises, a = scene.lab, scene.promises, scene.lab["a"]
     lab.admins.run(a, f"strongroom app create {name} --out /media/{name}-1.bundle {ALICE}")
     lab.admins.run(a, f"strongroom app rotate {name} --out /media/{name}-2.bundle {ALICE}")
-    a.run(f"strongroom iam policy put --user {name} --name all --file /media/allow.json")
+    a.run(f"strongroom iam policy create all --user {name} --policy-file /media/allow.json")
     for number in (1, 2):
         bundle = json.loads((lab.media / f"{name}-{number}.bundle").read_text())
         promises.logins[f"{name}-password-{number}"] = bundle["pin"]
         promises.access_keys[f"{name}-{number}"] = f"{bundle['access_key_id']}:{bundle['secret_access_key']}"
     session = Services(lab, a.address).aws(promises.access_keys[f"{name}-1"], "sts", "get_session_token")["Credentials"]
     promises.access_keys[f"{name}-session"] = f"{session['AccessKeyId']}:{session['SecretAccessKey']}:{session['SessionToken']}"
-    promises.vault_tokens[name] = a.run(f"strongroom vault create-token --user {name} --name {name} 2>/dev/null").strip()
-    a.run(f"strongroom kmip create-client --user {name} --name {name} --scope db --out /media/{name}")
+    promises.vault_tokens[name] = a.run(f"strongroom vault token create {name} --user {name} 2>/dev/null").strip()
+    a.run(f"strongroom kmip client create {name} --user {name} --scope db --out /media/{name}")
     promises.kmip_clients.append(name)
     return [name, f"{name}-1", f"{name}-2", f"{name}-session"]
 
@@ -102,7 +102,7 @@ def test_revocation_also_ends_what_was_created_while_it_waited(scene: Scene) -> 
     lab.admins.run(b, f"strongroom app rotate shop --overlap 1s --out /media/late.bundle {ALICE}")
     bundle = json.loads((lab.media / "late.bundle").read_text())
     promises.access_keys["late"] = f"{bundle['access_key_id']}:{bundle['secret_access_key']}"
-    promises.vault_tokens["late"] = b.run("strongroom vault create-token --user shop --name late 2>/dev/null").strip()
+    promises.vault_tokens["late"] = b.run("strongroom vault token create late --user shop 2>/dev/null").strip()
 
     assert lab.admins.approve(revocation.text, lab["a"])
     assert "no credential of shop works any more" in revocation.wait().text

@@ -87,9 +87,9 @@ def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
     assert "accepts the access key" in client.run(CONNECT)
     client.run("jq -e '.clusters[0].options.enable_default_key_uses' $STRONGROOM_PKCS11_CONFIG")
     client.run("""jq -e '.logging.log_level == "warn" and .log == null' $STRONGROOM_PKCS11_CONFIG""")
-    a.run("strongroom endpoint certificate --new-ca")
+    a.run("strongroom endpoint certificate renew --new-ca")
     for name in "bc":
-        lab[name].run("strongroom endpoint certificate")
+        lab[name].run("strongroom endpoint certificate renew")
     client.wait_until_refuses(CONNECT, "not from the bundle's CA")
 
     announce_key(lab)
@@ -105,7 +105,7 @@ def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
     for kind in COMMANDS:
         start_program(scene, kind)
 
-    a.run(f"strongroom iam key delete --access-key-id {access_key_of(client).split(':')[0]}")
+    a.run(f"strongroom iam key delete {access_key_of(client).split(':')[0]}")
     client.wait_until_refuses(CONNECT, "stale: .* refuses its access key")
     assert "is stale" in client.run(page("client") + " 2>&1")
     client.run("""jq '.pin = "web:former-password"' web.bundle >old.bundle""")
@@ -161,9 +161,9 @@ def test_repeated_connect_keeps_edits_and_never_goes_back(scene: Scene) -> None:
     for file in ("env", "client/env"):
         client.run(f". daily/{file}; test $STRONGROOM_TOKEN_LABEL = mine")
 
-    a.run("strongroom endpoint certificate --new-ca")
+    a.run("strongroom endpoint certificate renew --new-ca")
     for name in "bc":
-        lab[name].run("strongroom endpoint certificate")
+        lab[name].run("strongroom endpoint certificate renew")
     a.run("strongroom app bundle --out /media/new.bundle")
     client.wait_until_succeeds(f"{connect} --update-from /media/new.bundle")
     trusted, repaired = client.run(f"cat {cas}"), client.run(state)

@@ -92,7 +92,7 @@ def test_firewalls_are_named(scene: Scene) -> None:
 
     c.drop(f"ip saddr {a.address}")
     for machine in (a, c):
-        assert "machine remove" not in machine.wait_until_refuses("strongroom status", "link-cut")
+        assert "machine delete" not in machine.wait_until_refuses("strongroom status", "link-cut")
 
 
 def test_firewall_that_admits_only_clients_is_no_finding(scene: Scene) -> None:
@@ -114,4 +114,4 @@ def test_only_machine_loses_folders(lab: Lab, snapshots: Snapshots) -> None:
 
     a.run("rm -r strongroom/clusters/*/machine/data-*/member/wal")
     a.assert_refuses("strongroom status", "has lost etcd's log")
-    a.run("strongroom backup")
+    a.run("strongroom backup create")

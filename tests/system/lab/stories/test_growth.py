@@ -56,7 +56,7 @@ def test_one_machine_grows_to_three(lab: Lab, snapshots: Snapshots) -> None:
     lab.wait_until_healthy()
     assert_kept(lab, scene.promises, starting=STARTING)
 
-    a.assert_refuses(f"strongroom hsm add {ROOTS}", "loopback address")
+    a.assert_refuses(f"strongroom hsm create {ROOTS}", "loopback address")
     a.assert_refuses("strongroom hsm set-address --address 10.0.0.99", "machine set-address")
 
 
@@ -77,8 +77,8 @@ def test_two_lost_machines_of_five_are_removed_together(scene: Scene) -> None:
         lab.join(lab[name], a)
     lab.cut_power("dx")
 
-    both = find(r"lost for good, run: (strongroom machine remove d x)", a.wait_until_refuses(STATUS, "remove d x"))
-    alone = lab.admins.attempt(a, "strongroom machine remove d --no-wait")
+    both = find(r"lost for good, run: (strongroom machine delete d x)", a.wait_until_refuses(STATUS, "delete d x"))
+    alone = lab.admins.attempt(a, "strongroom machine delete d --no-wait")
     assert alone.code == 1 and alone.text.strip().endswith(" d x"), alone.text
     lab.admins.run(a, f"{both} --no-wait")
 
@@ -90,7 +90,7 @@ def test_continued_restore_uses_the_etcd_that_its_first_run_has_created(lab: Lab
     snapshots.start(lab, snapshots.single)
     x = lab["x"]
     x.boot()
-    restore = f"strongroom restore --from /media/offsite --without-region-store --address {x.address} {ROOTS} {ADMINS}"
+    restore = f"strongroom restore --repository /media/offsite --drill --address {x.address} {ROOTS} {ADMINS}"
     x.assert_refuses(f"{restore} --store etcd --root-of-trust passphrase", "No HSM was made")
     x.assert_refuses(STATUS, "restore .* --root-of-trust passphrase .* --as alice --as bob")
     x.assert_refuses(restore, "began with --root-of-trust, which", lab.shares)
@@ -104,7 +104,7 @@ def test_repeated_restore_refuses_changed_options(lab: Lab, snapshots: Snapshots
     snapshots.start(lab, snapshots.single)
     x = lab["x"]
     x.boot()
-    restore = f"strongroom restore --from /media/offsite {ROOTS} {ADMINS}"
+    restore = f"strongroom restore --repository /media/offsite {ROOTS} {ADMINS}"
     drill = f"{restore} --without-region-store"
     x.assert_refuses(f"{drill} --zone c", "for its shares")
 
@@ -126,7 +126,7 @@ def kill_at(lab: Lab, machine: Machine, line: str, step: str) -> None:
 def test_killed_drill_keeps_its_options(scene: Scene, trial: str) -> None:
     lab, x = scene.lab, scene.lab["x"]
     x.boot()
-    restore = f"strongroom restore --from /media/offsite --address {x.address} {ROOTS} {ADMINS}"
+    restore = f"strongroom restore --repository /media/offsite --address {x.address} {ROOTS} {ADMINS}"
     kill_at(lab, x, f"{restore} {trial} --zone c", "create the HSM")
 
     x.assert_refuses(f"{restore} --zone c", f"add {trial}", lab.shares)
@@ -139,7 +139,7 @@ def test_killed_drill_keeps_its_options(scene: Scene, trial: str) -> None:
 def test_killed_drill_keeps_its_backup(scene: Scene) -> None:
     lab, x = scene.lab, scene.lab["x"]
     x.boot()
-    drill = f"strongroom restore --from /media/offsite --without-region-store --address {x.address} {ROOTS} {ADMINS}"
+    drill = f"strongroom restore --repository /media/offsite --drill --address {x.address} {ROOTS} {ADMINS}"
     kill_at(lab, x, drill, "install the KMS")
     scene.promises.add_kms_key(lab, "a", "later")
     lab["a"].run(BACK_UP)

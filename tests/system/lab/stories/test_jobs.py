@@ -4,7 +4,7 @@ import pytest
 
 from checks.load import no_call_fails
 from commands import jobs
-from commands.clusters import follow_machines
+from commands.clusters import CUSTOMER_CA, SHOWN_SERIAL, SIGN_REQUEST, follow_machines
 from machines import etcd
 from machines.admins import ADMINS, ALICE, REQUEST, ROOTS, VAULT
 from machines.lab import BACK_UP, STATUS, Lab, at_once, page
@@ -69,8 +69,8 @@ def test_waiting_command_holds_up_no_other_job(scene: Scene, job: jobs.Job) -> N
     ("job", "other"),
     [
         (jobs.CERTIFICATES, f"{jobs.CERTIFICATES.line} --keep-cluster-certificate"),
-        (jobs.REPOSITORY, "backup move --store /media/offsite --no-wait"),
-        (jobs.REPOSITORY, f"backup region store --store /media/offsite --key {VAULT}/backups.key"),
+        (jobs.REPOSITORY, "backup move /media/offsite --no-wait"),
+        (jobs.REPOSITORY, f"backup region set --repository /media/offsite --region-key {VAULT}/backups.key"),
         (jobs.RECEIVER, jobs.RECEIVER.line.replace("siem", "other")),
         (jobs.SHARES, f"shares replace --share-set {VAULT}/shares --no-wait"),
     ],
@@ -100,17 +100,36 @@ def test_returning_machine_does_not_bring_a_deleted_receiver_back(scene: Scene) 
     assert not any("siem" in lab[name].file("hsms/*/hsm.json").read_text() for name in "abc")
 
 
+def test_returning_machine_keeps_the_certificate_that_admins_have_installed_since(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    jobs.CERTIFICATES.before(scene)
+    lab.cut_power("c")
+    assert "stays open" in lab.admins.attempt(a, f"strongroom {jobs.CERTIFICATES.line}").text
+
+    # This certificate ends before the job's one.
+    a.run(f"strongroom certificate request --out cluster.csr && {SIGN_REQUEST}")
+    a.run(f"strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}")
+    installed = a.run("openssl x509 -in cluster.crt -noout -serial")
+
+    lab.start("c")
+    wait_for("the end of the job", lambda: "no open job" in a.attempt("strongroom job continue").text)
+    wait_for("the admins' certificate", lambda: all(lab[name].run(SHOWN_SERIAL) == installed for name in "abc"))
+
+
 def test_other_name_of_the_repository_is_not_called_the_former_one(scene: Scene) -> None:
     (scene.lab.media / "link").symlink_to("offsite")
     for name in ("offsite/", "link"):
-        assert "no new backups" not in scene.lab.admins.run(scene.lab["a"], f"strongroom backup move --store /media/{name} --no-wait")
+        assert "no new backups" not in scene.lab.admins.run(scene.lab["a"], f"strongroom backup move /media/{name} --no-wait")
 
 
 def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden(scene: Scene) -> None:
     lab = scene.lab
     lab.admins.run(lab["a"], f"strongroom setting set restart-unsealed off {ALICE}")
     jobs.patch(scene)
-    lab["a"].assert_refuses("strongroom upgrade </dev/null", "needs a person on a.*restart-unsealed is off")
+    assert "have the passphrase or shares ready" in lab["a"].run("strongroom upgrade --check 2>&1")
+    lab["a"].assert_refuses("true | strongroom machine restart", "restart-unsealed is off")
+    lab["a"].assert_refuses("true | strongroom upgrade", "needs a person on a.*restart-unsealed is off")
+    lab["a"].run("strongroom ready")
     lab["a"].assert_refuses("strongroom upgrade", "needs a person on b", lab.shares)
     lab["b"].assert_refuses("strongroom job continue", "needs a person on c", lab.shares)
     lab["c"].run("strongroom job continue", lab.shares)
@@ -185,7 +204,7 @@ def test_removal_of_a_lost_machine_finishes_a_job(scene: Scene) -> None:
     jobs.RECEIVER.before(scene)
     lab.cut_power("c")
     assert lab.admins.attempt(lab["a"], f"strongroom {jobs.RECEIVER.line}").code == 1
-    lab.admins.run(lab["a"], "strongroom machine remove c --no-wait")
+    lab.admins.run(lab["a"], "strongroom machine delete c --no-wait")
     lab["a"].wait_until_refuses("strongroom job continue", "has no open job")
 
 
@@ -228,10 +247,11 @@ def test_old_site_learns_of_the_restore_before_it_is_unsealed(scene: Scene) -> N
     assert lab.admins.attempt(lab["a"], f"strongroom {jobs.RECEIVER.line}").code == 1
     lab["a"].run(BACK_UP)
     lab.cut_power("ab")
+    earlier = set((lab.media / "offsite").rglob("backup-*.json"))
     lab["x"].boot()
-    lab["x"].run(f"strongroom restore --from /media/offsite --store etcd --address {lab['x'].address} {ROOTS} {ADMINS}", lab.shares)
+    lab["x"].run(f"strongroom restore --repository /media/offsite --store etcd --address {lab['x'].address} {ROOTS} {ADMINS}", lab.shares)
     lab["x"].assert_refuses("strongroom job continue", "has no open job")
-    lab["x"].run(BACK_UP)
+    wait_for("the restored cluster's own backup", lambda: set((lab.media / "offsite").rglob("backup-*.json")) - earlier)
 
     lab.power_on("ab")
     status = lab["a"].wait_until_refuses(STATUS, "restored-elsewhere")

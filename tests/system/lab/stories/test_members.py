@@ -118,7 +118,7 @@ def test_faults_of_another_machine_stop_changes(scene: Scene) -> None:
     a, b, c = lab["a"], lab["b"], lab["c"]
 
     harms.fill_disk(scene, b)
-    harms.check_while_full(b, lambda: a.assert_refuses("strongroom machine remove c --no-wait", "disk of b is full"))
+    harms.check_while_full(b, lambda: a.assert_refuses("strongroom machine delete c --no-wait", "disk of b is full"))
     harms.free_disk(scene, b)
     lab.wait_until_healthy()
 

@@ -60,15 +60,15 @@ def back_up(machine: Machine) -> str:
 def expire_first_backup(site: Site, minio: Minio, first: str) -> None:
     """Every machine shows a scheduled deletion, and can cancel it."""
     a, c, client = site.lab["a"], site.lab["c"], site.lab.client
-    expire = f"strongroom backup expire --from {minio.options('vault', 'root')}"
+    expire = f"strongroom backup expire --repository {minio.options('vault', 'root')}"
     wait_for("the backup of a", lambda: site.find_backup(c, first))
     site.call_cloudhsm(c, "delete_backup", BackupId=first)
     site.call_cloudhsm(a, "restore_backup", BackupId=first)
     site.call_cloudhsm(a, "delete_backup", BackupId=first)
-    assert re.search(f"{first} .* scheduled", client.run(f"strongroom backup list --from {minio.options('vault', 'root')}"))
+    assert re.search(f"{first} .* scheduled", client.run(f"strongroom backup list --repository {minio.options('vault', 'root')}"))
 
     client.run(expire)
-    client.assert_refuses(f"strongroom backup expire --from {minio.options('vault', 'writer')} --keep-days 0", "keeps 1 of the backups")
+    client.assert_refuses(f"strongroom backup expire --repository {minio.options('vault', 'writer')} --keep-days 0", "keeps 1 of the backups")
     client.run(f"{expire} --keep-days 0")
     assert first not in minio.run("ls --versions s3/vault/site/")
     with pytest.raises(Denied, match="DELETED|not exist|NotFound"):
@@ -105,7 +105,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     site, a, b, c, x = Site(lab), lab["a"], lab["b"], lab["c"], lab["x"]
     promises = site.create_with_kms()
     minio = Minio(lab, site.services)
-    choose, writer, root = "strongroom backup region store --store", minio.options("vault", "writer"), minio.options("vault", "root")
+    choose, writer, root = "strongroom backup region set --repository", minio.options("vault", "writer"), minio.options("vault", "root")
     a.run(f"{choose} {minio.options('locked', 'root')} {KEY}")
     first = back_up(a)
     assert " DEL " not in minio.run("ls --versions s3/locked/site/"), "a delete marker hides the locked probe"
@@ -138,7 +138,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
 
     lab.cut_power("abc")
     x.boot()
-    assert re.search(f"{newest} .* its size has changed", x.run(f"strongroom backup list --from {root}"))
+    assert re.search(f"{newest} .* its size has changed", x.run(f"strongroom backup list --repository {root}"))
     source = f"--from {root} {KEY} --ceremony /media/roots"
     restore = f"strongroom restore {source} --address {x.address}"
     x.run(f"{restore} --dry-run && test ! -e strongroom")
@@ -151,3 +151,26 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     assert "writer.credentials" in x.file(f"regions/{REGION}/region.json").read_text()
     back_up(x)
     outrank_a_trial(lab, source, whole)
+
+
+def test_backups_move_from_a_folder_to_a_bucket(lab: Lab) -> None:
+    """Only the machine a ever has the files with the access key and the CA."""
+    site, a = Site(lab), lab["a"]
+    site.create_with_kms()
+    minio = Minio(lab, site.services)
+    site.choose_repository(a)
+    site.join(lab["b"])
+    site.join(lab["c"])
+    earlier = [back_up(lab[name]) for name in "abc"]
+    a.run("cp /media/writer.credentials /media/ca.crt .")
+    move = f"strongroom backup move {minio.options('vault', 'writer').replace('/media/', '')} {ADMIN}"
+
+    a.run("sed -i s/writer-secret/wrong-secret/ writer.credentials")
+    a.assert_refuses(move, "(?i)signature|access key")
+    assert "job-open" not in a.attempt(STATUS).text
+    a.run(f"cp /media/writer.credentials . && {move} && rm writer.credentials ca.crt")
+
+    later = [back_up(lab[name]) for name in "abc"]
+    listed = lab.client.run(f"strongroom backup list --repository {minio.options('vault', 'root')}")
+    assert [backup for backup in earlier + later if backup not in listed] == []
+    assert [backup for backup in later if list((lab.media / "offsite").rglob(f"{backup}*"))] == []

@@ -51,26 +51,26 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     b.run("""strongroom status --json | jq -e '.limits[] | select(.name == "machines-connections") | .max > 0'""")
 
     # The logs have the caller's address, not the load balancer's.
-    a.run(page("a", "endpoint proxies"))
+    a.run(page("a", "endpoint proxies set"))
     lab.balance()
     lab.client.wait_until_succeeds("pgrep --euid nobody --group 65534 -x haproxy")
     assert_kept(lab, scene.promises, starting=STARTING)
     Services(lab, BALANCER).aws(scene.promises.admin, "kms", "list_aliases")
     b.wait_until_shows("strongroom trail list --operation ListAliases --json", rf'"sourceIPAddress": *"{OWN_ADDRESS}"')
     assert b.run("strongroom trail verify").count("are as they were written") == 3
-    lab["c"].run(f"strongroom evidence --out report --as alice --as-password-file {VAULT}/alice.password")  # It fails if the evidence has a gap.
+    lab["c"].run(f"strongroom evidence create --out report --as alice --as-password-file {VAULT}/alice.password")  # It fails if the evidence has a gap.
 
     # The evidence has waited for the last signatures, so a is idle when it answers its last call.
     before = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     last_call = scene.promises.kms(lab, "a", "generate_random", NumberOfBytes=1)["ResponseMetadata"]["RequestId"]
     lose(scene, "a", "bc")
-    assert "machine remove a" in b.wait_until_refuses(STATUS, "One more failure stops the service")
+    assert "machine delete a" in b.wait_until_refuses(STATUS, "One more failure stops the service")
     b.wait_until_succeeds("strongroom ready")
     assert "of the machine a from" in b.run("strongroom trail list")
-    b.assert_refuses("strongroom machine remove c", "no working majority")
-    removal = run_while_admins_approve(lab, b, page("b", "machine remove"))
+    b.assert_refuses("strongroom machine delete c", "no working majority")
+    removal = run_while_admins_approve(lab, b, page("b", "machine delete"))
     assert re.search(r"(?s)must log in again.*waits for", removal)
-    lab.assert_as_shown("b", "machine remove", removal)
+    lab.assert_as_shown("b", "machine delete", removal)
     d.boot()
     lab.assert_as_shown("d", "join", run_while_admins_approve(lab, d, page("d", "join", token_in(b.run(page("b", "machine invite"))))))
     follow_removal(scene, "bcd")

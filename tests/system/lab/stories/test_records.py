@@ -22,7 +22,7 @@ def test_removal_loses_no_call(scene: Scene) -> None:
     lab, b = scene.lab, scene.lab["b"]
     answered = [call(scene, "c")]
     with ThreadPoolExecutor() as pool:
-        removal = pool.submit(lab.admins.run, b, "strongroom machine remove c --no-wait")
+        removal = pool.submit(lab.admins.run, b, "strongroom machine delete c --no-wait")
 
         def call_until_removed() -> bool:
             with suppress(Exception):
@@ -35,7 +35,7 @@ def test_removal_loses_no_call(scene: Scene) -> None:
 
     found = b.run(SEARCH)
     assert "unknown-end" not in found and not [one for one in answered if one not in found]
-    b.run(f"strongroom evidence --out report --as alice --as-password-file {VAULT}/alice.password")  # It fails if the evidence has a gap.
+    b.run(f"strongroom evidence create --out report --as alice --as-password-file {VAULT}/alice.password")  # It fails if the evidence has a gap.
 
 
 @pytest.mark.parametrize("place", ["offsite", "elsewhere"])
@@ -46,7 +46,7 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
     old_key = json.loads((lab.media / f"offsite/{old}.json").read_text())["region_key_id"]
     present = f"/media/{place} --key {VAULT}/new.key"
     (lab.media / place).mkdir(exist_ok=True)
-    lab.admins.run(a, f"strongroom backup region store --store {present}")
+    lab.admins.run(a, f"strongroom backup region set --repository {present}")
     answered.append(call(scene, "b"))
     a.wait_until_succeeds(f"""jq -se 'any(.backup.named_key // "{old_key}" | . != "{old_key}")' /media/{place}/backup-*.json""")
     a.wait_until_shows(SEARCH, answered[-1])
@@ -55,7 +55,7 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
     lab.cut_power("abc")
     x.boot()
     roots = f"--ceremony {VAULT}/roots --ceremony-passphrase-file {VAULT}/roots.password"
-    x.run(f"strongroom restore --from {present} --backup {old} --store etcd --address {x.address} {roots} --as alice --as bob {PASSWORDS}", lab.shares)
+    x.run(f"strongroom restore --repository {present} --backup {old} --store etcd --address {x.address} {roots} --as alice --as bob {PASSWORDS}", lab.shares)
 
     assert f"/media/{place}/" in x.run(BACK_UP)
     x.run(f"cmp {VAULT}/new.key strongroom/regions/{REGION}/region.key")
@@ -66,11 +66,11 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
 
 def test_auditor_without_a_machine_gets_the_calls_of_all_machines(scene: Scene) -> None:
     lab, a = scene.lab, scene.lab["a"]
-    lab.admins.run(a, f"strongroom user create --name audrey --role auditor --password-file {VAULT}/new.password {ALICE}")
+    lab.admins.run(a, f"strongroom user create audrey --role auditor --password-file {VAULT}/new.password {ALICE}")
     keys = [scene.promises.kms(lab, name, "create_key")["KeyMetadata"]["KeyId"] for name in "abc"]
     a.run("strongroom app bundle --out /media/auditor.bundle")
 
     # The command fails if the evidence has a gap.
-    lab.client.run(f"strongroom evidence --out /media/report --bundle /media/auditor.bundle --as audrey --as-password-file {VAULT}/new.password")
+    lab.client.run(f"strongroom evidence create --out /media/report --bundle /media/auditor.bundle --as audrey --as-password-file {VAULT}/new.password")
     calls = json.dumps(json.loads((lab.media / "report/evidence.json").read_text())["sections"]["kms_calls"])
     assert all(key in calls for key in keys)

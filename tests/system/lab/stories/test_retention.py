@@ -11,7 +11,7 @@ from probe.services import Services
 from snapshots import Snapshots
 
 CAPACITY = "curl -s http://{}:9223/metrics | grep '^strongroom_audit_capacity_bytes.* {}$'"
-NEW_REPOSITORY = f"strongroom backup region store --store /media/elsewhere --key {VAULT}/backups.key"
+NEW_REPOSITORY = f"strongroom backup region set --repository /media/elsewhere --region-key {VAULT}/backups.key"
 
 
 def test_shorter_retention_waits_for_admins(lab: Lab, snapshots: Snapshots) -> None:
@@ -30,7 +30,7 @@ def test_shorter_retention_waits_for_admins(lab: Lab, snapshots: Snapshots) -> N
         wait_for("the commit", lambda: "is not approved" not in a.run(STATUS))
 
     cluster = api.aws(admin, "cloudhsmv2", "describe_clusters")["Clusters"][0]["ClusterId"]
-    backup = find(r"(backup-[a-z2-7]{11,})", a.run(f"strongroom backup --region {REGION}"))
+    backup = find(r"(backup-[a-z2-7]{11,})", a.run(f"strongroom backup create --region {REGION}"))
     call_with_approvals("modify_cluster", ClusterId=cluster, BackupRetentionPolicy={"Type": "DAYS", "Value": "30"})
     api.aws(admin, "cloudhsmv2", "modify_backup_attributes", BackupId=backup, NeverExpires=True)
     call_with_approvals("modify_backup_attributes", BackupId=backup, NeverExpires=False)
@@ -45,7 +45,7 @@ def test_shorter_retention_waits_for_admins(lab: Lab, snapshots: Snapshots) -> N
 
     with a.edited("hsms/*/hsm.json") as settings:
         settings["audit"]["capacityMiB"] = 512
-    a.run(f"strongroom hsm restart --hsm {a.hsm}", lab.shares)
+    a.run(f"strongroom hsm restart {a.hsm}", lab.shares)
     a.run(CAPACITY.format(a.address, 8192 << 20))
     approve_edit("audit")
     a.run(CAPACITY.format(a.address, 512 << 20))
@@ -56,7 +56,7 @@ def test_shorter_retention_waits_for_admins(lab: Lab, snapshots: Snapshots) -> N
 
     # A trial removes the repository from its copy of the records. The admins' acceptance covers that.
     lab["x"].boot()
-    lab["x"].run(f"strongroom restore --from /media/elsewhere --without-region-store --address {lab['x'].address} {ROOTS} {ADMINS}", lab.shares * 3)
+    lab["x"].run(f"strongroom restore --repository /media/elsewhere --drill --address {lab['x'].address} {ROOTS} {ADMINS}", lab.shares * 3)
 
     # A sealed HSM is no way around the admins.
     a.signal("KILL", HSM)

@@ -49,7 +49,7 @@ def test_losses_keep_every_key_credential_and_setting(lab: Lab) -> None:
 
     # A stopped machine changes nothing, and a cold start of all three loses nothing.
     b.run("strongroom stop")
-    b.assert_refuses(f"strongroom iam key delete --access-key-id {promises.access_keys['web'].split(':')[0]}", "several machines")
+    b.assert_refuses(f"strongroom iam key delete {promises.access_keys['web'].split(':')[0]}", "several machines")
     lab.cut_power("abcy")
     site.start_etcd()
     lab.power_on("cba")
@@ -57,8 +57,8 @@ def test_losses_keep_every_key_credential_and_setting(lab: Lab) -> None:
 
     hsm, server = a.hsm, server_of(a)
     a.erase()
-    b.run(f"strongroom hsm remove --hsm {hsm} {ADMIN}")
-    b.run(f"strongroom kms withdraw --name {server} {ADMIN}")
+    b.run(f"strongroom hsm delete {hsm} {ADMIN}")
+    b.run(f"strongroom kms server delete {server} {ADMIN}")
     assert_all_is_there(site, promises, "b")
 
     site.restore(c, back_up(c))
@@ -92,7 +92,7 @@ def test_cluster_without_a_kms_shares_its_settings(lab: Lab) -> None:
     a.run("""echo '{"accounts": {"*": {}}}' >strongroom/key-rules.json""")
     with a.edited("hsms/*/hsm.json") as settings:
         settings["audit"]["capacityMiB"] = 9000
-    a.run(f"strongroom hsm restart --hsm {a.hsm}")
+    a.run(f"strongroom hsm restart {a.hsm}")
     backup = find(r"(backup-[a-z2-7]{11,})", a.run(BACK_UP))
     site.add_hsm(c)
     serve(c)
@@ -105,12 +105,12 @@ def test_cluster_without_a_kms_shares_its_settings(lab: Lab) -> None:
     assert is_kept(a)
 
     b.run("strongroom stop && mkdir /media/elsewhere")
-    b.assert_refuses(f"strongroom backup region store --region {REGION} --store /media/elsewhere --key /media/region.key", "several machines")
+    b.assert_refuses(f"strongroom backup region set {REGION} --repository /media/elsewhere --region-key /media/region.key", "several machines")
     b.run("strongroom up")
 
     hsm = a.hsm
     a.erase()
-    b.run(f"strongroom hsm remove --hsm {hsm} {ADMIN}")
+    b.run(f"strongroom hsm delete {hsm} {ADMIN}")
     x = site.restore(c, back_up(c))
     serve(x)
     wait_for_settings(x)
@@ -154,7 +154,7 @@ def test_machines_of_release_0_1_are_upgraded_in_turn(lab: Lab) -> None:
     site.start_etcd()
     lab.power_on("ab")
     a.wait_until_shows(STATUS, f"waits for {server_of(c)}")
-    b.run("strongroom iam user create --user meanwhile")
+    b.run("strongroom iam user create meanwhile")
     a.wait_until_shows("strongroom iam user list", "meanwhile")
     assert_secret(b, "other")
     for machine in (a, b):
@@ -176,7 +176,7 @@ def test_machines_of_release_0_1_are_upgraded_in_turn(lab: Lab) -> None:
         assert_secret(machine, "other")
 
     a.assert_refuses(STATUS, "different secrets")
-    b.run("strongroom vault rename-secret --mount mariadb --id 1 --new-mount billing")
+    b.run("strongroom vault secret rename 1 --mount mariadb --new-mount billing")
     a.wait_until_succeeds(STATUS)
     assert_secret(a, "other", "billing")
     assert_secret(a, "other")

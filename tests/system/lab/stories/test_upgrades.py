@@ -2,7 +2,7 @@
 
 from checks.load import no_call_fails
 from machines import etcd
-from machines.lab import BACK_UP, STATUS, Lab, page, token_in
+from machines.lab import BACK_UP, STATUS, Lab, as_released, page, token_in
 from machines.machine import PROGRAMS, ROOT
 from probe.promises import Promises
 from snapshots import Scene, Snapshots
@@ -16,7 +16,7 @@ def test_release_0_9_is_upgraded_under_load(lab: Lab, snapshots: Snapshots) -> N
     for name in ("a", "b", "c", "client"):
         lab[name].programs = RELEASED
     lab.prepare()
-    token = token_in(lab.create(page("a", "init")))
+    token = token_in(lab.create(as_released(page("a", "init"))))
     scene = Scene(lab, Promises.after_init(lab), snapshots)
     lab.grow(token)
     add_keys(scene, "a", "old")

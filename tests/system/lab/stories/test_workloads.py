@@ -99,7 +99,7 @@ def test_only_the_trusted_service_account_decrypts(lab: Lab) -> None:
     for account, token in tokens.items():
         (workstation.disk / account).write_text(token)
     pods = {name: f"AWS_ROLE_ARN={state['outputs']['role']['value']} AWS_WEB_IDENTITY_TOKEN_FILE={name} /usr/bin/python3 -B {POD}" for name in tokens}
-    put = f"strongroom iam provider put --issuer {kubernetes.issuer} --audience strongroom"
+    put = f"strongroom iam provider create {kubernetes.issuer} --audience strongroom"
     # A server that has asked the issuer before it published its keys waits five seconds.
     workstation.wait_until_succeeds(pods["orders"])
     a.run(f"{put} --ca /media/ca.crt")

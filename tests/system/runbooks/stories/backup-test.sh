@@ -22,7 +22,7 @@ nothing_left
 [ "$(hsm epoch && hsm pid)" = "$before" ]
 
 fails "--user NAME" strongroom backup test
-fails "takes no --out" strongroom backup --out file test
+fails "unknown option --out" strongroom backup --out file test
 fails "each admin" typed strongroom backup test --as alice --user web
 fails password typed strongroom backup test --as alice --as bob --user web --password-file secrets/bob
 strongroom ceremony create --out other-roots --no-passphrase

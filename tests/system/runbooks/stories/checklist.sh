@@ -15,7 +15,7 @@ ANSWERS='{"backups": "s3://vault/site", "s3_endpoint": "https://'$network'.9:900
 
 may_lack() { strongroom status --json | jq -e ".backups[0].may_lack_changes == $1"; }
 needs_backup() { # COMMAND…
-    strongroom backup --region "$AWS_REGION"
+    strongroom backup create --region "$AWS_REGION"
     keys_work
     may_lack false
     "$@"
@@ -25,9 +25,9 @@ needs_backup() { # COMMAND…
 entry "Each kind of change makes a backup due, and the use of keys does not"
 needs_backup approved strongroom iam key create --user admin
 needs_backup as web key delete --filter attr.label=orders.pub
-needs_backup strongroom endpoint certificate
+needs_backup strongroom endpoint certificate renew
 echo bob-secret-2 >secrets/bob.new
-needs_backup typed approved strongroom user change-password --name bob --role admin --as alice
+needs_backup typed approved strongroom user change-password bob --role admin --as alice
 replace_secret bob
 STORY_PATIENCE=900 eventually eval 'sleep 15; may_lack false'
 

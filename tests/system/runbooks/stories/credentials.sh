@@ -5,7 +5,7 @@
 set_up shares
 
 entry "Test a backup"
-strongroom backup --region "$AWS_REGION"
+strongroom backup create --region "$AWS_REGION"
 block 1 2
 
 entry "Rotate keys"
@@ -51,15 +51,18 @@ for root in vault/roots/*-root.crt; do openssl x509 -in "$root" -noout -checkend
 keys_work
 
 entry "An admin leaves"
-typed strongroom cluster create-user --name carol --role admin --as alice --approval carol.token
-strongroom iam user create --user carol
+typed strongroom user create carol --role admin --as alice --approval carol.token
+strongroom iam user create carol
 approved strongroom iam key create --user carol >carol.keys
-block 1 2 3 4
+typed strongroom admin create dave
+typed strongroom admin create dave --from dave.admin --as alice
+typed strongroom admin delete carol --as alice
+block 1 2
 shows dave
 lacks carol
-refused password typed strongroom kms servers --as carol
+refused password typed strongroom kms server list --as carol
 refused UnrecognizedClient with ./carol.keys decrypts
-typed strongroom kms servers --as dave
+typed strongroom kms server list --as dave
 
 entry "The passphrase of the CAs leaks"
 echo roots-secret-2 >secrets/roots.new
@@ -68,12 +71,12 @@ replace_secret roots
 block 2
 for file in vault/{roots,ca}/*.key; do refused 'decrypt|could not' openssl pkey -in "$file" -passin file:secrets/roots.old -noout; done
 
-entry "A passphrase leaks"
+entry "A share or a passphrase leaks"
 typed strongroom hsm set-root-of-trust --root-of-trust passphrase
 echo hsm-secret-2 >secrets/hsm.new
-block 1
+typed strongroom hsm set-root-of-trust
 replace_secret hsm
-block 2
+block 1
 refused "passphrase is wrong" piped_test secrets/hsm.old
 
 entry "An application's credentials leak"

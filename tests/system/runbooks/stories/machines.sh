@@ -28,9 +28,9 @@ export network
 
 add_machine() { # NAME
     printed_hash() { grep -oE -m 1 '[0-9a-f]{64}' out; }
-    CLUSTER=$(hsm cluster) STRONGROOM_DIR=$work/srv/$1 block 3
-    SHA256=$(printed_hash) block 4
-    SHA256=$(printed_hash) STRONGROOM_DIR=$work/srv/$1 block 5
+    CLUSTER=$(hsm cluster) STRONGROOM_DIR=$work/srv/$1 block 1
+    SHA256=$(printed_hash) block 2
+    SHA256=$(printed_hash) STRONGROOM_DIR=$work/srv/$1 block 3
 }
 
 for member in 1 2 3; do start_member $member; done
@@ -38,9 +38,9 @@ eventually etcdctl endpoint health
 set_up shares --store etcd
 cmp vault/backups.key srv/a/regions/*/region.key
 
-entry "A machine is lost"
+entry "Add an HSM on another machine"
 add_machine b
-block 6
+typed strongroom hsm list
 [ "$(grep -ci active out)" -eq 2 ]
 on b
 keys_work
@@ -88,8 +88,8 @@ strongroom stop --dir srv/b
 block 1
 shows "$lost.*DEGRADED"
 HSM=$lost SERVER=$server block 2
-shows "withdraw .*$server"
-block 6
+shows "kms server delete .*$server"
+block 3
 lacks "$lost"
 keys_work
 

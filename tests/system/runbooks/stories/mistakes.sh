@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../story.sh"
 set_up shares
 export RESCUE=$network.30 ALICE_PIN=$CLOUDHSM_PIN
-back_up() { basename "$(strongroom backup --region "$AWS_REGION" --json | jq -r .file)" .backup; }
+back_up() { basename "$(strongroom backup create --region "$AWS_REGION" --json | jq -r .file)" .backup; }
 start() { strongroom up || true; typed strongroom unseal || true; }
 
 entry "The cluster gives up a history that has one more key"
@@ -22,7 +22,7 @@ typed strongroom store accept --as alice --as bob
 
 entry "Restore one deleted key"
 for label in orders orders.pub; do as web key delete --filter "attr.label=$label"; done
-typed approved strongroom user delete --name web --as alice
+typed approved strongroom user delete web --as alice
 cat vault/admins/cluster.bundle srv/a/customer/web.bundle >bundles
 BACKUP=$backup block 1 2
 shows 'Admins approve this in the source cluster'
@@ -37,10 +37,10 @@ block 3
 entry "Run a drill"
 drill=$network.31
 refused "serves at $drill:2223:" strongroom connect srv/a/customer/web.bundle --dir client --address "$drill"
-restore=(strongroom restore --from backups --backup "$backup" --ceremony vault/roots)
+restore=(strongroom restore --repository backups --backup "$backup" --ceremony vault/roots)
 question='Is this a drill'
-has_repository() { strongroom region list --dir "srv/$1" | grep -F "$work/backups"; } # MACHINE
-is_drill() { strongroom region list --dir "srv/$1" && ! has_repository "$1" && grep -F '"is_of_drill": true' "srv/$1/endpoint/endpoint.json"; } # MACHINE
+has_repository() { strongroom backup region list --dir "srv/$1" | grep -F "$work/backups"; } # MACHINE
+is_drill() { strongroom backup region list --dir "srv/$1" && ! has_repository "$1" && grep -F '"is_of_drill": true' "srv/$1/endpoint/endpoint.json"; } # MACHINE
 typed "${restore[@]}" --dir srv/drill --without-region-store --address "$drill" --as alice --as bob 2>&1 | tee said
 refused '^0$' grep -c "$question" said
 is_drill drill

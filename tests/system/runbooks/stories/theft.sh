@@ -17,13 +17,14 @@ follow_hsm() { edit_json vault/admins/cluster.bundle ".hsms = [\"$(hsm address):
 admins_can_approve() { approved strongroom iam key create --user "$1" >/dev/null; } # IAM-USER
 admins_can_approve admin
 
-entry "A share leaks"
-block 1
+entry "A share or a passphrase leaks"
+typed strongroom ceremony shares --out "$work/shm/shares" --threshold 2 --holders ana,ben,dora
 mv shm/shares secrets/shares.new
 cp secrets/shares.new/share-set.json .
-block 2
+typed strongroom shares replace --share-set share-set.json
 replace_secret shares
-block 3
+typed strongroom backup test --ceremony "$work/vault/roots" --as alice --as bob --user web # the job's own backup
+shows 'has passed the test'
 refused "belongs to|another set" piped_test secrets/shares.old/share-[12]-*
 
 entry "A backup is stolen"
@@ -32,10 +33,15 @@ epoch=$(hsm epoch) address=$(hsm address)
 old_hash=$(tls_key "$address" | openssl pkey -pubin -outform DER | sha256sum | cut -c 1-64)
 grep -qi "$old_hash" srv/a/client/*.json
 cp vault/admins/cluster.bundle idle.bundle # The admins' own bundle learns the next key when they approve.
-block 1 2
+block 1
 [ "$(hsm epoch)" -gt "$epoch" ]
+ca=$work/vault/ca/customerCA
+typed approved cloudhsm-cli cluster certificate request --next-key --no-wait --path next.csr
 new_hash=$(grep -oE -m 1 '[0-9a-f]{64}' out)
-HASH=$new_hash ADDRESS=$address block 3
+typed openssl x509 -req -in next.csr -CA "$ca.crt" -CAkey "$ca.key" -days 3652 -out next.crt
+typed configure-cli --next-cluster-key "$new_hash"
+typed strongroom certificate renew-cluster --signed-cert next.crt --trust-anchor "$ca.crt" --as alice --wait
+typed configure-cli -a "$address"
 refused "is stale" strongroom connect idle.bundle --dir updated
 strongroom app bundle --out new.bundle
 strongroom connect idle.bundle --dir updated --update-from new.bundle
@@ -44,19 +50,25 @@ diff <(tls_key "$address") <(openssl x509 -in next.crt -noout -pubkey)
 cat srv/a/client/*.json >out
 lacks "$old_hash"
 echo bob-secret-2 >secrets/bob.new
-block 4
-refused password typed strongroom kms servers --as bob
+block 2
+refused password typed strongroom kms server list --as bob
 replace_secret bob
 sleep 1 # Backups are sorted by whole seconds, and an automatic one may still have the old password.
-block 5
+block 3
 keys_work
 
 entry "The whole site is lost"
 strongroom stop
 rm -r srv/a
 hash -r
-block 1 2
+typed strongroom backup list --from "$work/backups"
+typed strongroom restore --dir "$work/srv/strongroom" --from "$work/backups" --ceremony "$work/vault/roots" --address "$network.21"
+typed strongroom store accept --dir "$work/srv/strongroom" --as alice --as bob
 on strongroom
+typed strongroom backup --region "$AWS_REGION"
+shows 'ok .*\.backup: .*verified'
+typed strongroom status
+shows 'hsm-.* cluster-.* active '
 keys_work
 with ./web.keys decrypts
 follow_hsm

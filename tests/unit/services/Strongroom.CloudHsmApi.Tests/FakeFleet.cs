@@ -68,7 +68,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
         }
     }
 
-    /// <summary>As `hsm remove` does.</summary>
+    /// <summary>As `hsm delete` does.</summary>
     public void RemoveByCommand(string hsm)
     {
         lock (_lock)
@@ -221,6 +221,10 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
     }
 
     public bool HasKms(string cluster) => IsKmsCreated;
+
+    public bool HasRestored { get; set; }
+
+    public bool IsRestored(string cluster) => HasRestored;
 
     public string[] Roots { get; set; } = [];
 

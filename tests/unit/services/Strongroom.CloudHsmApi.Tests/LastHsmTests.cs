@@ -3,7 +3,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Tests;
 
-/// <summary>DeleteHsm of several HSMs at once, and beside `hsm remove`.</summary>
+/// <summary>DeleteHsm of several HSMs at once, and beside `hsm delete`.</summary>
 public sealed class LastHsmTests : IDisposable
 {
     private readonly ApiWorld _world = new();

@@ -47,12 +47,9 @@ internal static class KmsCiphertext
 
         using SecretBuffer key = KeyOf(token, sealedData);
         using SecretBuffer data = SecretBuffer.Allocate(sealedData.Length - Overhead);
-        if (Aead.TryOpen(key.Span, sealedData.Slice(IvAt, Aead.NonceSize), Associated(sealedData, context), sealedData[DataAt..], data.Span))
-        {
-            return data.Move();
-        }
-
-        return null;
+        ReadOnlySpan<byte> iv = sealedData.Slice(IvAt, Aead.NonceSize);
+        bool isAuthentic = Aead.TryOpen(key.Span, iv, Associated(sealedData, context), sealedData[DataAt..], data.Span);
+        return isAuthentic ? data.Move() : null;
     }
 
     private static void WriteName(KeyToken token, Span<byte> output)

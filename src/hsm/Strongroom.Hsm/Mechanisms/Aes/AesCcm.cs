@@ -9,12 +9,8 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // use it twice with the same key.
 // libcrypto needs the whole message at once (EVP_EncryptInit(3), "CCM Mode"), so the parts of a message are buffered until the end. This
 // mechanism can't wrap keys, because the caller does not know the length of a key's encoding.
-public sealed class AesCcm : CipherMechanism
+public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
 {
-    public override ulong Number => Ckm.AesCcm;
-
-    public override string Name => "CKM_AES_CCM";
-
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt;
 
     public override KeySizes KeySizes => KeySizes.Aes;
@@ -32,8 +28,8 @@ public sealed class AesCcm : CipherMechanism
             return MechanismRefusals.CcmTag;
         }
 
-        var nonce = call.Iv.GetValueOrDefault().Length;
-        if (nonce is < Ccm.MinNonceSize or > Ccm.MaxNonceSize)
+        var nonceLength = call.Iv.GetValueOrDefault().Length;
+        if (nonceLength is < Ccm.MinNonceSize or > Ccm.MaxNonceSize)
         {
             return MechanismRefusals.IvLength;
         }
@@ -43,7 +39,7 @@ public sealed class AesCcm : CipherMechanism
             return refused;
         }
 
-        return call.Length is { } length && IsWithinMode(length, nonce) ? Outcome.Ok : MechanismRefusals.CcmLength;
+        return call.Length is { } length && FitsBesideNonce(length, nonceLength) ? Outcome.Ok : MechanismRefusals.CcmLength;
     }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, use == Use.Encrypt ? TagSize(call) : 0, 1, 0);
@@ -72,17 +68,13 @@ public sealed class AesCcm : CipherMechanism
     {
         // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
         var drawn = use == Use.Encrypt && MessageIv.IsDrawn(call) ? new DrawnIv(MessageIv.Draw(call)) : DrawnIv.None;
-        var kept = call with { Iv = (drawn.Bytes ?? call.Iv!.Value).ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray(), Hash = null };
-        return new HeldBackOperation(
-            use,
-            key!,
-            (held, data, signature, output) => PerformChecked(use, kept, held, mode, data, signature, output).WithoutValue(),
-            drawn
-        );
+        var copy = call with { Iv = (drawn.Bytes ?? call.Iv!.Value).ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray(), Hash = null };
+        return new HeldBackOperation(use, key!, WholeInputWork(use, copy, mode), drawn);
     }
 
     // SP 800-38C A.1: the length of the message must fit into 15 - n bytes, where n is the length of the nonce.
-    private static bool IsWithinMode(ulong length, int nonce) => length <= int.MaxValue && (nonce < 12 || length < 1UL << (8 * (15 - nonce)));
+    private static bool FitsBesideNonce(ulong length, int nonceLength) =>
+        length <= int.MaxValue && (nonceLength < 12 || length < 1UL << (8 * (15 - nonceLength)));
 
     private static int TagSize(in MechanismCall call) => (int)call.Bits!.Value;
 }

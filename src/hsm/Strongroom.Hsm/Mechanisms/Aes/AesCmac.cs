@@ -1,20 +1,18 @@
 using Strongroom.Hsm.Keys;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CMAC, PKCS#11 3.2, 6.14.3; SP 800-38B. The result has 16 bytes.
-public class AesCmac : MacMechanism
+// The parameter of CKM_AES_CMAC_GENERAL (6.14.2) states the length of the result.
+public sealed class AesCmac(ulong number, string name, bool isGeneral = false) : MacMechanism(number, name)
 {
-    public override ulong Number => Ckm.AesCmac;
+    public override KeySizes KeySizes => KeySizes.Aes;
 
-    public override string Name => "CKM_AES_CMAC";
+    protected override bool IsGeneral => isGeneral;
 
-    public sealed override KeySizes KeySizes => KeySizes.Aes;
+    protected override int FullSize => 16;
 
-    protected sealed override int FullSize => 16;
+    protected override MacStream Start(SecretKey key) => MacStream.AesCmac(key.Value);
 
-    protected sealed override MacStream Start(SecretKey key) => MacStream.AesCmac(key.Value);
-
-    protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType.Aes;
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType.Aes;
 }

@@ -9,13 +9,9 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // counter. As the standard requires, data is refused if it is so long that the counter would overflow.
 // If all 128 bits are the counter, it may overflow, as in SP 800-38A B.1, because no block can be repeated. OpenSSL and Java always use
 // such a counter and start with a random block.
-public sealed class AesCtr : CipherMechanism
+public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
 {
     private const int Block = 16;
-
-    public override ulong Number => Ckm.AesCtr;
-
-    public override string Name => "CKM_AES_CTR";
 
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt;
 
@@ -67,8 +63,8 @@ public sealed class AesCtr : CipherMechanism
             return ulong.MaxValue;
         }
 
-        var all = UInt128.One << bits;
-        var blocks = all - (BinaryPrimitives.ReadUInt128BigEndian(call.Iv!.Value.Span) & (all - 1));
-        return blocks > ulong.MaxValue / Block ? ulong.MaxValue : (ulong)blocks * Block;
+        var counterValues = UInt128.One << bits;
+        var blocksLeft = counterValues - (BinaryPrimitives.ReadUInt128BigEndian(call.Iv!.Value.Span) & (counterValues - 1));
+        return blocksLeft > ulong.MaxValue / Block ? ulong.MaxValue : (ulong)blocksLeft * Block;
     }
 }

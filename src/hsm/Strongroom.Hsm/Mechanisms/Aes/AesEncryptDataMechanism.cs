@@ -9,7 +9,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 /// this (KeyRing). Otherwise a caller could compute the key stream with which GCM has wrapped another key.
 /// SP 800-108 does not have this function, so it is only available in NON_FIPS clusters.
 /// </summary>
-public abstract class AesEncryptDataMechanism : Mechanism
+public abstract class AesEncryptDataMechanism(ulong number, string name) : Mechanism(number, name)
 {
     private const int Block = 16;
 
@@ -23,7 +23,6 @@ public abstract class AesEncryptDataMechanism : Mechanism
 
     public sealed override bool EncryptsChosenData => true;
 
-    /// <summary>The cipher and its mode.</summary>
     protected abstract CipherAlgorithm Cipher { get; }
 
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType.Aes;

@@ -11,13 +11,9 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // zeros: see MessageIv.
 // Outside FIPS mode, any other IV of 1 to 128 bytes is used unchanged. The caller must never use it twice with the same key. For random
 // IVs, 8.3 limits the number of messages to 2^32 for each key. FIPS mode refuses such IVs.
-public sealed class AesGcm : CipherMechanism
+public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 {
     private const int GeneratedIvSize = 12;
-
-    public override ulong Number => Ckm.AesGcm;
-
-    public override string Name => "CKM_AES_GCM";
 
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt | MechanismFlags.Wrap | MechanismFlags.Unwrap;
 
@@ -41,7 +37,7 @@ public sealed class AesGcm : CipherMechanism
         var iv = call.Iv.GetValueOrDefault().Span;
         if (MessageIv.IsNamed(call) && use is Use.Encrypt or Use.Wrap)
         {
-            return CheckMessage(call, mode, iv.Length);
+            return CheckGeneratedIv(call, mode, iv.Length);
         }
 
         if (mode == ClusterMode.Fips && use is (Use.Encrypt or Use.Wrap))
@@ -59,7 +55,7 @@ public sealed class AesGcm : CipherMechanism
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        var drawn = Draw(call);
+        var drawn = DrawIvIfAsked(call);
         var length = data.Length + TagSize(call);
         Aead.Seal(key.Value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.Take(length));
         output.Advance(length);
@@ -77,17 +73,15 @@ public sealed class AesGcm : CipherMechanism
         var value = ((SecretKey)key!).Value;
         if (use == Use.Decrypt)
         {
-            var kept = call with { Iv = call.Iv!.Value.ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray() };
-            return new GcmDecryption((SecretKey)key, kept.Iv, kept.Aad!.Value, TagSize(call), (held, data, signature, output) =>
-                PerformChecked(use, kept, held, mode, data, signature, output).WithoutValue()
-            );
+            var copy = call with { Iv = call.Iv!.Value.ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray() };
+            return new GcmDecryption((SecretKey)key, copy.Iv, copy.Aad!.Value, TagSize(call), WholeInputWork(use, copy, mode));
         }
 
-        var drawn = Draw(call);
+        var drawn = DrawIvIfAsked(call);
         return new GcmEncryption(new AeadSealStream(value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span), TagSize(call), drawn, []);
     }
 
-    private static Outcome CheckMessage(in MechanismCall call, ClusterMode mode, int ivLength)
+    private static Outcome CheckGeneratedIv(in MechanismCall call, ClusterMode mode, int ivLength)
     {
         bool fips = mode == ClusterMode.Fips;
         if (fips && !MessageIv.IsDrawn(call))
@@ -105,7 +99,7 @@ public sealed class AesGcm : CipherMechanism
 
     private static bool AsksForIv(ReadOnlySpan<byte> iv) => iv.Length == GeneratedIvSize && !iv.ContainsAnyExcept((byte)0);
 
-    private static DrawnIv Draw(in MechanismCall call)
+    private static DrawnIv DrawIvIfAsked(in MechanismCall call)
     {
         if (MessageIv.IsNamed(call))
         {

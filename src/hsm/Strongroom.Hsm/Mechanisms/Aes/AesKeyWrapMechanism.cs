@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 /// The base of the key wrapping mechanisms of SP 800-38F. The parameter is the initial value. If it is absent, the default value of the
 /// standard is used.
 /// </summary>
-public abstract class AesKeyWrapMechanism : CipherMechanism
+public abstract class AesKeyWrapMechanism(ulong number, string name) : CipherMechanism(number, name)
 {
     /// <summary>The longest input in bytes. It is much longer than any key, and fits into a frame.</summary>
     protected const int MaxPlaintext = 1 << 16;
@@ -23,7 +23,6 @@ public abstract class AesKeyWrapMechanism : CipherMechanism
 
     public sealed override ParameterShape Shape => ParameterShape.OptionalBytes;
 
-    /// <summary>The cipher and its mode.</summary>
     protected abstract CipherAlgorithm Cipher { get; }
 
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
@@ -37,15 +36,17 @@ public abstract class AesKeyWrapMechanism : CipherMechanism
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        output.Advance(
-            BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, padding: false, data, output.Take(data.Length + 2 * HalfBlock))
-        );
+        var target = output.Take(data.Length + 2 * HalfBlock);
+        output.Advance(BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, padding: false, data, target));
         return DrawnIv.None;
     }
 
     // The output of KW has at least three blocks of 8 bytes, and that of KWP at least two.
-    protected sealed override bool IsCiphertextLengthValid(in MechanismCall call, int length) =>
-        length >= (Cipher == CipherAlgorithm.AesWrap ? 3 : 2) * HalfBlock && length is <= MaxPlaintext + 2 * HalfBlock && length % HalfBlock == 0;
+    protected sealed override bool IsCiphertextLengthValid(in MechanismCall call, int length)
+    {
+        int minBlocks = Cipher == CipherAlgorithm.AesWrap ? 3 : 2;
+        return length >= minBlocks * HalfBlock && length <= MaxPlaintext + 2 * HalfBlock && length % HalfBlock == 0;
+    }
 
     protected override bool TryDecrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, Span<byte> output, out int written) =>
         BlockCipher.TryDecrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, padding: false, data, output, out written);

@@ -1,18 +1,13 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using Strongroom.Hsm.Keys;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_KEY_WRAP_PAD, PKCS#11 2.40, 2.12: PKCS#7 padding to blocks of 8 bytes, followed by SP 800-38F KW. The input can have any length.
 // Some other software uses this number for RFC 5649, which is CKM_AES_KEY_WRAP_KWP here.
-public class AesKeyWrapPad : AesKeyWrapMechanism
+public sealed class AesKeyWrapPad(ulong number, string name) : AesKeyWrapMechanism(number, name)
 {
-    public override ulong Number => Ckm.AesKeyWrapPad;
-
-    public override string Name => "CKM_AES_KEY_WRAP_PAD";
-
     protected override CipherAlgorithm Cipher => CipherAlgorithm.AesWrap;
 
     // Padding and integrity value add at most 16 bytes, and KW needs at least 16 bytes of input.

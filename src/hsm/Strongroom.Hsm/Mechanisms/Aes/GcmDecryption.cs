@@ -7,30 +7,21 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // Longer input must be sent twice. The first pass verifies the tag, and stores only a digest of each piece. In the second pass the caller
 // sends the input again, and gets the plaintext of each piece that still has the same digest. So the input can have any length, and an
 // operation needs only 32 bytes of memory for each piece.
-internal sealed class GcmDecryption : Operation
+/// <param name="key">This operation keeps a reference to it.</param>
+/// <param name="iv">Null if it is at the beginning of the ciphertext.</param>
+/// <param name="tagSize">In bytes.</param>
+/// <param name="whole">Decrypts input that was short enough to be buffered completely.</param>
+internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, ReadOnlyMemory<byte> associated, int tagSize, HeldBackOperation.Work whole)
+    : Operation
 {
     private const int MaxLength = 1 << 20;
 
-    private readonly HeldBackOperation.Work _whole;
-    private readonly byte[]? _iv;
-    private readonly byte[] _associated;
-    private readonly int _tagSize;
+    // The parameter is in the request's memory, which is freed before the operation ends.
+    private readonly byte[]? _iv = iv?.ToArray();
+    private readonly byte[] _associated = associated.ToArray();
     private readonly ArrayBufferWriter<byte> _held = new();
-    private SecretKey? _key;
+    private SecretKey? _key = key.TryRetain() ? key : throw new ObjectDisposedException(nameof(KeyMaterial));
     private GcmPass? _pass;
-
-    /// <param name="key">this operation keeps a reference to it</param>
-    /// <param name="iv">null if it is at the beginning of the ciphertext</param>
-    /// <param name="tagSize">bytes</param>
-    /// <param name="whole">decrypts input that was short enough to be buffered completely</param>
-    public GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, ReadOnlyMemory<byte> associated, int tagSize, HeldBackOperation.Work whole)
-    {
-        _whole = whole;
-        _iv = iv?.ToArray(); // the parameter is in the request's memory, which is freed before the operation ends
-        _associated = associated.ToArray();
-        _tagSize = tagSize;
-        _key = key.TryRetain() ? key : throw new ObjectDisposedException(nameof(KeyMaterial));
-    }
 
     public override bool GoesOn => _pass is { IsSecond: true, IsOver: false };
 
@@ -44,7 +35,7 @@ internal sealed class GcmDecryption : Operation
 
         if (_pass is null)
         {
-            _pass = new GcmPass(_key!.Value, _iv, _associated, _tagSize, first: null);
+            _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first: null);
             _pass.Take(_held.WrittenSpan, output);
             _held.Clear();
         }
@@ -56,7 +47,7 @@ internal sealed class GcmDecryption : Operation
     {
         if (_pass is null)
         {
-            return _whole(_key!, _held.WrittenSpan, signature, output);
+            return whole(_key!, _held.WrittenSpan, signature, output);
         }
 
         if (!_pass.Finish(output))
@@ -67,7 +58,7 @@ internal sealed class GcmDecryption : Operation
         if (!_pass.IsSecond)
         {
             var first = _pass;
-            _pass = new GcmPass(_key!.Value, _iv, _associated, _tagSize, first);
+            _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first);
             first.Dispose();
         }
 

@@ -3,45 +3,35 @@ using System.Buffers;
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // AES-GCM encryption in parts, for input of any length. The ciphertext of each part is returned at once.
-internal sealed class GcmEncryption : Operation
+/// <param name="cipher">Already started.</param>
+/// <param name="tagSize">In bytes.</param>
+/// <param name="drawn">The generated IV that is returned together with the ciphertext, if any.</param>
+/// <param name="prefix">Output before the ciphertext.</param>
+internal sealed class GcmEncryption(AeadSealStream cipher, int tagSize, DrawnIv drawn, byte[] prefix) : Operation(drawn)
 {
-    private readonly AeadSealStream _cipher;
-    private readonly int _tagSize;
-    private byte[] _before;
-
-    /// <param name="cipher">already started</param>
-    /// <param name="tagSize">bytes</param>
-    /// <param name="drawn">the generated IV that is returned together with the ciphertext, if any</param>
-    /// <param name="before">output before the ciphertext</param>
-    public GcmEncryption(AeadSealStream cipher, int tagSize, DrawnIv drawn, byte[] before)
-    {
-        _cipher = cipher;
-        _tagSize = tagSize;
-        _before = before;
-        DrawnIv = drawn;
-    }
+    private byte[] _prefix = prefix;
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        GiveBefore(output);
-        _cipher.Update(data, output.Take(data.Length));
+        WritePrefix(output);
+        cipher.Update(data, output.Take(data.Length));
         output.Advance(data.Length);
         return Outcome.Ok;
     }
 
     public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
-        GiveBefore(output);
-        _cipher.Finish(output.Take(_tagSize));
-        output.Advance(_tagSize);
+        WritePrefix(output);
+        cipher.Finish(output.Take(tagSize));
+        output.Advance(tagSize);
         return Outcome.Ok;
     }
 
-    public override void Dispose() => _cipher.Dispose();
+    public override void Dispose() => cipher.Dispose();
 
-    private void GiveBefore(IBufferWriter<byte> output)
+    private void WritePrefix(IBufferWriter<byte> output)
     {
-        output.Write(_before);
-        _before = [];
+        output.Write(_prefix);
+        _prefix = [];
     }
 }

@@ -52,8 +52,8 @@ internal static class MessageIv
         given[..(fixedBits / 8)].CopyTo(iv);
         if (fixedBits % 8 != 0)
         {
-            byte kept = (byte)(0xFF << (8 - (fixedBits % 8)));
-            iv[fixedBits / 8] = (byte)((given[fixedBits / 8] & kept) | (iv[fixedBits / 8] & ~kept));
+            byte fixedMask = (byte)(0xFF << (8 - (fixedBits % 8)));
+            iv[fixedBits / 8] = (byte)((given[fixedBits / 8] & fixedMask) | (iv[fixedBits / 8] & ~fixedMask));
         }
 
         return iv;

@@ -7,13 +7,9 @@ namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
 // CKM_CLOUDHSM_AES_GCM, CloudHSM's vendor mechanism. The HSM generates the 96-bit IV (SP 800-38D 8.2.2) and writes it in front of the
 // ciphertext. Decryption reads it there. The parameter has no IV.
-public sealed class CloudHsmAesGcm : CipherMechanism
+public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_CLOUDHSM_AES_GCM")
 {
     private const int IvSize = 12;
-
-    public override ulong Number => Ckm.CloudhsmAesGcm;
-
-    public override string Name => "CKM_CLOUDHSM_AES_GCM";
 
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt | MechanismFlags.Wrap | MechanismFlags.Unwrap;
 
@@ -60,10 +56,8 @@ public sealed class CloudHsmAesGcm : CipherMechanism
     {
         if (use == Use.Decrypt)
         {
-            var kept = call with { Aad = call.Aad.GetValueOrDefault().ToArray() };
-            return new GcmDecryption((SecretKey)key!, null, kept.Aad!.Value, TagSize(call), (held, data, signature, output) =>
-                PerformChecked(use, kept, held, mode, data, signature, output).WithoutValue()
-            );
+            var copy = call with { Aad = call.Aad.GetValueOrDefault().ToArray() };
+            return new GcmDecryption((SecretKey)key!, null, copy.Aad!.Value, TagSize(call), WholeInputWork(use, copy, mode));
         }
 
         var iv = new byte[IvSize];

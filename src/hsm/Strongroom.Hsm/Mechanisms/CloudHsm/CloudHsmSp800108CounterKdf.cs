@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 // Parts of types 1 to 3 are the input of the function in the given order. Types 4 to 8 are from older programs. Their order does not
 // matter: the input is always the counter, the label, a zero byte, the context, other bytes, and the length of the derived key. AWS's
 // samples describe this.
-public sealed class CloudHsmSp800108CounterKdf : Sp800108Mechanism
+public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.CloudhsmSp800_108CounterKdf, "CKM_CLOUDHSM_SP800_108_COUNTER_KDF")
 {
     private const ulong VendorIterationVariable = 1;
     private const ulong VendorDerivedLength = 2;
@@ -19,10 +19,6 @@ public sealed class CloudHsmSp800108CounterKdf : Sp800108Mechanism
     private const ulong KeyLengthFormat = 7;
     private const ulong Bytes = 8;
     private static readonly ulong[] Order = [CounterFormat, Label, Context, Bytes, KeyLengthFormat];
-
-    public override ulong Number => Ckm.CloudhsmSp800_108CounterKdf;
-
-    public override string Name => "CKM_CLOUDHSM_SP800_108_COUNTER_KDF";
 
     public override ParameterShape Shape => ParameterShape.CloudHsmSp800108;
 
@@ -48,11 +44,21 @@ public sealed class CloudHsmSp800108CounterKdf : Sp800108Mechanism
             return [];
         }
 
-        var isNamed = given.Any(part => part.Kind is Label or Context);
-        return [.. Order.SelectMany(kind => given.Where(part => part.Kind == kind).Select(Translate).Concat(kind == Label && isNamed ? [Zero] : []))];
+        var hasLabelOrContext = given.Any(part => part.Kind is Label or Context);
+        var parts = new List<DerivationPart>();
+        foreach (var kind in Order)
+        {
+            parts.AddRange(given.Where(part => part.Kind == kind).Select(Translate));
+            if (kind == Label && hasLabelOrContext)
+            {
+                parts.Add(Separator);
+            }
+        }
+
+        return [.. parts];
     }
 
-    private static DerivationPart Zero => new(ByteArray, new byte[1], false, 0, 0);
+    private static DerivationPart Separator => new(ByteArray, new byte[1], false, 0, 0);
 
     private static DerivationPart Translate(DerivationPart part) =>
         part with

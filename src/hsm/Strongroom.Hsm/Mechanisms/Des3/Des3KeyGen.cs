@@ -5,13 +5,9 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Hsm.Mechanisms.Des3;
 
 // CKM_DES3_KEY_GEN, PKCS#11 3.2, 6.16.3. The key has 24 random bytes, each with odd parity (SP 800-67 2). Only in NON_FIPS clusters.
-public sealed class Des3KeyGen : Mechanism
+public sealed class Des3KeyGen() : Mechanism(Ckm.Des3KeyGen, "CKM_DES3_KEY_GEN")
 {
     private const int Size = 24;
-
-    public override ulong Number => Ckm.Des3KeyGen;
-
-    public override string Name => "CKM_DES3_KEY_GEN";
 
     public override MechanismFlags Flags => MechanismFlags.Generate;
 

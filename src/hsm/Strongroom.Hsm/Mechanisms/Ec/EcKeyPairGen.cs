@@ -4,12 +4,8 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_EC_KEY_PAIR_GEN, PKCS#11 3.2, 6.3.9; FIPS 186-5 A.2. CKA_EC_PARAMS contains the object identifier of the curve.
-public sealed class EcKeyPairGen : Mechanism
+public sealed class EcKeyPairGen() : Mechanism(Ckm.EcKeyPairGen, "CKM_EC_KEY_PAIR_GEN")
 {
-    public override ulong Number => Ckm.EcKeyPairGen;
-
-    public override string Name => "CKM_EC_KEY_PAIR_GEN";
-
     public override MechanismFlags Flags =>
         MechanismFlags.GenerateKeyPair | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve | MechanismFlags.EcUncompressed;
 
@@ -19,15 +15,10 @@ public sealed class EcKeyPairGen : Mechanism
 
     protected override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
-        var curve = EcImport.FindCurve(publicTemplate);
+        var curve = EcImport.FindCurve(publicTemplate, mode);
         if (!curve.IsOk)
         {
             return curve.Cause;
-        }
-
-        if (mode == ClusterMode.Fips && !curve.Value.Approved)
-        {
-            return KeyRefusals.CurveNotApproved.On(AttributeType.EcParams);
         }
 
         var key = EvpKey.GenerateEc(curve.Value);

@@ -6,23 +6,18 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 // CKM_ECDH1_DERIVE, PKCS#11 3.2, 6.3.17; SP 800-56A 5.7.1.2. With CKD_NULL the key is the end of the shared x coordinate. Otherwise it is
 // derived with the function of X9.63 and any hash function. A public point that is not on the key's curve is refused, and for X25519 (RFC
 // 7748 6.1) also a point of low order.
-public class Ecdh1Derive : Mechanism
+public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, name)
 {
-    public override ulong Number => Ckm.Ecdh1Derive;
+    public override MechanismFlags Flags => MechanismFlags.Derive | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve | MechanismFlags.EcUncompressed;
 
-    public override string Name => "CKM_ECDH1_DERIVE";
+    public override KeySizes KeySizes => KeySizes.Ec;
 
-    public sealed override MechanismFlags Flags =>
-        MechanismFlags.Derive | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve | MechanismFlags.EcUncompressed;
+    public override ParameterShape Shape => ParameterShape.Ecdh;
 
-    public sealed override KeySizes KeySizes => KeySizes.Ec;
-
-    public sealed override ParameterShape Shape => ParameterShape.Ecdh;
-
-    protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.PrivateKey && type is KeyType.Ec or KeyType.EcMontgomery;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         if (call.Hash != Ckd.Null && HashOf(call.Hash) is null)
         {
@@ -42,18 +37,18 @@ public class Ecdh1Derive : Mechanism
         return PointOf(key, call).IsEmpty ? MechanismRefusals.PeerInvalid : Outcome.Ok;
     }
 
-    protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
+    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
         call.Hash == Ckd.Null ? (baseKey as EcKey)?.Curve.Size ?? RawCurve.KeySize : null;
 
-    protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
+    protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var key = (AsymmetricKey)baseKey;
-        if (PeerOf(key, call) is not { } peer)
+        using var peer = PeerOf(key, call);
+        if (peer is null)
         {
             return MechanismRefusals.PeerInvalid;
         }
 
-        using var opened = peer;
         using var secret = key.Evp.Agree(peer);
         if (secret is null)
         {

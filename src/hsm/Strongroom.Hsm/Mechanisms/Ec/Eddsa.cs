@@ -9,13 +9,9 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 // Our addition to the standard: if Bits is 2, it is Ed25519ph and the input is the SHA-512 of the message, which the client has computed.
 // Ed25519 and Ed25519ctx read the message twice (RFC 8032 5.1.6). So if the message arrives in parts, up to 1 MiB is buffered. A message in
 // one part can be as long as a request. For Ed25519ph, a message in parts can have any length.
-public sealed class Eddsa : Mechanism
+public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
 {
     private const ulong OfDigest = 2;
-
-    public override ulong Number => Ckm.Eddsa;
-
-    public override string Name => "CKM_EDDSA";
 
     public override MechanismFlags Flags => MechanismFlags.Sign | MechanismFlags.Verify | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve;
 
@@ -62,18 +58,10 @@ public sealed class Eddsa : Mechanism
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
-        var kept = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
-        if (FormOf(call) == Ed25519Form.Prehash)
-        {
-            var ofDigest = kept with { Bits = OfDigest };
-            return new HashedOperation(key!, DigestAlgorithm.Sha512, (held, digest, signature, output) =>
-                PerformChecked(use, ofDigest, held, mode, digest, signature, output).WithoutValue()
-            );
-        }
-
-        return new HeldBackOperation(use, key!, (held, data, signature, output) =>
-            PerformChecked(use, kept, held, mode, data, signature, output).WithoutValue()
-        );
+        var copy = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
+        return FormOf(call) == Ed25519Form.Prehash
+            ? new HashedOperation(key!, DigestAlgorithm.Sha512, WholeInputWork(use, copy with { Bits = OfDigest }, mode))
+            : new HeldBackOperation(use, key!, WholeInputWork(use, copy, mode));
     }
 
     private static Outcome Sign(in MechanismCall call, RawKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)

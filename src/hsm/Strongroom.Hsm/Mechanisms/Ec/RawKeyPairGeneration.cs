@@ -3,18 +3,23 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
 /// <summary>
-/// The family of key pair generations for curves whose keys have 32 bytes. CKA_EC_PARAMS must name the curve, although each mechanism has
-/// only one.
+/// CKM_EC_EDWARDS_KEY_PAIR_GEN generates Ed25519 keys (PKCS#11 3.2, 6.3.10; FIPS 186-5 A.2.3).
+/// CKM_EC_MONTGOMERY_KEY_PAIR_GEN generates X25519 keys (RFC 7748), which SP 800-56A does not approve.
+/// CKA_EC_PARAMS must name the curve, although each mechanism has only one.
 /// </summary>
-public abstract class RawKeyPairGeneration : Mechanism
+public sealed class RawKeyPairGeneration(ulong number, string name, KeyType type) : Mechanism(number, name)
 {
-    public sealed override MechanismFlags Flags => MechanismFlags.GenerateKeyPair | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve;
+    public override MechanismFlags Flags => MechanismFlags.GenerateKeyPair | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve;
 
-    public sealed override KeySizes KeySizes => KeySizes.Raw;
+    public override KeySizes KeySizes => KeySizes.Raw;
 
-    protected sealed override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
+    public override FipsApproval Approval => type == KeyType.EcMontgomery ? FipsApproval.None : FipsApproval.Full;
+
+    public override KeyType? GeneratedType => type;
+
+    protected override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
-        var curve = RawImport.FindCurve(GeneratedType!.Value, publicTemplate);
+        var curve = RawImport.FindCurve(type, publicTemplate);
         if (!curve.IsOk)
         {
             return curve.Cause;

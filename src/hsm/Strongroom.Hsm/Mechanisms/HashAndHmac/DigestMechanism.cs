@@ -4,12 +4,8 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.Mechanisms.HashAndHmac;
 
 /// <summary>The hash functions (PKCS#11 3.2, 6.18 to 6.23; FIPS 180-4 and FIPS 202).</summary>
-public sealed class DigestMechanism(ulong number, string name, DigestAlgorithm hash) : Mechanism
+public sealed class DigestMechanism(ulong number, string name, DigestAlgorithm hash) : Mechanism(number, name)
 {
-    public override ulong Number => number;
-
-    public override string Name => name;
-
     public override MechanismFlags Flags => MechanismFlags.Digest;
 
     public override KeySizes KeySizes => KeySizes.None;

@@ -7,12 +7,8 @@ namespace Strongroom.Hsm.Mechanisms.HashAndHmac;
 /// CKK_AES. The parameter of a _GENERAL mechanism states the length of the result. In FIPS mode, a key that creates new HMACs must have
 /// at least 112 bits (SP 800-131A 10).
 /// </summary>
-public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm hash, KeyType ownKeyType, bool isGeneral = false) : MacMechanism
+public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm hash, KeyType ownKeyType, bool isGeneral = false) : MacMechanism(number, name)
 {
-    public override ulong Number => number;
-
-    public override string Name => name;
-
     public override KeySizes KeySizes => KeySizes.Secret;
 
     /// <summary>The hash function, if a derivation can use this mechanism as its pseudo-random function; null for a _GENERAL mechanism.</summary>
@@ -38,6 +34,9 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
             _ => null,
         };
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        mode == ClusterMode.Fips && use == Use.Sign && key.Bits < MinApprovedBits ? MechanismRefusals.KeySize : base.CheckCall(use, call, key, mode);
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        bool isTooShortForFips = mode == ClusterMode.Fips && use == Use.Sign && key.Bits < MinApprovedBits;
+        return isTooShortForFips ? MechanismRefusals.KeySize : base.CheckCall(use, call, key, mode);
+    }
 }

@@ -6,12 +6,8 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_HASH_ML_DSA, PKCS#11 3.2, 6.67.6; FIPS 204 5.4. The input is a hash, and the parameter names the hash function.
-public sealed class HashMlDsa : MlDsaMechanism
+public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA")
 {
-    public override ulong Number => Ckm.HashMlDsa;
-
-    public override string Name => "CKM_HASH_ML_DSA";
-
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         if (HashOf(call) is not { } hash)

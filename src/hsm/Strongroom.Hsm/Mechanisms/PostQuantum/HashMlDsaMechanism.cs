@@ -7,12 +7,8 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 /// The family of HashML-DSA mechanisms in which the HSM computes the hash (PKCS#11 3.2, 6.67.7; FIPS 204 5.4). The input can be in one
 /// part, or in parts of any length.
 /// </summary>
-public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorithm hash) : MlDsaMechanism
+public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorithm hash) : MlDsaMechanism(number, name)
 {
-    public override ulong Number => number;
-
-    public override string Name => name;
-
     public override bool Multipart => true;
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
@@ -36,9 +32,9 @@ public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorith
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
-        var kept = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
-        return new HashedOperation(key!, hash, (held, digest, signature, output) =>
-            WorkOnHash(use, kept, (PostQuantumKey)held, hash, digest, signature, output).WithoutValue()
+        var copy = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
+        return new HashedOperation(key!, hash, (retainedKey, digest, signature, output) =>
+            WorkOnHash(use, copy, (PostQuantumKey)retainedKey, hash, digest, signature, output).WithoutValue()
         );
     }
 }

@@ -7,12 +7,8 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 // CKM_SR_ML_DSA_EXTERNAL_MU, our own mechanism, because PKCS#11 3.2 has none for this. The input is the message representative μ of FIPS
 // 204 6.2. It has 64 bytes, which the caller has computed from public key, context and message. So the context in the parameter must be
 // empty.
-public sealed class MlDsaExternalMu : MlDsaMechanism
+public sealed class MlDsaExternalMu() : MlDsaMechanism(Ckm.SrMlDsaExternalMu, "CKM_SR_ML_DSA_EXTERNAL_MU")
 {
-    public override ulong Number => Ckm.SrMlDsaExternalMu;
-
-    public override string Name => "CKM_SR_ML_DSA_EXTERNAL_MU";
-
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         ContextOf(call).IsEmpty ? base.CheckCall(use, call, key, mode) : MechanismRefusals.ParameterShape;
 
@@ -28,8 +24,8 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
         IBufferWriter<byte> output
     )
     {
-        var held = (PostQuantumKey)key!;
-        var set = SetOf(held);
+        var mlDsa = (PostQuantumKey)key!;
+        var set = SetOf(mlDsa);
         if (data.Length != MlDsa.RepresentativeSize)
         {
             return MechanismRefusals.DataLength;
@@ -37,7 +33,7 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
 
         if (use == Use.Sign)
         {
-            output.Write(MlDsa.SignRepresentative(set, held.Secret, IsDeterministic(call), data));
+            output.Write(MlDsa.SignRepresentative(set, mlDsa.Secret, IsDeterministic(call), data));
             return DrawnIv.None;
         }
 
@@ -46,7 +42,7 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
             return MechanismRefusals.SignatureLength;
         }
 
-        bool isValid = MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature);
+        bool isValid = MlDsa.VerifyRepresentative(set, mlDsa.PublicKey, data, signature);
         return isValid ? DrawnIv.None : MechanismRefusals.SignatureInvalid;
     }
 }

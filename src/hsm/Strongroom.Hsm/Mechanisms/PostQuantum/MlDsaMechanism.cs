@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 /// new random bytes. The default is to use them. BouncyCastle computes it. In FIPS mode, a signed hash must be as strong as the parameter
 /// set (5.4).
 /// </summary>
-public abstract class MlDsaMechanism : Mechanism
+public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(number, name)
 {
     private const ulong Deterministic = 2; // CKH_DETERMINISTIC_REQUIRED; 0 (hedging preferred) and 1 (hedging required) both mean hedging here
 

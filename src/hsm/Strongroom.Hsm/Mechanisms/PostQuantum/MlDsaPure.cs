@@ -6,12 +6,8 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_ML_DSA, PKCS#11 3.2, 6.67.5; FIPS 204 5.2 and 5.3. Signs the message itself, not its hash. The message can be in one part, or in
 // parts of any length.
-public sealed class MlDsaPure : MlDsaMechanism
+public sealed class MlDsaPure() : MlDsaMechanism(Ckm.MlDsa, "CKM_ML_DSA")
 {
-    public override ulong Number => Ckm.MlDsa;
-
-    public override string Name => "CKM_ML_DSA";
-
     public override bool Multipart => true;
 
     protected override Outcome<DrawnIv> PerformChecked(

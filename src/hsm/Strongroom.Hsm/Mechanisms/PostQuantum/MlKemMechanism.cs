@@ -5,12 +5,8 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_ML_KEM, PKCS#11 3.2, 6.68.5; FIPS 203 7.2 and 7.3. The public key encapsulates a new secret of 32 bytes, and the private key recovers
 // it. An invalid ciphertext gives a random key that nobody else knows. BouncyCastle computes it.
-public sealed class MlKemMechanism : Mechanism
+public sealed class MlKemMechanism() : Mechanism(Ckm.MlKem, "CKM_ML_KEM")
 {
-    public override ulong Number => Ckm.MlKem;
-
-    public override string Name => "CKM_ML_KEM";
-
     public override MechanismFlags Flags => MechanismFlags.Encapsulate | MechanismFlags.Decapsulate;
 
     public override KeySizes KeySizes => KeySizes.MlKem;

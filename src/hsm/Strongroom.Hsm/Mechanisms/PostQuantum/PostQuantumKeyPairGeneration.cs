@@ -2,14 +2,21 @@ using Strongroom.Hsm.Keys;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
-/// <summary>The family of key pair generations for ML-DSA and ML-KEM. Both keys are computed from a random seed.</summary>
-public abstract class PostQuantumKeyPairGeneration : Mechanism
+/// <summary>
+/// CKM_ML_DSA_KEY_PAIR_GEN (PKCS#11 3.2, 6.67.4; FIPS 204 6.1) and CKM_ML_KEM_KEY_PAIR_GEN (6.68.4; FIPS 203 7.1).
+/// CKA_PARAMETER_SET in the public template selects the parameter set. BouncyCastle computes both keys from a random seed.
+/// </summary>
+public sealed class PostQuantumKeyPairGeneration(ulong number, string name, KeyType type) : Mechanism(number, name)
 {
-    public sealed override MechanismFlags Flags => MechanismFlags.GenerateKeyPair;
+    public override MechanismFlags Flags => MechanismFlags.GenerateKeyPair;
 
-    protected sealed override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
+    public override KeySizes KeySizes => type == KeyType.MlDsa ? KeySizes.MlDsa : KeySizes.MlKem;
+
+    public override KeyType? GeneratedType => type;
+
+    protected override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
-        var named = PostQuantumImport.FindSet(GeneratedType!.Value, publicTemplate);
+        var named = PostQuantumImport.FindSet(type, publicTemplate);
         if (!named.IsOk)
         {
             return named.Cause;

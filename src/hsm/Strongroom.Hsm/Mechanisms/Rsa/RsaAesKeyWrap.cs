@@ -6,13 +6,10 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_AES_KEY_WRAP, PKCS#11 3.2, 6.1.22. The output is a new AES key encrypted with RSA-OAEP, followed by the key to wrap, which is
 // wrapped with that AES key (SP 800-38F KWP). So an RSA key can wrap keys of any length.
-public sealed class RsaAesKeyWrap : Mechanism
+public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_KEY_WRAP")
 {
-    private const int Growth = 16;
-
-    public override ulong Number => Ckm.RsaAesKeyWrap;
-
-    public override string Name => "CKM_RSA_AES_KEY_WRAP";
+    private const int MaxKwpOverhead = 16;
+    private const int MinKwpLength = 16;
 
     public override MechanismFlags Flags => MechanismFlags.Wrap | MechanismFlags.Unwrap;
 
@@ -31,12 +28,8 @@ public sealed class RsaAesKeyWrap : Mechanism
             return MechanismRefusals.HashUnknown;
         }
 
-        if (call.Bits is not (128 or 192 or 256) || scheme.LongestInput(((RsaKey)key).Size) < (int)call.Bits.Value / 8)
-        {
-            return MechanismRefusals.AesKeyBits;
-        }
-
-        return Outcome.Ok;
+        bool fits = call.Bits is 128 or 192 or 256 && scheme.LongestInput(((RsaKey)key).Size) >= (int)call.Bits.Value / 8;
+        return fits ? Outcome.Ok : MechanismRefusals.AesKeyBits;
     }
 
     protected override Outcome<DrawnIv> WrapChecked(
@@ -47,11 +40,13 @@ public sealed class RsaAesKeyWrap : Mechanism
         IBufferWriter<byte> output
     )
     {
-        using var temporary = SecretBuffer.Random((int)call.Bits!.Value / 8);
-        var wrapped = RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, temporary.Span, output, MechanismRefusals.KeyNotWrappable);
+        using var aesKey = SecretBuffer.Random((int)call.Bits!.Value / 8);
+        var wrapped = RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, aesKey.Span, output, MechanismRefusals.KeyNotWrappable);
         if (wrapped.IsOk)
         {
-            output.Advance(BlockCipher.Encrypt(CipherAlgorithm.AesWrapPad, temporary.Span, default, padding: false, bytes, output.Take(bytes.Length + Growth)));
+            output.Advance(
+                BlockCipher.Encrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, default, padding: false, bytes, output.Take(bytes.Length + MaxKwpOverhead))
+            );
         }
 
         return wrapped;
@@ -66,7 +61,7 @@ public sealed class RsaAesKeyWrap : Mechanism
     )
     {
         var key = (RsaKey)unwrappingKey;
-        if (wrapped.Length < key.Size + Growth || (wrapped.Length - key.Size) % 8 != 0)
+        if (wrapped.Length < key.Size + MinKwpLength || (wrapped.Length - key.Size) % 8 != 0)
         {
             return MechanismRefusals.WrappedKeyLength;
         }
@@ -77,11 +72,14 @@ public sealed class RsaAesKeyWrap : Mechanism
             return opened;
         }
 
-        using var temporary = opened.Value;
+        using var aesKey = opened.Value;
         using var output = SecretBuffer.Allocate(wrapped.Length);
-        return
-            temporary.Length == (int)call.Bits!.Value / 8
-            && BlockCipher.TryDecrypt(CipherAlgorithm.AesWrapPad, temporary.Span, default, padding: false, wrapped[key.Size..], output.Span, out var written)
+        if (aesKey.Length != (int)call.Bits!.Value / 8)
+        {
+            return MechanismRefusals.UnwrappingFailed;
+        }
+
+        return BlockCipher.TryDecrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, default, padding: false, wrapped[key.Size..], output.Span, out var written)
             ? SecretBuffer.CopyOf(output.Span[..written])
             : MechanismRefusals.UnwrappingFailed;
     }

@@ -7,8 +7,11 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // ciphertext of the correct length gives the same refusal.
 internal static class RsaCipher
 {
-    public static bool Accepts(Use use, ObjectClass objectClass, KeyType type) =>
-        type == KeyType.Rsa && objectClass == (use is Use.Encrypt or Use.Wrap ? ObjectClass.PublicKey : ObjectClass.PrivateKey);
+    public static bool Accepts(Use use, ObjectClass objectClass, KeyType type)
+    {
+        bool needsPublicKey = use is Use.Encrypt or Use.Wrap or Use.Verify or Use.VerifyRecover;
+        return type == KeyType.Rsa && objectClass == (needsPublicKey ? ObjectClass.PublicKey : ObjectClass.PrivateKey);
+    }
 
     public static OutputLength LengthOf(Use use, in RsaEncryption scheme, RsaKey key) =>
         use is Use.Encrypt or Use.Wrap ? new OutputLength(key.Size, 0, 1, scheme.LongestInput(key.Size)) : new OutputLength(0, 0, 1, key.Size);

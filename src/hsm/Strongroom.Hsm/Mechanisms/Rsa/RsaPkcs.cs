@@ -11,12 +11,8 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // Later steps see only that message, so comparing the results of several templates reveals no more than the message itself. If the
 // template does not allow the message's length, a substitute key replaces it.
 // C_Decrypt reports wrong padding, as programs expect. So its failures are limited (OracleGuard), and an admin can turn it off.
-public sealed class RsaPkcs : RsaPkcsMechanism
+public sealed class RsaPkcs() : RsaPkcsMechanism(Ckm.RsaPkcs, "CKM_RSA_PKCS")
 {
-    public override ulong Number => Ckm.RsaPkcs;
-
-    public override string Name => "CKM_RSA_PKCS";
-
     protected override DigestAlgorithm? Hash => null;
 
     protected override MechanismFlags MoreFlags =>
@@ -28,13 +24,7 @@ public sealed class RsaPkcs : RsaPkcsMechanism
 
     public override bool IsPkcs1Decryption(Use use) => use is Use.Decrypt or Use.Unwrap;
 
-    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        use switch
-        {
-            Use.Sign or Use.Verify => base.AcceptsKey(use, objectClass, type),
-            Use.SignRecover or Use.VerifyRecover => RsaRecovery.Accepts(use, objectClass, type),
-            _ => RsaCipher.Accepts(use, objectClass, type),
-        };
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => RsaCipher.Accepts(use, objectClass, type);
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
         use switch
@@ -86,34 +76,30 @@ public sealed class RsaPkcs : RsaPkcsMechanism
 
         // A private key can have any length, but random bytes never have its structure. So wrong padding is refused at the same place as a
         // wrong structure.
-        var isAllowed = new byte[key.Size + 1];
-        List<int> lengths =
-        [
-            .. Enumerable
-                .Range(1, RsaEncryption.Pkcs1.LongestInput(key.Size))
-                .Where(length =>
-                    target.Class != ObjectClass.SecretKey || (SecretKey.IsLengthValid(target.Type, length) && (target.Length ?? length) == length)
-                ),
-        ];
+        var maskByLength = new byte[key.Size + 1];
+        List<int> lengths = [.. Enumerable.Range(1, RsaEncryption.Pkcs1.LongestInput(key.Size)).Where(FitsTemplate)];
         if (lengths.Count == 0)
         {
             return MechanismRefusals.UnwrappingFailed;
         }
 
-        lengths.ForEach(length => isAllowed[length] = 0xFF);
+        lengths.ForEach(length => maskByLength[length] = 0xFF);
         using var substitute = SecretBuffer.Allocate(key.Size);
         var substituteLength = DeriveSubstitute(key, wrapped, lengths, substitute.Span);
         using var message = SecretBuffer.Allocate(key.Size);
         var messageLength = RsaPkcsImplicitRejection.Decrypt(key, wrapped, message.Span);
 
         // All bits are 1 if the message fits, else 0. There must be no branch that depends on it.
-        int fits = (sbyte)isAllowed[messageLength];
+        int fitsMask = (sbyte)maskByLength[messageLength];
         for (var index = 0; index < key.Size; index++)
         {
-            message.Span[index] = (byte)((message.Span[index] & fits) | (substitute.Span[index] & ~fits));
+            message.Span[index] = (byte)((message.Span[index] & fitsMask) | (substitute.Span[index] & ~fitsMask));
         }
 
-        return SecretBuffer.CopyOf(message.Span[..((messageLength & fits) | (substituteLength & ~fits))]);
+        return SecretBuffer.CopyOf(message.Span[..((messageLength & fitsMask) | (substituteLength & ~fitsMask))]);
+
+        bool FitsTemplate(int length) =>
+            target.Class != ObjectClass.SecretKey || (SecretKey.IsLengthValid(target.Type, length) && (target.Length ?? length) == length);
     }
 
     // Returns the substitute's length. Like a real key, a substitute is the same for all templates of its length, and unrelated to other lengths.

@@ -10,14 +10,10 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // wrong padding, as in draft-irtf-cfrg-rsa-guidance. Only in NON_FIPS clusters.
 // All implementations that have the key must return the same substitute, because a difference shows that the padding was wrong. libcrypto
 // computes it only from version 3.2 on, so it is derived here with HMAC.
-public sealed class RsaPkcsImplicitRejection : Mechanism
+public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicitRejection, "CKM_SR_RSA_PKCS_IMPLICIT_REJECTION")
 {
     private const int HashSize = 32;
     private const int LengthCandidates = 128;
-
-    public override ulong Number => Ckm.SrRsaPkcsImplicitRejection;
-
-    public override string Name => "CKM_SR_RSA_PKCS_IMPLICIT_REJECTION";
 
     public override MechanismFlags Flags => MechanismFlags.Decrypt;
 
@@ -104,8 +100,8 @@ public sealed class RsaPkcsImplicitRejection : Mechanism
         for (var at = 0; at < candidates.Length; at += sizeof(ushort))
         {
             var candidate = BinaryPrimitives.ReadUInt16BigEndian(candidates.Span[at..]) & mask;
-            var tooLong = (longest - candidate) >> 31;
-            length = (length & tooLong) | (candidate & ~tooLong);
+            var tooLongMask = (longest - candidate) >> 31;
+            length = (length & tooLongMask) | (candidate & ~tooLongMask);
         }
 
         return length;
@@ -116,10 +112,10 @@ public sealed class RsaPkcsImplicitRejection : Mechanism
     {
         for (var step = 1; step < bytes.Length; step *= 2)
         {
-            var moves = -(distance & step) >> 31;
+            var moveMask = -(distance & step) >> 31;
             for (var at = 0; at + step < bytes.Length; at++)
             {
-                bytes[at] = (byte)((bytes[at + step] & moves) | (bytes[at] & ~moves));
+                bytes[at] = (byte)((bytes[at + step] & moveMask) | (bytes[at] & ~moveMask));
             }
         }
     }

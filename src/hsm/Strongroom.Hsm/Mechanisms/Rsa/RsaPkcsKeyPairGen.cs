@@ -1,17 +1,12 @@
 using Strongroom.Hsm.Keys;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS_KEY_PAIR_GEN, PKCS#11 3.2, 6.1.4; FIPS 186-5 A.1. The key has 2048 to 4096 bits in steps of 256, or 8192. The exponent must
 // be odd and at least 65537, which is the default.
-public class RsaPkcsKeyPairGen : Mechanism
+public sealed class RsaPkcsKeyPairGen(ulong number, string name) : Mechanism(number, name)
 {
     private static readonly byte[] F4 = [1, 0, 1];
-
-    public override ulong Number => Ckm.RsaPkcsKeyPairGen;
-
-    public override string Name => "CKM_RSA_PKCS_KEY_PAIR_GEN";
 
     public override MechanismFlags Flags => MechanismFlags.GenerateKeyPair;
 
@@ -48,7 +43,7 @@ public class RsaPkcsKeyPairGen : Mechanism
         littleEndian = littleEndian[..significant.Length];
         littleEndian.Reverse();
         var key = EvpKey.GenerateRsa(bits.Value, littleEndian);
-        using var n = key.ReadNumber("n");
-        return new KeyPair(new RsaKey(ObjectClass.PublicKey, EvpKey.OpenRsaPublic(n.Span, littleEndian)), new RsaKey(ObjectClass.PrivateKey, key));
+        using var modulus = key.ReadNumber("n");
+        return new KeyPair(new RsaKey(ObjectClass.PublicKey, EvpKey.OpenRsaPublic(modulus.Span, littleEndian)), new RsaKey(ObjectClass.PrivateKey, key));
     }
 }

@@ -3,7 +3,7 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 /// <summary>The family of RSASSA-PKCS1-v1_5 (RFC 8017 8.2).</summary>
-public abstract class RsaPkcsMechanism : SignatureMechanism
+public abstract class RsaPkcsMechanism(ulong number, string name) : SignatureMechanism(number, name)
 {
     private const int Padding = 11; // RFC 8017 9.2: 00 01, eight times FF, 00
 

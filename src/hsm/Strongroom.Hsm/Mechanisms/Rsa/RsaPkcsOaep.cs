@@ -5,12 +5,8 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS_OAEP, PKCS#11 3.2, 6.1.9; RFC 8017 7.1, with a label.
-public sealed class RsaPkcsOaep : Mechanism
+public sealed class RsaPkcsOaep() : Mechanism(Ckm.RsaPkcsOaep, "CKM_RSA_PKCS_OAEP")
 {
-    public override ulong Number => Ckm.RsaPkcsOaep;
-
-    public override string Name => "CKM_RSA_PKCS_OAEP";
-
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt | MechanismFlags.Wrap | MechanismFlags.Unwrap;
 
     public override bool HidesWrappedKeys => true;

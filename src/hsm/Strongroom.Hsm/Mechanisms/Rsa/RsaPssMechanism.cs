@@ -7,15 +7,21 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 /// The family of RSASSA-PSS (RFC 8017 8.1). The parameter contains hash function, mask generation function and length of the salt. In FIPS
 /// mode the salt must not be longer than the hash (FIPS 186-5 5.4).
 /// </summary>
-public abstract class RsaPssMechanism : SignatureMechanism
+/// <param name="dataHash">
+/// Null for CKM_RSA_PKCS_PSS (PKCS#11 3.2, 6.1.10), whose input is a hash that must fit the parameter. Otherwise
+/// (6.1.14) the parameter must name the same function. SHA-1 only verifies in FIPS mode (SP 800-131A 3).
+/// </param>
+public sealed class RsaPssMechanism(ulong number, string name, DigestAlgorithm? dataHash) : SignatureMechanism(number, name)
 {
-    public sealed override KeySizes KeySizes => KeySizes.Rsa;
+    public override KeySizes KeySizes => KeySizes.Rsa;
 
-    public sealed override ParameterShape Shape => ParameterShape.Pss;
+    public override ParameterShape Shape => ParameterShape.Pss;
 
-    protected sealed override KeyType KeyType => KeyType.Rsa;
+    protected override DigestAlgorithm? Hash => dataHash;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    protected override KeyType KeyType => KeyType.Rsa;
+
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         if (HashMechanisms.FromMechanism(call.Hash) is not { } hash || HashMechanisms.FromMgf(call.Mgf) is not { } mgf || call.Bits is not { } salt)
         {
@@ -33,14 +39,15 @@ public abstract class RsaPssMechanism : SignatureMechanism
         }
 
         // RFC 8017 9.1.1 step 3: the encoded message is one bit shorter than the modulus, and has two bytes in addition to hash and salt.
-        var room = (ulong)((key.Bits - 1 + 7) / 8 - hash.Size - 2);
-        return salt <= room && (mode != ClusterMode.Fips || salt <= (ulong)hash.Size) ? Outcome.Ok : MechanismRefusals.SaltLength;
+        var maxSalt = (ulong)((key.Bits - 1 + 7) / 8 - hash.Size - 2);
+        var isTooLongForFips = mode == ClusterMode.Fips && salt > (ulong)hash.Size;
+        return salt > maxSalt || isTooLongForFips ? MechanismRefusals.SaltLength : Outcome.Ok;
     }
 
-    protected sealed override SignatureScheme SchemeOf(in MechanismCall call) =>
+    protected override SignatureScheme SchemeOf(in MechanismCall call) =>
         SignatureScheme.Pss(HashMechanisms.FromMechanism(call.Hash)!, HashMechanisms.FromMgf(call.Mgf)!, (int)call.Bits!.Value);
 
-    protected sealed override (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key)
+    protected override (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key)
     {
         var size = HashMechanisms.FromMechanism(call.Hash)!.Size;
         return (size, size);

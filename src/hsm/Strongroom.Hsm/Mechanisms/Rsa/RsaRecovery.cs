@@ -9,9 +9,6 @@ internal static class RsaRecovery
 {
     public const MechanismFlags Flags = MechanismFlags.SignRecover | MechanismFlags.VerifyRecover;
 
-    public static bool Accepts(Use use, ObjectClass objectClass, KeyType type) =>
-        type == KeyType.Rsa && objectClass == (use == Use.SignRecover ? ObjectClass.PrivateKey : ObjectClass.PublicKey);
-
     public static OutputLength LengthOf(RsaKey key) => new(0, 0, 1, key.Size);
 
     public static Outcome<DrawnIv> Recover(in SignatureScheme scheme, RsaKey key, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)

@@ -6,12 +6,8 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_X_509, PKCS#11 3.2, 6.1.11: RSA without padding, for applications that add padding themselves. The input is a number less than
 // the modulus. Shorter input gets zeros in front.
-public sealed class RsaX509 : SignatureMechanism
+public sealed class RsaX509() : SignatureMechanism(Ckm.RsaX509, "CKM_RSA_X_509")
 {
-    public override ulong Number => Ckm.RsaX509;
-
-    public override string Name => "CKM_RSA_X_509";
-
     public override KeySizes KeySizes => KeySizes.Rsa;
 
     protected override DigestAlgorithm? Hash => null;
@@ -24,13 +20,7 @@ public sealed class RsaX509 : SignatureMechanism
 
     protected override (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key) => (1, ((RsaKey)key).Size);
 
-    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        use switch
-        {
-            Use.Sign or Use.Verify => base.AcceptsKey(use, objectClass, type),
-            Use.SignRecover or Use.VerifyRecover => RsaRecovery.Accepts(use, objectClass, type),
-            _ => RsaCipher.Accepts(use, objectClass, type),
-        };
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => RsaCipher.Accepts(use, objectClass, type);
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
         use switch

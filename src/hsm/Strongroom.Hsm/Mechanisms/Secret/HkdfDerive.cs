@@ -6,25 +6,24 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_HKDF_DERIVE, PKCS#11 3.2, 6.62; RFC 5869, SP 800-56C: extraction, expansion, or both, with any hash function. The salt is absent,
 // data, or another secret key, which must also allow derivation.
-public class HkdfDerive : Mechanism
+// The result of CKM_HKDF_DATA (6.62.4) is a data object that its owner can read.
+public sealed class HkdfDerive(ulong number, string name, bool derivesData = false) : Mechanism(number, name)
 {
-    public override ulong Number => Ckm.HkdfDerive;
+    public override MechanismFlags Flags => MechanismFlags.Derive;
 
-    public override string Name => "CKM_HKDF_DERIVE";
+    public override KeySizes KeySizes => KeySizes.Secret;
 
-    public sealed override MechanismFlags Flags => MechanismFlags.Derive;
+    public override ParameterShape Shape => ParameterShape.Hkdf;
 
-    public sealed override KeySizes KeySizes => KeySizes.Secret;
-
-    public sealed override ParameterShape Shape => ParameterShape.Hkdf;
+    public override bool DerivesData => derivesData;
 
     /// <summary>Whether a call returns HKDF's extracted key, from which all keys with this salt can be computed.</summary>
     internal static bool OnlyExtracts(in MechanismCall call) => MechanismCatalog.Find(call.Number) is HkdfDerive && StepsOf(call) == HkdfSteps.Extract;
 
-    protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.SecretKey && type is KeyType.GenericSecret or KeyType.Hkdf;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         if (HashMechanisms.FromMechanism(call.Hash) is null)
         {
@@ -40,13 +39,12 @@ public class HkdfDerive : Mechanism
         return hasSaltKey || call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData ? Outcome.Ok : MechanismRefusals.HkdfSalt;
     }
 
-    public sealed override ObjectHandle? OtherKeyOf(in MechanismCall call) =>
-        call.Mgf is Ckf.HkdfSaltKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;
+    public override ObjectHandle? OtherKeyOf(in MechanismCall call) => call.Mgf is Ckf.HkdfSaltKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;
 
-    protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
+    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
         StepsOf(call) == HkdfSteps.Extract ? HashMechanisms.FromMechanism(call.Hash)!.Size : null;
 
-    protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
+    protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var hash = HashMechanisms.FromMechanism(call.Hash)!;
         var steps = StepsOf(call);

@@ -6,17 +6,13 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 // CKM_PKCS5_PBKD2, PKCS#11 3.2, 6.31; RFC 8018 5.2. C_GenerateKey derives a key from a password; the template contains the key type. In
 // FIPS mode SP 800-132 5 applies: the salt needs at least 16 bytes, the key at least 14, and there must be at least 1000 iterations. The
 // number of iterations is limited, because each call uses a processor core until it ends.
-public sealed class Pbkdf2KeyGen : Mechanism
+public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2")
 {
     private const ulong MaxIterations = 1 << 24; // the longest test of RFC 6070
     private const ulong MinApprovedIterations = 1000;
     private const int MinApprovedSalt = 16;
     private const int MinApprovedLength = 14;
     private const int Des3Length = 24;
-
-    public override ulong Number => Ckm.Pkcs5Pbkd2;
-
-    public override string Name => "CKM_PKCS5_PBKD2";
 
     public override MechanismFlags Flags => MechanismFlags.Generate;
 
@@ -37,18 +33,19 @@ public sealed class Pbkdf2KeyGen : Mechanism
             return MechanismRefusals.Pbkdf2Function;
         }
 
-        if (call.Bits is not (>= 1 and <= MaxIterations) || (isFips && (call.Bits < MinApprovedIterations || salt.Length < MinApprovedSalt)))
+        bool isWeak = call.Bits < MinApprovedIterations || salt.Length < MinApprovedSalt;
+        if (call.Bits is not (>= 1 and <= MaxIterations) || (isFips && isWeak))
         {
             return MechanismRefusals.Pbkdf2Weak;
         }
 
-        var named = template.FindLength(AttributeType.KeyType);
-        if (!named.IsOk)
+        var keyType = template.FindLength(AttributeType.KeyType);
+        if (!keyType.IsOk)
         {
-            return named.Cause;
+            return keyType.Cause;
         }
 
-        var type = (KeyType)named.Value;
+        var type = (KeyType)keyType.Value;
         var length = type == KeyType.Des3 ? Des3Length : template.FindLength(AttributeType.ValueLen);
         if (!length.IsOk)
         {
@@ -60,9 +57,10 @@ public sealed class Pbkdf2KeyGen : Mechanism
             return refusal.Cause;
         }
 
-        return !isFips || length.Value >= MinApprovedLength
-            ? new SecretKey(type, Pbkdf2.DeriveKey(hash, call.Aad.GetValueOrDefault().Span, salt, call.Bits.Value, length.Value))
-            : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
+        var password = call.Aad.GetValueOrDefault().Span;
+        return isFips && length.Value < MinApprovedLength
+            ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen)
+            : new SecretKey(type, Pbkdf2.DeriveKey(hash, password, salt, call.Bits.Value, length.Value));
     }
 
     // CKP_PKCS5_PBKD2_HMAC_….

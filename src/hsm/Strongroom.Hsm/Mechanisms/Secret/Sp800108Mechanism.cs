@@ -10,7 +10,7 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 /// input consists of fields that the caller defines: the iteration variable, a counter, the length of the derived key, and the caller's own
 /// bytes (label, context, separator).
 /// </summary>
-public abstract class Sp800108Mechanism : Mechanism
+public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(number, name)
 {
     /// <summary>The types of CK_PRF_DATA_PARAM.</summary>
     protected const ulong IterationVariable = 1;
@@ -20,7 +20,6 @@ public abstract class Sp800108Mechanism : Mechanism
 
     private const ulong SumOfKeys = 1;
     private const ulong SumOfSegments = 2;
-    private const int MaxCodeLength = 64;
 
     public sealed override MechanismFlags Flags => MechanismFlags.Derive;
 
@@ -55,32 +54,30 @@ public abstract class Sp800108Mechanism : Mechanism
         }
 
         var parts = PartsOf(call);
-        return
-            parts.Count(part => part.Kind == IterationVariable) == 1
-            && parts.Count(part => part.Kind == Counter) <= (FeedsBack ? 1 : 0)
-            && parts.Count(part => part.Kind == DerivedLength) <= 1
-            && Array.TrueForAll(parts, IsValid)
-            ? Outcome.Ok
-            : MechanismRefusals.Sp800108Layout;
+        int maxCounters = FeedsBack ? 1 : 0;
+        bool hasRightCounts = Count(IterationVariable) == 1 && Count(Counter) <= maxCounters && Count(DerivedLength) <= 1;
+        return hasRightCounts && Array.TrueForAll(parts, IsValid) ? Outcome.Ok : MechanismRefusals.Sp800108Layout;
+
+        int Count(ulong kind) => parts.Count(part => part.Kind == kind);
     }
 
     protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var key = (SecretKey)baseKey;
-        var size = call.Hash == Ckm.AesCmac ? 16 : HashOf(call.Hash)!.Size;
-        var blocks = (length + size - 1) / size;
+        var blockSize = call.Hash == Ckm.AesCmac ? 16 : HashOf(call.Hash)!.Size;
+        var blocks = (length + blockSize - 1) / blockSize;
         var parts = PartsOf(call);
 
         // If a number were too large for its field, two derivations would have the same input, and one derived key would be the beginning
         // of the other.
-        if (Array.Exists(parts, part => !Fits(part, part.Kind == DerivedLength ? BitsOf(part, length, blocks * size) : (ulong)blocks)))
+        if (Array.Exists(parts, part => !Fits(part, part.Kind == DerivedLength ? BitsOf(part, length, blocks * blockSize) : (ulong)blocks)))
         {
             return MechanismRefusals.Sp800108Overflow;
         }
 
-        using var output = SecretBuffer.Allocate(blocks * size);
+        using var output = SecretBuffer.Allocate(blocks * blockSize);
         Span<byte> number = stackalloc byte[sizeof(ulong)];
-        var before = call.Iv.GetValueOrDefault().Span;
+        var previousBlock = call.Iv.GetValueOrDefault().Span;
         for (var block = 0; block < blocks; block++)
         {
             using var prf = call.Hash == Ckm.AesCmac ? MacStream.AesCmac(key.Value) : MacStream.Hmac(HashOf(call.Hash)!, key.Value);
@@ -90,16 +87,16 @@ public abstract class Sp800108Mechanism : Mechanism
                     part.Kind switch
                     {
                         ByteArray => part.Value!.Value.Span,
-                        IterationVariable when FeedsBack => before,
-                        DerivedLength => Encode(number, part, BitsOf(part, length, blocks * size)),
+                        IterationVariable when FeedsBack => previousBlock,
+                        DerivedLength => Encode(number, part, BitsOf(part, length, blocks * blockSize)),
                         _ => Encode(number, part, (ulong)block + 1),
                     }
                 );
             }
 
-            var result = output.Span.Slice(block * size, size);
+            var result = output.Span.Slice(block * blockSize, blockSize);
             prf.Finish(result);
-            before = result;
+            previousBlock = result;
         }
 
         return SecretBuffer.CopyOf(output.Span[..length]);

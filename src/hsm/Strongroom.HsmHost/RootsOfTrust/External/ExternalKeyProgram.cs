@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Files;
 
 namespace Strongroom.HsmHost.RootsOfTrust.External;
 
@@ -14,7 +14,7 @@ namespace Strongroom.HsmHost.RootsOfTrust.External;
 /// <param name="hsm">The HSM to which the secret belongs.</param>
 internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, string state, string hsm)
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(45);
 
     // An HSM that belongs to no deployment shares no files with others.
     private string Deployment => new DirectoryInfo(state).Parent is { Name: "hsms", Parent: { } deployment } ? deployment.FullName : Path.GetFullPath(state);
@@ -25,14 +25,8 @@ internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, 
     public SecretBuffer Unwrap(byte[] wrapped, ExternalUse use = ExternalUse.Unwrap)
     {
         var secret = Call(use.ToString().ToLowerInvariant(), wrapped);
-        try
-        {
-            return secret.Length == Aead.KeySize ? SecretBuffer.CopyOf(secret) : throw Failure("it is not the key that encrypted this secret");
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(secret);
-        }
+        using var clearedOnExit = new ClearedBytes(secret);
+        return secret.Length == Aead.KeySize ? SecretBuffer.CopyOf(secret) : throw Failure("it is not the key that encrypted this secret");
     }
 
     private byte[] Call(string verb, ReadOnlySpan<byte> input)
@@ -63,7 +57,7 @@ internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, 
         }
         catch (OperationCanceledException)
         {
-            throw Failure($"it did not answer within {Within.TotalSeconds:0} s. Check the device or the network");
+            throw Failure($"it did not answer within {AnswerWithin.TotalSeconds:0} s. Check the device or the network");
         }
         catch (Exception failed) when (failed is Win32Exception or IOException)
         {
@@ -73,19 +67,19 @@ internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, 
 
     private async Task<byte[]> ReadAnswerAsync(Process child)
     {
-        using var limit = new CancellationTokenSource(Within);
+        using var deadline = new CancellationTokenSource(AnswerWithin);
         await using var pipe = child.StandardOutput.BaseStream;
         try
         {
-            var head = new byte[3];
-            await pipe.ReadExactlyAsync(head, limit.Token);
-            var answer = GC.AllocateArray<byte>(BinaryPrimitives.ReadUInt16BigEndian(head.AsSpan(1)), pinned: true);
-            await pipe.ReadExactlyAsync(answer, limit.Token);
-            return head[0] == 0 ? answer : throw Failure(Encoding.ASCII.GetString(answer));
+            var statusAndLength = new byte[3];
+            await pipe.ReadExactlyAsync(statusAndLength, deadline.Token);
+            var answer = GC.AllocateArray<byte>(BinaryPrimitives.ReadUInt16BigEndian(statusAndLength.AsSpan(1)), pinned: true);
+            await pipe.ReadExactlyAsync(answer, deadline.Token);
+            return statusAndLength[0] == 0 ? answer : throw Failure(Encoding.ASCII.GetString(answer));
         }
         catch (EndOfStreamException)
         {
-            await child.WaitForExitAsync(limit.Token);
+            await child.WaitForExitAsync(deadline.Token);
             throw Failure($"the process that uses it ended with the status {child.ExitCode}. Try the key with the vendor's tool");
         }
     }

@@ -9,7 +9,7 @@ internal static class VariablesText
     private const int MaxFileBytes = 16 << 10;
 
     // Anybody can list requests, and any other value may be a PIN.
-    private static readonly string[] Shown = ["AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_CA_BUNDLE"];
+    private static readonly string[] ShownVariables = ["AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_CA_BUNDLE"];
 
     /// <summary>Returns a text that changes with each byte of the file, or an empty text if there is no file.</summary>
     /// <param name="root">Keys the checksum, so that readers can't use it to guess a PIN.</param>
@@ -37,7 +37,7 @@ internal static class VariablesText
         }
 
         // A URL with @ can contain a password. A space could imitate the next variable.
-        var isShown = Shown.Contains(name) && !value.Contains('@', StringComparison.Ordinal);
+        var isShown = ShownVariables.Contains(name) && !value.Contains('@', StringComparison.Ordinal);
         return isShown ? OperationTexts.Escape(line).Replace(" ", "\\u0020", StringComparison.Ordinal) : $"{name}=(hidden)";
     }
 

@@ -27,17 +27,17 @@ internal sealed class CardKey
     /// <exception cref="ShareException">The file can't be read, or does not contain a suitable key.</exception>
     public static CardKey Read(string holder, string path)
     {
-        var failed = $"the card key of {holder} can't be read from '{path}'";
+        var errorPrefix = $"the card key of {holder} can't be read from '{path}'";
         try
         {
-            using var key = new FileInfo(path).Length is > 0 and <= MaxFileLength ? Parse(ReadDer(path), failed) : null;
+            using var key = new FileInfo(path).Length is > 0 and <= MaxFileLength ? Parse(ReadDer(path), errorPrefix) : null;
             return key?.KeySize is >= 2048 and <= 8192
                 ? new CardKey(key)
-                : throw new ShareException($"{failed}: the file must contain one public RSA key of at least 2048 bits, or its certificate");
+                : throw new ShareException($"{errorPrefix}: the file must contain one public RSA key of at least 2048 bits, or its certificate");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new ShareException($"{failed}: {e.Message}");
+            throw new ShareException($"{errorPrefix}: {e.Message}");
         }
     }
 
@@ -62,30 +62,26 @@ internal sealed class CardKey
             return File.ReadAllBytes(path);
         }
 
-        if (PemEncoding.TryFind(text.AsSpan(block.Location.End.Value), out _))
-        {
-            return [];
-        }
-
-        return Convert.FromBase64String(text[block.Base64Data]);
+        var hasSecondBlock = PemEncoding.TryFind(text.AsSpan(block.Location.End.Value), out _);
+        return hasSecondBlock ? [] : Convert.FromBase64String(text[block.Base64Data]);
     }
 
-    private static RSA? Parse(byte[] der, string failed) =>
-        Try(() => PublicKey.CreateFromSubjectPublicKeyInfo(der, out _).GetRSAPublicKey())
-        ?? Try(() =>
+    private static RSA? Parse(byte[] der, string errorPrefix) =>
+        NullIfInvalid(() => PublicKey.CreateFromSubjectPublicKeyInfo(der, out _).GetRSAPublicKey())
+        ?? NullIfInvalid(() =>
         {
             using var certificate = X509CertificateLoader.LoadCertificate(der);
             return certificate.Extensions.OfType<X509KeyUsageExtension>().All(AllowsEncryption)
                 ? certificate.GetRSAPublicKey()
                 : throw new ShareException(
-                    $"{failed}: its certificate does not allow encryption, so the card would not decrypt the share. Use the card's key for encryption"
+                    $"{errorPrefix}: its certificate does not allow encryption, so the card would not decrypt the share. Use the card's key for encryption"
                 );
         });
 
     private static bool AllowsEncryption(X509KeyUsageExtension usage) =>
         (usage.KeyUsages & (X509KeyUsageFlags.KeyEncipherment | X509KeyUsageFlags.DataEncipherment)) != 0;
 
-    private static RSA? Try(Func<RSA?> parse)
+    private static RSA? NullIfInvalid(Func<RSA?> parse)
     {
         try
         {

@@ -16,7 +16,7 @@ internal static unsafe partial class Shamir
     {
         Require();
         var numbers = Enumerable.Range(1, count).Select(number => (byte)number).ToArray();
-        var context = Allocated(gfshare_ctx_init_enc(numbers, (uint)count, (byte)threshold, (uint)secret.Length));
+        var context = RequireAllocated(gfshare_ctx_init_enc(numbers, (uint)count, (byte)threshold, (uint)secret.Length));
         try
         {
             gfshare_ctx_enc_setsecret(context, secret.Span);
@@ -41,7 +41,7 @@ internal static unsafe partial class Shamir
     {
         Require();
         var numbers = shares.Select(share => (byte)share.Number).ToArray();
-        var context = Allocated(gfshare_ctx_init_dec(numbers, (uint)shares.Count, Share.Size));
+        var context = RequireAllocated(gfshare_ctx_init_dec(numbers, (uint)shares.Count, Share.Size));
         try
         {
             for (var index = 0; index < shares.Count; index++)
@@ -75,7 +75,7 @@ internal static unsafe partial class Shamir
     [UnmanagedCallersOnly]
     private static void FillRandom(byte* output, uint length) => RandomSource.FillSecret(new Span<byte>(output, (int)length));
 
-    private static nint Allocated(nint context) => context != 0 ? context : throw new StateException("libgfshare has no memory");
+    private static nint RequireAllocated(nint context) => context != 0 ? context : throw new StateException("libgfshare has no memory");
 
     [LibraryImport(Library)]
     private static partial nint gfshare_ctx_init_enc(ReadOnlySpan<byte> numbers, uint count, byte threshold, uint size);

@@ -19,7 +19,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public const int SetSize = 8;
 
     private const int ChecksumSize = 4;
-    private const int Checked = SetSize + 1 + Size;
+    private const int CheckedSize = SetSize + 1 + Size;
     private const int GroupSize = 4;
 
     public string Set => set;
@@ -31,13 +31,13 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     private static ReadOnlySpan<byte> Prefix => "share1"u8;
 
     // The number of bytes in each group of the text.
-    private static int[] Groups => [SetSize, 1, .. Enumerable.Repeat(GroupSize, Size / GroupSize), ChecksumSize];
+    private static int[] GroupLengths => [SetSize, 1, .. Enumerable.Repeat(GroupSize, Size / GroupSize), ChecksumSize];
 
     /// <summary>Whether a text is the beginning of a share. The rest may be on the next line.</summary>
     public static bool IsUnfinished(ReadOnlySpan<byte> text)
     {
         using var digits = SecretBuffer.Allocate(text.Length + 1);
-        return ReadDigits(text, digits.Span) < 2 * (Checked + ChecksumSize);
+        return ReadDigits(text, digits.Span) < 2 * (CheckedSize + ChecksumSize);
     }
 
     /// <summary>Reads a share's text. Case, spaces and hyphens do not matter. O is read as 0, and l and I are read as 1.</summary>
@@ -51,7 +51,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
                     ? "this share is encrypted. Decrypt it into a pipe: age --decrypt FILE | strongroom unseal"
                     : "this is not a share: a share begins with share1-"
             );
-        using var bytes = SecretBuffer.Allocate(Checked + ChecksumSize);
+        using var bytes = SecretBuffer.Allocate(CheckedSize + ChecksumSize);
         if (count != 2 * bytes.Length)
         {
             throw new ShareException($"this share has {count} digits after share1, not {2 * bytes.Length}. Enter the whole share");
@@ -82,7 +82,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public SecretBuffer ToText()
     {
         using var bytes = Bytes();
-        var groups = Groups;
+        var groups = GroupLengths;
         using var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
         Prefix.CopyTo(text.Span);
         var from = 0;
@@ -91,8 +91,8 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         {
             text.Span[to++] = (byte)'-';
             _ = Convert.TryToHexStringLower(bytes.Span.Slice(from, length), text.Span[to..], out var written);
-            from = from + length;
-            to = to + written;
+            from += length;
+            to += written;
         }
 
         text.Span[to] = (byte)'\n';
@@ -105,7 +105,11 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     private static int? ReadDigits(ReadOnlySpan<byte> text, Span<byte> digits)
     {
         text = text.Trim(" \t"u8);
-        if (text.Length < Prefix.Length || !Ascii.EqualsIgnoreCase(text[..(Prefix.Length - 1)], Prefix[..^1]) || Digit(text[Prefix.Length - 1]) != Prefix[^1])
+        var hasPrefix =
+            text.Length >= Prefix.Length
+            && Ascii.EqualsIgnoreCase(text[..(Prefix.Length - 1)], Prefix[..^1])
+            && CorrectLookAlike(text[Prefix.Length - 1]) == Prefix[^1];
+        if (!hasPrefix)
         {
             return null;
         }
@@ -115,14 +119,14 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         {
             if (letter is not ((byte)'-' or (byte)' ' or (byte)'\t'))
             {
-                digits[count++] = Digit(letter);
+                digits[count++] = CorrectLookAlike(letter);
             }
         }
 
         return count;
     }
 
-    private static byte Digit(byte letter) =>
+    private static byte CorrectLookAlike(byte letter) =>
         (char)letter switch
         {
             'O' or 'o' => (byte)'0',
@@ -132,12 +136,12 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
 
     private static bool TryDecode(ReadOnlySpan<byte> digits, Span<byte> bytes) =>
         Convert.FromHexString(digits, bytes, out _, out _) == OperationStatus.Done
-        && CryptographicOperations.FixedTimeEquals(Hash(bytes).AsSpan(0, ChecksumSize), bytes[Checked..]);
+        && CryptographicOperations.FixedTimeEquals(Hash(bytes).AsSpan(0, ChecksumSize), bytes[CheckedSize..]);
 
     // Returns the number of the group, from 1, in which one other digit makes the checksum right. Returns null if more digits are wrong.
     private static int? FindMistypedGroup(Span<byte> digits, Span<byte> bytes)
     {
-        var groupOfByte = Groups.SelectMany((length, index) => Enumerable.Repeat(index + 1, length)).ToArray();
+        var groupOfByte = GroupLengths.SelectMany((length, index) => Enumerable.Repeat(index + 1, length)).ToArray();
         for (var at = 0; at < digits.Length; at++)
         {
             var typed = digits[at];
@@ -159,17 +163,17 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     private static byte[] Hash(ReadOnlySpan<byte> bytes)
     {
         var hash = new byte[DigestAlgorithm.Sha256.Size];
-        Digest.Compute(DigestAlgorithm.Sha256, bytes[..Checked], hash);
+        Digest.Compute(DigestAlgorithm.Sha256, bytes[..CheckedSize], hash);
         return hash;
     }
 
     private SecretBuffer Bytes()
     {
-        using var bytes = SecretBuffer.Allocate(Checked + ChecksumSize);
+        using var bytes = SecretBuffer.Allocate(CheckedSize + ChecksumSize);
         Convert.FromHexString(set).CopyTo(bytes.Span);
         bytes.Span[SetSize] = (byte)((number / 10 << 4) | (number % 10));
         value.Span.CopyTo(bytes.Span[(SetSize + 1)..]);
-        Hash(bytes.Span).AsSpan(0, ChecksumSize).CopyTo(bytes.Span[Checked..]);
+        Hash(bytes.Span).AsSpan(0, ChecksumSize).CopyTo(bytes.Span[CheckedSize..]);
         return bytes.Move();
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
     /// <summary>The protection of a share whose holder chooses a password. Other protections are age recipients.</summary>
     public const string ByPassword = "password";
 
-    private readonly List<string> _rows = [];
+    private readonly List<string> _transcriptRows = [];
 
     private string Time => now.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
@@ -34,19 +34,20 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
         using var content = SecretBuffer.Allocate(head.Length + line.Length);
         head.CopyTo(content.Span);
         line.Span.CopyTo(content.Span[head.Length..]);
-        Keep(
-            share,
-            protection is null ? "txt" : "age",
-            protection is null ? content.Span : Encrypt(content, holder, protection),
-            protection ?? "none, to be printed"
-        );
+        if (protection is null)
+        {
+            WriteAndList(share, "txt", content.Span, "none, to be printed");
+            return;
+        }
+
+        WriteAndList(share, "age", Encrypt(content, holder, protection), protection);
     }
 
     /// <summary>Writes one share, encrypted for a smart card.</summary>
     public void Write(Share share, CardKey card)
     {
         using var line = share.ToText();
-        Keep(share, "rsa", card.Encrypt(line), $"the smart card whose public key has the SHA-256 {card.Sha256}");
+        WriteAndList(share, "rsa", card.Encrypt(line), $"the smart card whose public key has the SHA-256 {card.Sha256}");
     }
 
     /// <summary>Writes the two public files. Call it after all shares are written.</summary>
@@ -72,7 +73,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
 
             Each holder confirms: I have received my share and no other. I accept the duty to keep it secret, and to report its loss.
 
-            {string.Join('\n', _rows)}
+            {string.Join('\n', _transcriptRows)}
             Each witness confirms: Each share went only to its holder. No copy of a share remains on the machine or the printer.
 
             Witness: {blank}  Signature: {blank}
@@ -83,12 +84,12 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
         StateFile.Write(Path.Combine(folder, "transcript.txt"), Encoding.UTF8.GetBytes(transcript));
     }
 
-    private void Keep(Share share, string extension, ReadOnlySpan<byte> content, string protection)
+    private void WriteAndList(Share share, string extension, ReadOnlySpan<byte> content, string protection)
     {
         var holder = set.HolderOf(share).Name;
         var name = $"share-{share.Number}-{holder}.{extension}";
         StateFile.Write(Path.Combine(folder, name), content);
-        _rows.Add($"Share {share.Number}: {holder}\n  File: {name}\n  Protection: {protection}\n  Signature: {new string('_', 40)}\n");
+        _transcriptRows.Add($"Share {share.Number}: {holder}\n  File: {name}\n  Protection: {protection}\n  Signature: {new string('_', 40)}\n");
     }
 
     private static byte[] Encrypt(SecretBuffer content, string holder, string protection)

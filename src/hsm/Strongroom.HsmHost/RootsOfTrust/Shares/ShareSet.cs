@@ -35,7 +35,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         using var key = EvpKey.GenerateEc(EcCurve.P384);
         using var secret = key.ReadNumber("priv", Share.Size);
         var point = key.ReadPoint();
-        var id = IdOf(key.ReadPoint());
+        var id = IdOf(point);
         Share[] shares = [.. Shamir.Split(secret, threshold, holders.Count).Select((value, index) => new Share(id, index + 1, value))];
         return (new ShareSet(1, id, threshold, point, [.. holders.Zip(shares, (name, share) => new ShareHolder(name, share.Fingerprint()))]), shares);
     }
@@ -67,7 +67,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         }
         catch (JsonException e)
         {
-            throw new StateException($"{source} is not the {FileName} that `strongroom ceremony shares` wrote: {e.Message}", e);
+            throw new StateException($"{source} is not the {FileName} that `strongroom shares create` wrote: {e.Message}", e);
         }
     }
 

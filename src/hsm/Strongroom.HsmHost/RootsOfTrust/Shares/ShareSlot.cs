@@ -28,7 +28,8 @@ internal sealed record ShareSlot(ShareSet Set, byte[] Envelope)
     {
         try
         {
-            return JsonSerializer.Deserialize(encoded, RootJson.Default.ShareSlot) is { } slot && slot.Set.Check() is null ? slot : throw new JsonException();
+            var slot = JsonSerializer.Deserialize(encoded, RootJson.Default.ShareSlot);
+            return slot is not null && slot.Set.Check() is null ? slot : throw new JsonException();
         }
         catch (JsonException e)
         {

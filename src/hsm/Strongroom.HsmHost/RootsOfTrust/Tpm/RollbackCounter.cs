@@ -24,7 +24,6 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
     /// <summary>Returns the head that the counter protects. Null if the file is missing or damaged, which <see cref="Check"/> refuses.</summary>
     public (HeadPosition Position, HeadHash Hash)? ReadHead() => Read()?.Head;
 
-    /// <summary>Writes the file.</summary>
     public void Write(ulong value, (HeadPosition Position, HeadHash Hash) head)
     {
         Span<byte> content = stackalloc byte[HashAt + HeadHash.Length];
@@ -36,7 +35,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
     }
 
     /// <exception cref="TpmException">The state directory was rolled back, or the TPM can't be used.</exception>
-    public void Check() => slot.Use(tpm => Match(TpmCounter.Open(tpm, slot.Counter, root)));
+    public void Check() => slot.Use(tpm => RequireMatch(TpmCounter.Open(tpm, slot.Counter, root)));
 
     /// <summary>Makes all earlier copies of the state directory invalid. Each call writes the TPM's flash memory.</summary>
     /// <exception cref="TpmException">The state directory was rolled back, or the TPM can't be used.</exception>
@@ -44,7 +43,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
         slot.Use(tpm =>
         {
             var counter = TpmCounter.Open(tpm, slot.Counter, root);
-            var next = Match(counter) + 1;
+            var next = RequireMatch(counter) + 1;
             Write(next, head);
             counter.Increment();
             return next;
@@ -65,7 +64,8 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
 
                 var stored = Read()?.Value;
                 var value = TpmCounter.Open(tpm, slot.Counter, root).Read();
-                return stored >= value ? null : ($"the TPM's counter is {value}, and the disk has {(stored is null ? "no valid value" : $"{stored}")}", value);
+                var onDisk = stored is null ? "no valid value" : $"{stored}";
+                return stored >= value ? null : ($"the TPM's counter is {value}, and the disk has {onDisk}", value);
             });
         }
         catch (TpmException)
@@ -74,7 +74,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
         }
     }
 
-    private ulong Match(TpmCounter counter)
+    private ulong RequireMatch(TpmCounter counter)
     {
         var (stored, _) = Read() ?? throw new TpmException($"{FilePath} is missing or was changed, so the TPM can't check for a rollback");
         var value = counter.Read();
@@ -96,9 +96,14 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
 
     private (ulong Value, (HeadPosition Position, HeadHash Hash) Head)? Read()
     {
-        using var item = new FileInfo(FilePath) is { Exists: true, Length: < 1024 } ? root.TryOpen(Item, File.ReadAllBytes(FilePath)) : null;
-        return item is { Length: HashAt + HeadHash.Length } ? (Number(0), (new HeadPosition(Number(8), Number(16)), HeadHash.Read(item.Span[HashAt..]))) : null;
+        var isPlausible = new FileInfo(FilePath) is { Exists: true, Length: < 1024 };
+        using var item = isPlausible ? root.TryOpen(Item, File.ReadAllBytes(FilePath)) : null;
+        if (item is not { Length: HashAt + HeadHash.Length })
+        {
+            return null;
+        }
 
-        ulong Number(int at) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[at..]);
+        ulong NumberAt(int at) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[at..]);
+        return (NumberAt(0), (new HeadPosition(NumberAt(8), NumberAt(16)), HeadHash.Read(item.Span[HashAt..])));
     }
 }

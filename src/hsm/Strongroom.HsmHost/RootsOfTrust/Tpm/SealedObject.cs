@@ -61,9 +61,9 @@ internal static unsafe class SealedObject
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
         var code = tpm.Find(entry) is { } handle ? Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) : 0;
-        if (code != 0)
+        if (code != 0 && tpm.Find(entry) is not null) // Another process may have removed it at the same time.
         {
-            tpm.Must(tpm.Find(entry) is null ? 0 : code); // Another process may have removed it at the same time.
+            tpm.Must(code);
         }
     }
 

@@ -38,13 +38,10 @@ internal static unsafe class TpmEndorsement
         }
 
         var endorsementKey = tpm.Find(StoredKey) ?? Derive(tpm);
-        using var credentialStructure = TpmStructures.Auth(credential);
-        using var seedStructure = TpmStructures.Auth(seed);
-        return
-            Esys_ActivateCredential(tpm.Context, key, endorsementKey, Password, session, None, credentialStructure.Span, seedStructure.Span, out var answer)
-            == 0
-            ? TpmStructures.Take(answer)
-            : null;
+        using var tpmCredential = TpmStructures.Auth(credential);
+        using var tpmSeed = TpmStructures.Auth(seed);
+        var code = Esys_ActivateCredential(tpm.Context, key, endorsementKey, Password, session, None, tpmCredential.Span, tpmSeed.Span, out var answer);
+        return code == 0 ? TpmStructures.Take(answer) : null;
     }
 
     // A hardware TPM can need many seconds for this.

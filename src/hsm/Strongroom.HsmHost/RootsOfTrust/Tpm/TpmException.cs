@@ -4,6 +4,5 @@ namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 /// <param name="isTemporary">Whether the same call can succeed later, because the TPM was busy or did not answer.</param>
 public sealed class TpmException(string message, bool isTemporary = false) : Exception(message)
 {
-    /// <summary>Whether the same call can succeed later.</summary>
     public bool IsTemporary => isTemporary;
 }

@@ -18,7 +18,6 @@ internal static unsafe class TpmIdentity
     // TPM_ALG_NULL: the key's own scheme. The rest is room for the union of TPMT_SIG_SCHEME.
     private static ReadOnlySpan<ushort> SchemeOfKey => [0x10, 0, 0, 0];
 
-    /// <summary>Returns the public key as SubjectPublicKeyInfo.</summary>
     public static byte[] PublicKey(TpmSlot slot, string hsm) => slot.Use(tpm => Derive(tpm, hsm).PublicKey);
 
     /// <summary>Signs the nonce, the firmware's PCRs, and the PCRs to which the root key is bound.</summary>
@@ -53,13 +52,8 @@ internal static unsafe class TpmIdentity
         byte* publicPart;
         tpm.Must(Esys_CreatePrimary(tpm.Context, Owner, Password, None, None, empty, template, empty, empty, out var handle, &publicPart, 0, 0, 0));
         var (x, y) = TpmStructures.TakePoint(publicPart);
-        using var key = ECDsa.Create(
-            new ECParameters
-            {
-                Curve = ECCurve.NamedCurves.nistP256,
-                Q = new ECPoint { X = x, Y = y },
-            }
-        );
+        var point = new ECPoint { X = x, Y = y };
+        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, Q = point });
         return (tpm.Loaded(handle), key.ExportSubjectPublicKeyInfo());
     }
 }

@@ -26,15 +26,19 @@ internal static class TpmLeftovers
     /// <summary>Like <see cref="RemoveUnused"/>, but also removes the recorded entries that root.json names.</summary>
     public static string? RemoveAll(string directory) => Remove(directory, inUse: null);
 
-    private static string? Remove(string directory, TpmSlot? inUse) =>
-        Directory.GetFiles(directory, $"{Prefix}*.json").Select(path => TryRemove(path, inUse)).ToArray().FirstOrDefault(trouble => trouble is not null);
+    private static string? Remove(string directory, TpmSlot? inUse)
+    {
+        var troubles = Array.ConvertAll(Directory.GetFiles(directory, $"{Prefix}*.json"), path => TryRemove(path, inUse));
+        return Array.Find(troubles, trouble => trouble is not null);
+    }
 
     private static string? TryRemove(string path, TpmSlot? inUse)
     {
         try
         {
             var (device, entry) = SavedJson.Read(path, RootJson.Default.Leftover) ?? throw new JsonException("it is empty");
-            if (inUse is null || !(entry.IsSameAs(inUse.Secret) || entry.IsSameAs(inUse.Counter)))
+            var isInUse = inUse is not null && (entry.IsSameAs(inUse.Secret) || entry.IsSameAs(inUse.Counter));
+            if (!isInUse)
             {
                 _ = TpmConnection.Run(device, tpm =>
                 {
@@ -61,6 +65,5 @@ internal static class TpmLeftovers
         }
     }
 
-    /// <summary>The content of a record.</summary>
     internal sealed record Leftover(string Device, TpmEntry Entry);
 }

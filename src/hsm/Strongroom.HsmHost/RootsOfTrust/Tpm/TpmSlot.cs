@@ -36,19 +36,15 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
 
     /// <summary>Reads a list such as "0,7", or "none".</summary>
     /// <exception cref="TpmException">The text is not such a list.</exception>
-    public static int[] ParsePcrs(string list) =>
-        list == NoPcrs
-            ? []
-            :
-            [
-                .. list.Split(',', StringSplitOptions.TrimEntries)
-                    .Select(text =>
-                        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var pcr) && pcr <= LastPcr
-                            ? pcr
-                            : throw new TpmException($"'{list}' is not a list of PCRs. Write numbers from 0 to {LastPcr} with commas, or {NoPcrs}")
-                    )
-                    .Distinct(),
-            ];
+    public static int[] ParsePcrs(string list)
+    {
+        return list == NoPcrs ? [] : [.. list.Split(',', StringSplitOptions.TrimEntries).Select(ParsePcr).Distinct()];
+
+        int ParsePcr(string text) =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var pcr) && pcr <= LastPcr
+                ? pcr
+                : throw new TpmException($"'{list}' is not a list of PCRs. Write numbers from 0 to {LastPcr} with commas, or {NoPcrs}");
+    }
 
     /// <summary>Stores a secret and a new counter in a TPM, and records them as <see cref="TpmLeftovers"/> of the state directory.</summary>
     /// <returns>The slot, and the counter's value.</returns>
@@ -88,7 +84,8 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
                 ?? throw new TpmException(
                     $"this HSM's key 0x{Secret.Handle:x8} is not in the TPM: it was removed, or the state directory is a copy from before the last change of the root of trust"
                 );
-            return SealedObject.TryUnseal(tpm, handle, Pcrs.Keys) ?? throw new TpmException($"the TPM does not release this HSM's key, because {Changed(tpm)}");
+            return SealedObject.TryUnseal(tpm, handle, Pcrs.Keys)
+                ?? throw new TpmException($"the TPM does not release this HSM's key, because {DescribeChange(tpm)}");
         });
 
     /// <summary>Removes the secret and the counter from the TPM.</summary>
@@ -110,8 +107,11 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
         }
     }
 
-    private string Changed(TpmConnection tpm) =>
-        Pcrs.Where(pcr => !SealedObject.ReadPcr(tpm, pcr.Key).AsSpan().SequenceEqual(pcr.Value)).Select(pcr => pcr.Key).ToArray() is { Length: > 0 } changed
+    private string DescribeChange(TpmConnection tpm)
+    {
+        var changed = Pcrs.Keys.Where(pcr => !SealedObject.ReadPcr(tpm, pcr).AsSpan().SequenceEqual(Pcrs[pcr])).ToArray();
+        return changed.Length > 0
             ? $"PCR {string.Join(", ", changed)} changed: the firmware, Secure Boot or the boot files are different. Find out why"
             : $"the list of PCRs in {RootFile.Item} was changed";
+    }
 }

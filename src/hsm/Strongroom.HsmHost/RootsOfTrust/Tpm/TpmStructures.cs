@@ -10,10 +10,10 @@ namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 internal static unsafe class TpmStructures
 {
     // Larger than each structure that is used here.
-    private const int Room = 1024;
+    private const int StructureSize = 1024;
 
     /// <summary>An empty TPM2B or TPML of any type.</summary>
-    public static byte[] Empty => new byte[Room];
+    public static byte[] Empty => new byte[StructureSize];
 
     /// <summary>
     /// A storage key: ECC P-256, SHA-256, AES-128-CFB; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, decrypt.
@@ -71,7 +71,7 @@ internal static unsafe class TpmStructures
     /// <summary>A selection of PCRs in the SHA-256 bank.</summary>
     public static byte[] Pcrs(IEnumerable<int> pcrs)
     {
-        var bits = pcrs.Aggregate(0, (all, pcr) => all | (1 << pcr));
+        var bits = pcrs.Distinct().Sum(pcr => 1 << pcr);
         byte[] wire = [0, 0, 0, 1, 0, 0x0B, 3, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16)];
         var structure = Empty;
         Must(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
@@ -85,7 +85,7 @@ internal static unsafe class TpmStructures
         BinaryPrimitives.WriteUInt16BigEndian(wire.Span, (ushort)(4 + secret.Length));
         BinaryPrimitives.WriteUInt16BigEndian(wire.Span[4..], (ushort)secret.Length);
         secret.CopyTo(wire.Span[6..]);
-        using var structure = SecretBuffer.Allocate(Room);
+        using var structure = SecretBuffer.Allocate(StructureSize);
         Must(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
         return structure.Move();
     }
@@ -93,7 +93,7 @@ internal static unsafe class TpmStructures
     /// <summary>A TPM2B_AUTH, or another TPM2B of plain bytes.</summary>
     public static SecretBuffer Auth(ReadOnlySpan<byte> password)
     {
-        using var structure = SecretBuffer.Allocate(Room);
+        using var structure = SecretBuffer.Allocate(StructureSize);
         _ = BitConverter.TryWriteBytes(structure.Span, (ushort)password.Length);
         password.CopyTo(structure.Span[sizeof(ushort)..]);
         return structure.Move();

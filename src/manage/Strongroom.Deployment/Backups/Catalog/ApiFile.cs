@@ -12,17 +12,17 @@ namespace Strongroom.Deployment.Backups.Catalog;
 public sealed class ApiFile : IDisposable
 {
     private readonly Layout _layout;
-    private readonly ConcurrentDictionary<string, ClusterRecords> _shared = new(StringComparer.Ordinal);
-    private readonly IDisposable _held;
+    private readonly ConcurrentDictionary<string, ClusterRecords> _storesByCluster = new(StringComparer.Ordinal);
+    private readonly IDisposable _heldLock;
 
     // Held during a change, so that changes happen one after the other. Readers need no lock: they read the current record, which is replaced as a whole.
     private readonly Lock _changing = new();
     private volatile ApiRecord _current;
 
-    private ApiFile(Layout layout, IDisposable held, ApiRecord current)
+    private ApiFile(Layout layout, IDisposable heldLock, ApiRecord current)
     {
         _layout = layout;
-        _held = held;
+        _heldLock = heldLock;
         _current = current;
     }
 
@@ -34,14 +34,14 @@ public sealed class ApiFile : IDisposable
     /// <exception cref="RefusalException">Another process has the file open, or it can't be read.</exception>
     public static ApiFile Open(Layout layout)
     {
-        var held = new ApiRecordFile(layout).Lock();
+        var heldLock = new ApiRecordFile(layout).Lock();
         try
         {
-            return new ApiFile(layout, held, ReadFrom(layout));
+            return new ApiFile(layout, heldLock, ReadFrom(layout));
         }
         catch
         {
-            held.Dispose();
+            heldLock.Dispose();
             throw;
         }
     }
@@ -83,7 +83,7 @@ public sealed class ApiFile : IDisposable
             var store = StoreOf(cluster);
             if (store.Read() is null)
             {
-                var here = change(record);
+                var changedHere = change(record);
                 store.RequireAlone();
                 if (record.NeedsApprovals(cluster))
                 {
@@ -93,18 +93,17 @@ public sealed class ApiFile : IDisposable
                     );
                 }
 
-                return SharedChoices.MarkChanged(record, here, cluster, isFinal: !store.HasOtherMachines);
+                return SharedChoices.MarkChanged(record, changedHere, cluster, isFinal: !store.HasOtherMachines);
             }
 
             var changed = record;
             store.Change(shared =>
             {
-                (var before, shared) = SharedChoices.Share(
-                    SharedChoices.KeepApproved(SharedChoices.Follow(record, cluster, shared), cluster, shared),
-                    cluster,
-                    shared
-                );
-                (changed, shared) = SharedChoices.Share(SharedChoices.MarkChanged(before, change(before), cluster, isFinal: true), cluster, shared);
+                var followed = SharedChoices.Follow(record, cluster, shared);
+                var approved = SharedChoices.KeepApproved(followed, cluster, shared);
+                (var beforeChange, shared) = SharedChoices.Share(approved, cluster, shared);
+                var marked = SharedChoices.MarkChanged(beforeChange, change(beforeChange), cluster, isFinal: true);
+                (changed, shared) = SharedChoices.Share(marked, cluster, shared);
                 return WithOwner(changed, cluster, shared);
             });
             return changed;
@@ -126,10 +125,14 @@ public sealed class ApiFile : IDisposable
                 continue;
             }
 
-            ApiRecord Follow(ApiRecord record) =>
-                SharedOwner.Follow(SharedChoices.Follow(WithQuorum(record, cluster, shared), cluster, shared), cluster, shared, IsAccount);
-            var seen = _current;
-            if (!ReferenceEquals(Follow(seen), seen))
+            ApiRecord Follow(ApiRecord record)
+            {
+                var withChoices = SharedChoices.Follow(WithQuorum(record, cluster, shared), cluster, shared);
+                return SharedOwner.Follow(withChoices, cluster, shared, IsAccount);
+            }
+
+            var snapshot = _current;
+            if (!ReferenceEquals(Follow(snapshot), snapshot))
             {
                 Change(Follow);
             }
@@ -147,13 +150,13 @@ public sealed class ApiFile : IDisposable
     /// <param name="subject">Completes the sentence "give up".</param>
     public void PermitDeletion(string cluster, string subject)
     {
-        if (_current.NeedsApprovals(cluster) || (StoreOf(cluster).Read() is { } read && ClusterRecords.HasQuorum(read.Records)))
+        if (_current.NeedsApprovals(cluster) || (StoreOf(cluster).Read() is { } shared && ClusterRecords.HasQuorum(shared.Records)))
         {
             StoreOf(cluster).PermitDeletion(subject);
         }
     }
 
-    public void Dispose() => _held.Dispose();
+    public void Dispose() => _heldLock.Dispose();
 
     private static ApiRecord WithQuorum(ApiRecord record, string cluster, RecordSet shared) =>
         record.Find(cluster) is { } entry && entry.HasQuorum != ClusterRecords.HasQuorum(shared)
@@ -162,11 +165,11 @@ public sealed class ApiFile : IDisposable
 
     private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared)
     {
-        var owned = SharedOwner.Share(record.Find(cluster), shared);
-        return !ReferenceEquals(owned, shared) && StoreOf(cluster).HasOtherMachines ? owned : shared;
+        var withOwner = SharedOwner.Share(record.Find(cluster), shared);
+        return !ReferenceEquals(withOwner, shared) && StoreOf(cluster).HasOtherMachines ? withOwner : shared;
     }
 
-    private ClusterRecords StoreOf(string cluster) => _shared.GetOrAdd(cluster, id => new(_layout, id));
+    private ClusterRecords StoreOf(string cluster) => _storesByCluster.GetOrAdd(cluster, id => new(_layout, id));
 
     /// <summary>Reads the current record without opening the file for changes. Another process may have it open.</summary>
     public static ApiRecord ReadFrom(Layout layout) => new ApiRecordFile(layout).Read();

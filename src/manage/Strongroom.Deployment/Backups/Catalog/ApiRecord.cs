@@ -18,32 +18,10 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
     public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
 
     /// <summary>Returns the record with this cluster. It replaces the cluster with the same id, or is added.</summary>
-    public ApiRecord With(ClusterEntry changed)
-    {
-        if (Find(changed.Cluster) is null)
-        {
-            return this with { Clusters = [.. Clusters, changed] };
-        }
-
-        return this with
-        {
-            Clusters = [.. Clusters.Select(entry => entry.Cluster == changed.Cluster ? changed : entry)],
-        };
-    }
+    public ApiRecord With(ClusterEntry changed) => this with { Clusters = ReplaceOrAdd(Clusters, changed, entry => entry.Cluster) };
 
     /// <summary>Returns the record with this backup. It replaces the backup with the same id, or is added.</summary>
-    public ApiRecord With(BackupEntry changed)
-    {
-        if (Backups.All(entry => entry.Backup != changed.Backup))
-        {
-            return this with { Backups = [.. Backups, changed] };
-        }
-
-        return this with
-        {
-            Backups = [.. Backups.Select(entry => entry.Backup == changed.Backup ? changed : entry)],
-        };
-    }
+    public ApiRecord With(BackupEntry changed) => this with { Backups = ReplaceOrAdd(Backups, changed, entry => entry.Backup) };
 
     /// <summary>Returns the same object if the backup does not exist or does not change.</summary>
     public ApiRecord WithBackup(string id, Func<BackupEntry, BackupEntry> change)
@@ -85,4 +63,11 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
 
     /// <summary>Whether a cluster has a quorum, and an HSM on this machine that can ask its admins.</summary>
     public bool NeedsApprovals(string cluster) => Find(cluster) is { HasQuorum: true, IsDeployed: true, Deleted: null };
+
+    private static T[] ReplaceOrAdd<T>(T[] entries, T changed, Func<T, string> idOf)
+    {
+        bool IsReplaced(T entry) => idOf(entry) == idOf(changed);
+        var replaced = entries.Select(entry => IsReplaced(entry) ? changed : entry);
+        return entries.Any(IsReplaced) ? [.. replaced] : [.. entries, changed];
+    }
 }

@@ -27,8 +27,9 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
     {
         var values = Read(json);
         var isRescued = values.NeverExpires && entry is { NeverExpires: false, State: BackupState.PendingDeletion, IsDeleted: false };
+        var rescued = isRescued ? entry with { State = BackupState.Ready, Deletion = null } : entry;
         return record.With(
-            (isRescued ? entry with { State = BackupState.Ready, Deletion = null } : entry) with
+            rescued with
             {
                 NeverExpires = values.NeverExpires,
                 Tags = values.Tags,

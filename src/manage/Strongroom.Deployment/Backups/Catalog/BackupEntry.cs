@@ -4,10 +4,7 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Catalog;
 
 /// <summary>A backup in the API's records. Its file is named after its id.</summary>
-/// <param name="Backup">The backup's id.</param>
-/// <param name="Account">The account that owns it.</param>
 /// <param name="Content">The id of the cluster whose users and keys it contains.</param>
-/// <param name="State">Determines what can be done with it.</param>
 /// <param name="Created">When its content was written, UTC.</param>
 public sealed record BackupEntry(
     string Backup,
@@ -127,6 +124,9 @@ public sealed record BackupEntry(
 
     /// <summary>Whether a key may work in an older backup, but not in this one. This one must then not replace it.</summary>
     public bool HasMoreUnusableKeysThan(BackupEntry older) => Position?.UnusableKeys > (older.Position?.UnusableKeys ?? 0);
+
+    /// <summary>Also true if no hash was recorded.</summary>
+    internal bool MatchesHash(string hash) => Sha256 is null || Sha256 == hash;
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;
 }

@@ -13,7 +13,8 @@ public static class BackupHistory
         var history = new List<BackupEntry>();
         foreach (var backup in listed)
         {
-            history.Insert(backup.IsFound ? history.FindLastIndex(other => !IsOlder(cluster, backup, other)) + 1 : history.Count, backup);
+            var index = backup.IsFound ? history.FindLastIndex(other => !IsOlder(cluster, backup, other)) + 1 : history.Count;
+            history.Insert(index, backup);
         }
 
         return history;

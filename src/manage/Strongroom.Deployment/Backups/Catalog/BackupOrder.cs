@@ -21,18 +21,22 @@ public static class BackupOrder
     public static IEnumerable<T> NewestFirst<T>(IEnumerable<T> backups, Func<T, BackupEntry> entryOf)
         where T : class
     {
-        var left = backups.OrderByDescending(one => (BackupPosition.Order(entryOf(one).Position), entryOf(one).Created)).ToList();
-        while (left is [var first, ..])
+        var remaining = backups.OrderByDescending(backup => (BackupPosition.Order(entryOf(backup).Position), entryOf(backup).Created)).ToList();
+        while (remaining is [var first, ..])
         {
-            var newest = left.Where(one => WasMadeDuring(entryOf(one), entryOf(first))).MaxBy(one => entryOf(one).Position!.KmsSequence) ?? first;
-            left.Remove(newest);
+            var overlapping = remaining.Where(backup => WasMadeDuring(entryOf(backup), entryOf(first)));
+            var newest = overlapping.MaxBy(backup => entryOf(backup).Position!.KmsSequence) ?? first;
+            remaining.Remove(newest);
             yield return newest;
         }
     }
 
     /// <summary>Whether a backup has commits that another one of the same epoch lacks.</summary>
     public static bool HasMoreThan(BackupEntry backup, BackupEntry other) =>
-        backup.Position is { } one && other.Position is { } two && one.Epoch == two.Epoch && (one.Sequence > two.Sequence || one.KmsSequence > two.KmsSequence);
+        backup.Position is { } mine
+        && other.Position is { } theirs
+        && mine.Epoch == theirs.Epoch
+        && (mine.Sequence > theirs.Sequence || mine.KmsSequence > theirs.KmsSequence);
 
     // A KMS that was created again counts from zero. The dates and the HSMs distinguish that from an overlap.
     private static bool WasMadeDuring(BackupEntry inner, BackupEntry outer) =>

@@ -1,7 +1,5 @@
 namespace Strongroom.Deployment.Backups.Catalog;
 
 /// <summary>The source of a copied backup.</summary>
-/// <param name="Region">The region of the source.</param>
-/// <param name="Backup">The id of the source.</param>
 /// <param name="Copied">When it was copied, UTC.</param>
 public sealed record BackupOrigin(string Region, string Backup, DateTimeOffset Copied);

@@ -29,13 +29,8 @@ internal static class ChoiceRules
         }
 
         var wasChangedHere = mark is { IsChanged: true };
-        if (wasChangedHere)
-        {
-            return MergeStep.Commit;
-        }
-
         var storeWentBack = mark?.Revision > (storedRevision ?? 0);
-        if (storeWentBack && isOwn)
+        if (wasChangedHere || (storeWentBack && isOwn))
         {
             return MergeStep.Commit;
         }

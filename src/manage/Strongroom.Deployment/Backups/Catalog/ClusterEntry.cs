@@ -4,8 +4,6 @@ using Strongroom.Aws;
 namespace Strongroom.Deployment.Backups.Catalog;
 
 /// <summary>A cluster in the API's records.</summary>
-/// <param name="Cluster">The cluster's id.</param>
-/// <param name="Account">The account that owns it.</param>
 /// <param name="HsmType">hsm1.medium or hsm2m.medium. This is only a name.</param>
 /// <param name="Mode">FIPS or NON_FIPS.</param>
 /// <param name="Created">When it was created, UTC.</param>
@@ -59,7 +57,6 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
     /// <summary>Whether DeleteCluster was called. The cluster's files may still exist.</summary>
     public bool IsDeleting { get; init; }
 
-    /// <summary>When the cluster was deleted.</summary>
     public DateTimeOffset? Deleted { get; init; }
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;
@@ -68,5 +65,5 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
     public DeployedCluster ToDeployed() => new(Cluster, Mode, Created);
 
     /// <summary>The cluster as strongroom.json lists it, or as it will be listed when it has an HSM.</summary>
-    public DeployedCluster DeployedIn(Layout layout) => DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == Cluster) ?? ToDeployed();
+    public DeployedCluster DeployedIn(Layout layout) => Array.Find(DeploymentFile.Read(layout).Clusters, listed => listed.Cluster == Cluster) ?? ToDeployed();
 }

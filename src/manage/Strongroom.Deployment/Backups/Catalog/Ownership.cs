@@ -20,13 +20,13 @@ public static class Ownership
         TakeFromReplaced(records, new ApiRecordFile(layout), account);
 
         // Move the files first. If this is interrupted, the record still shows that the backups have no account.
-        var moved = records
+        var movedIds = records
             .Current.Backups.Where(backup => backup.Account == Nobody && new RegionFiles(layout).TryMove(backup, region))
             .Select(backup => backup.Backup)
             .ToHashSet();
         records.Change(record =>
         {
-            if (!record.Clusters.Any(IsFree) && record.Backups.All(backup => backup.Account != Nobody))
+            if (!record.Clusters.Any(NeedsOwner) && record.Backups.All(backup => backup.Account != Nobody))
             {
                 return record;
             }
@@ -40,17 +40,17 @@ public static class Ownership
 
         ClusterEntry TakeCluster(ClusterEntry cluster)
         {
-            if (!IsFree(cluster))
+            if (!NeedsOwner(cluster))
             {
                 return cluster;
             }
 
-            var home = cluster.Account == Nobody ? region : cluster.Region;
+            var clusterRegion = cluster.Account == Nobody ? region : cluster.Region;
             return cluster with
             {
                 Account = account,
-                Region = home,
-                Subnets = [.. cluster.Subnets.Select(subnet => ZoneSubnet.Of(account, home, subnet.Zone))],
+                Region = clusterRegion,
+                Subnets = [.. cluster.Subnets.Select(subnet => ZoneSubnet.Of(account, clusterRegion, subnet.Zone))],
             };
         }
 
@@ -58,21 +58,22 @@ public static class Ownership
         {
             if (backup.Account == Nobody)
             {
-                return backup with { Account = account, Region = moved.Contains(backup.Backup) ? region : backup.Region };
+                return backup with { Account = account, Region = movedIds.Contains(backup.Backup) ? region : backup.Region };
             }
 
-            var followsCluster = record.Find(backup.Content) is { } cluster && IsFree(cluster) && cluster.Account == backup.Account;
+            var followsCluster = record.Find(backup.Content) is { } cluster && NeedsOwner(cluster) && cluster.Account == backup.Account;
             return followsCluster ? backup with { Account = account } : backup;
         }
 
-        bool IsFree(ClusterEntry cluster) => cluster.Account == Nobody || (cluster is { IsAdopted: true, HasSharedOwner: false } && cluster.Account != account);
+        bool NeedsOwner(ClusterEntry cluster) =>
+            cluster.Account == Nobody || (cluster is { IsAdopted: true, HasSharedOwner: false } && cluster.Account != account);
     }
 
     // A restored KMS has replaced the endpoint and its accounts. Their clusters and backups stay in their regions.
     private static void TakeFromReplaced(ApiFile records, ApiRecordFile file, string account)
     {
-        var replaced = file.ReadReplacedAccounts();
-        if (replaced is null || replaced.Contains(account))
+        var oldAccounts = file.ReadReplacedAccounts();
+        if (oldAccounts is null || oldAccounts.Contains(account))
         {
             return;
         }
@@ -80,8 +81,8 @@ public static class Ownership
         records.Change(record =>
             record with
             {
-                Clusters = [.. record.Clusters.Select(cluster => replaced.Contains(cluster.Account) ? cluster with { Account = account } : cluster)],
-                Backups = [.. record.Backups.Select(backup => replaced.Contains(backup.Account) ? backup with { Account = account } : backup)],
+                Clusters = [.. record.Clusters.Select(cluster => oldAccounts.Contains(cluster.Account) ? cluster with { Account = account } : cluster)],
+                Backups = [.. record.Backups.Select(backup => oldAccounts.Contains(backup.Account) ? backup with { Account = account } : backup)],
             }
         );
         file.DeleteReplacedAccounts();

@@ -30,11 +30,11 @@ internal abstract class SharedChoices
     /// <summary>Copies the choices that other machines have committed. Returns the same object if there are none.</summary>
     public static ApiRecord Follow(ApiRecord record, string cluster, RecordSet shared)
     {
-        foreach (var own in In(record, cluster))
+        foreach (var choices in ListChoices(record, cluster))
         {
-            if (own.Find(shared) is { } stored && own.Decide(stored) == MergeStep.Follow)
+            if (choices.Find(shared) is { } stored && choices.Decide(stored) == MergeStep.Follow)
             {
-                record = own.Take(record, stored.Json!, new(stored.Revision));
+                record = choices.Take(record, stored.Json!, new(stored.Revision));
             }
         }
 
@@ -42,26 +42,36 @@ internal abstract class SharedChoices
     }
 
     /// <summary>Under a quorum, undoes a shorter retention that only this machine has, for example from an edit of its file.</summary>
-    public static ApiRecord KeepApproved(ApiRecord record, string cluster, RecordSet shared) =>
-        ClusterRecords.HasQuorum(shared) ? In(record, cluster).Aggregate(record, (all, own) => own.KeepAsLongAs(all, own.Find(shared)?.Json)) : record;
+    public static ApiRecord KeepApproved(ApiRecord record, string cluster, RecordSet shared)
+    {
+        var guarded = ClusterRecords.HasQuorum(shared) ? ListChoices(record, cluster) : [];
+        foreach (var choices in guarded)
+        {
+            record = choices.KeepAsLongAs(record, choices.Find(shared)?.Json);
+        }
 
-    public static bool HasUnshared(ApiRecord record, string cluster, RecordSet shared) => In(record, cluster).Any(own => own.NeedsCommit(own.Find(shared)));
+        return record;
+    }
+
+    public static bool HasUnshared(ApiRecord record, string cluster, RecordSet shared) =>
+        ListChoices(record, cluster).Any(choices => choices.NeedsCommit(choices.Find(shared)));
 
     /// <summary>Moves the choices that only this machine has into the records.</summary>
     public static (ApiRecord Record, RecordSet Shared) Share(ApiRecord record, string cluster, RecordSet shared)
     {
-        foreach (var own in In(record, cluster))
+        foreach (var choices in ListChoices(record, cluster))
         {
-            var stored = own.Find(shared);
-            if (own.IsDeleted && stored is not null && !(own.IsRemovalGuarded && ClusterRecords.HasQuorum(shared)))
+            var stored = choices.Find(shared);
+            if (choices.IsDeleted && stored is not null && !(choices.IsRemovalGuarded && ClusterRecords.HasQuorum(shared)))
             {
-                shared = shared.Without(SharedValue.Kind, value => value.Name == own.Name);
+                shared = shared.Without(SharedValue.Kind, value => value.Name == choices.Name);
             }
-            else if (own.NeedsCommit(stored))
+            else if (choices.NeedsCommit(stored))
             {
-                var json = own.Decide(stored) == MergeStep.Conflict ? own.Combine(stored!.Json!) : own.Json;
-                var next = SharedValue.After(stored, own.Mark?.Revision ?? 0, own.Mark is not { IsChanged: false }, own.Name, json);
-                record = own.Take(record, json, new(next.Revision));
+                var json = choices.Decide(stored) == MergeStep.Conflict ? choices.Combine(stored!.Json!) : choices.Json;
+                var isNew = choices.Mark is not { IsChanged: false };
+                var next = SharedValue.After(stored, choices.Mark?.Revision ?? 0, isNew, choices.Name, json);
+                record = choices.Take(record, json, new(next.Revision));
                 shared = shared.With(SharedValue.Kind, next);
             }
         }
@@ -73,10 +83,15 @@ internal abstract class SharedChoices
     /// <param name="isFinal">False if other machines may change the same choices before this machine can commit.</param>
     public static ApiRecord MarkChanged(ApiRecord before, ApiRecord after, string cluster, bool isFinal)
     {
-        var earlier = In(before, cluster).ToDictionary(own => own.Name, own => own.Json);
-        return In(after, cluster)
-            .Where(own => earlier.GetValueOrDefault(own.Name) != own.Json)
-            .Aggregate(after, (all, own) => own.Take(all, own.Json, isFinal ? new(own.Mark?.Revision ?? 0, IsChanged: true) : null));
+        var earlier = ListChoices(before, cluster).ToDictionary(choices => choices.Name, choices => choices.Json);
+        var marked = after;
+        foreach (var choices in ListChoices(after, cluster).Where(choices => earlier.GetValueOrDefault(choices.Name) != choices.Json))
+        {
+            SharingMark? mark = isFinal ? new(choices.Mark?.Revision ?? 0, IsChanged: true) : null;
+            marked = choices.Take(marked, choices.Json, mark);
+        }
+
+        return marked;
     }
 
     /// <summary>Returns the API's record with these choices in this entry.</summary>
@@ -88,7 +103,7 @@ internal abstract class SharedChoices
     /// <summary>Returns the API's record with at least the retention of these choices. Null stands for the defaults.</summary>
     protected abstract ApiRecord KeepAsLongAs(ApiRecord record, string? json);
 
-    private static IEnumerable<SharedChoices> In(ApiRecord record, string cluster) =>
+    private static IEnumerable<SharedChoices> ListChoices(ApiRecord record, string cluster) =>
         record.Find(cluster) is { Deleted: null } entry
             ? [new ClusterChoices(entry), .. record.Backups.Where(backup => backup.Content == cluster).Select(backup => new BackupChoices(backup))]
             : [];

@@ -38,8 +38,8 @@ internal static class SharedOwner
             return record;
         }
 
-        var isKnown = entry.HasSharedOwner && entry.Account == account && entry.Region == region;
-        if (isKnown || !isAccount(account))
+        var hasThisOwner = entry.HasSharedOwner && entry.Account == account && entry.Region == region;
+        if (hasThisOwner || !isAccount(account))
         {
             return record;
         }

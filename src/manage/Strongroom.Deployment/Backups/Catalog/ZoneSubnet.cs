@@ -2,7 +2,6 @@ namespace Strongroom.Deployment.Backups.Catalog;
 
 /// <summary>The subnet of a cluster in an availability zone.</summary>
 /// <param name="Zone">The zone as HSMs name it, for example a for eu-west-1a.</param>
-/// <param name="Subnet">The subnet's id, subnet-….</param>
 public sealed record ZoneSubnet(string Zone, string Subnet)
 {
     /// <summary>The subnet in a zone, for clusters that commands created.</summary>

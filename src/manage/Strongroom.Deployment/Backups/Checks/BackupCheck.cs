@@ -31,7 +31,7 @@ public sealed class BackupCheck
     private readonly bool _hasKms;
 
     // The cluster's own backups that can be restored, oldest first.
-    private readonly BackupEntry[] _own;
+    private readonly BackupEntry[] _restorable;
 
     private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
     {
@@ -44,22 +44,19 @@ public sealed class BackupCheck
         _region = _regions.RegionOf(cluster);
         _target = _regions.TargetOf(_region);
         _repository = _regions.ReadTarget(_region)?.Store;
-        _own = _record.Find(cluster.Cluster) is { Deleted: null } entry
-            ?
-            [
-                .. _record
-                    .BackupsOf(entry)
-                    .Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && BackupHistory.IsSinceCreation(entry, backup)),
-            ]
-            : [];
+        _restorable = [];
+        if (_record.Find(cluster.Cluster) is { Deleted: null } entry)
+        {
+            var ready = _record.BackupsOf(entry).Where(backup => backup is { State: BackupState.Ready, IsDeleted: false });
+            _restorable = [.. ready.Where(backup => BackupHistory.IsSinceCreation(entry, backup))];
+        }
 
         // On a machine without a KMS server, the last automatic backup has found out whether the cluster has a KMS.
         _hasKms =
             new KmsFiles(layout).Read()?.Cluster == cluster.Cluster
-            || _own.LastOrDefault(backup => !backup.IsFound) is { HasKms: true } or { KmsFault: not null };
+            || _restorable.LastOrDefault(backup => !backup.IsFound) is { HasKms: true } or { KmsFault: not null };
     }
 
-    /// <summary>Checks the backups of each cluster of a deployment.</summary>
     /// <param name="hsms">The HSMs of this machine, if their state is known.</param>
     public static BackupStatus[] Run(Layout layout, DateTimeOffset now, HsmStatus[]? hsms = null) =>
         [
@@ -87,49 +84,47 @@ public sealed class BackupCheck
     private BackupStatus Run()
     {
         var manual = ReadManual();
-        var last = new[]
+        var lastAutomatic = _restorable.LastOrDefault(IsUsable)?.Created;
+        var completeManual = manual.Where(file => IsComplete(file.Backup.HasKms));
+        var lastManual = _repository is null ? completeManual.Max(file => file.Backup.Made) : null;
+        var lastMade = new[] { lastAutomatic, lastManual }.Max();
+        BackupProblem[] problems = [.. RepositoryProblems(), .. ScheduledDeletions(), .. FindOutranked(), .. UnusableKeys()];
+        if (KmsProblem(lastMade, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kmsProblem)
         {
-            _own.LastOrDefault(Counts)?.Created,
-            _repository is null ? manual.Where(file => IsComplete(file.Backup.HasKms)).Max(file => file.Backup.Made) : null,
-        }.Max();
-        BackupProblem[] problems =
-        [
-            .. RepositoryProblems(),
-            .. ScheduledDeletions(),
-            .. Outranking(),
-            .. UnusableKeys(),
-            .. KmsProblem(last, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
-        ];
-        if (_now - (last ?? _cluster.Created) > MaxAge && !problems.Any(problem => problem.IsFault))
-        {
-            var text = last is null
-                ? "has no complete backup here"
-                : string.Create(CultureInfo.InvariantCulture, $"was last backed up on {last.Value.UtcDateTime:yyyy-MM-dd}");
-            problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", HadTime(DateTimeOffset.MinValue))];
+            problems = [.. problems, kmsProblem];
         }
 
-        var newest = PositionAt(last, manual);
+        var isOverdue = _now - (lastMade ?? _cluster.Created) > MaxAge;
+        if (isOverdue && !problems.Any(problem => problem.IsFault))
+        {
+            var text = lastMade is null
+                ? "has no complete backup here"
+                : string.Create(CultureInfo.InvariantCulture, $"was last backed up on {lastMade.Value.UtcDateTime:yyyy-MM-dd}");
+            problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", IsGraceOver(DateTimeOffset.MinValue))];
+        }
+
+        var position = PositionAt(lastMade, manual);
         var foreign = _record.Backups.Where(backup =>
-            backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && Counts(backup)
+            backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && IsUsable(backup)
         );
 
         // A restore takes any machine's backup, so the newest of them decides which keys are at risk.
-        var ofOthers = _repository is null ? null : BackupOrder.Newest(foreign.Where(backup => backup.Position?.Epoch <= _epoch));
-        if (ofOthers is not null && (last is null || ofOthers.Created > last))
+        var newestForeign = _repository is null ? null : BackupOrder.Newest(foreign.Where(backup => backup.Position?.Epoch <= _epoch));
+        if (newestForeign is not null && (lastMade is null || newestForeign.Created > lastMade))
         {
-            newest = ofOthers.Position;
+            position = newestForeign.Position;
         }
 
-        return new BackupStatus(_cluster.Cluster, _region, _repository, last, problems)
+        return new BackupStatus(_cluster.Cluster, _region, _repository, lastMade, problems)
         {
-            Position = newest,
-            LastOfAnyMachine = _repository is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(last).Max(),
+            Position = position,
+            LastOfAnyMachine = _repository is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(lastMade).Max(),
         };
     }
 
     private BackupPosition? PositionAt(DateTimeOffset? made, (string File, BackupFile Backup)[] manual)
     {
-        if (_own.LastOrDefault(Counts) is { } automatic && automatic.Created == made)
+        if (_restorable.LastOrDefault(IsUsable) is { } automatic && automatic.Created == made)
         {
             return automatic.Position;
         }
@@ -140,15 +135,13 @@ public sealed class BackupCheck
 
     private IEnumerable<BackupProblem> RepositoryProblems()
     {
-        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(_regions.RepositoryOf).Append(_target);
-        var faults = (_record.StoreFaults ?? []).IntersectBy(used, fault => fault.Region).ToArray();
+        var ownBackups = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign);
+        var usedRepositories = ownBackups.Select(_regions.RepositoryOf).Append(_target);
+        var faults = (_record.StoreFaults ?? []).IntersectBy(usedRepositories, fault => fault.Region).ToArray();
         foreach (var fault in faults)
         {
-            yield return new(
-                BackupProblemKind.NotStored,
-                $"backups of {_cluster.Cluster} do not reach the repository {_regions.Read(fault.Region)?.Store}: {fault.Cause}",
-                true
-            );
+            var text = $"backups of {_cluster.Cluster} do not reach the repository {_regions.Read(fault.Region)?.Store}: {fault.Cause}";
+            yield return new(BackupProblemKind.NotStored, text, IsFault: true);
         }
 
         if (_repository is null || faults.Any(fault => fault.Region == _target))
@@ -156,61 +149,44 @@ public sealed class BackupCheck
             yield break;
         }
 
-        if (_own.FirstOrDefault(backup => _regions.IsWaiting(backup) && HadTime(backup.Restored ?? backup.Created)) is { } late)
+        if (_restorable.FirstOrDefault(backup => _regions.IsWaiting(backup) && IsGraceOver(backup.Restored ?? backup.Created)) is { } overdue)
         {
-            yield return new(
-                BackupProblemKind.NotStored,
-                $"{late.Backup} of {_cluster.Cluster} has not reached the repository {_repository} for over an hour",
-                true
-            );
+            var text = $"{overdue.Backup} of {_cluster.Cluster} has not reached the repository {_repository} for over an hour";
+            yield return new(BackupProblemKind.NotStored, text, IsFault: true);
         }
 
-        var missing = _own.Count(backup => backup.IsMissing);
+        var missing = _restorable.Count(backup => backup.IsMissing);
         if (missing > 0 && new FormerRepositoryFiles(_layout, _target!).Pending is [var former, ..])
         {
-            yield return new(
-                BackupProblemKind.Missing,
-                $"backups of {_cluster.Cluster} are not copied from the former repository {RegionFiles.ReadFile(former)?.Store} yet. `strongroom logs` says why",
-                true
-            );
+            var formerPlace = RegionFiles.ReadFile(former)?.Store;
+            var text = $"backups of {_cluster.Cluster} are not copied from the former repository {formerPlace} yet. `strongroom logs` says why";
+            yield return new(BackupProblemKind.Missing, text, IsFault: true);
         }
-        else if (_own.LastOrDefault() is { IsMissing: true } newest)
+        else if (_restorable.LastOrDefault() is { IsMissing: true } newest)
         {
-            yield return new(
-                BackupProblemKind.Missing,
-                $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_repository}",
-                true
-            );
+            var text = $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_repository}";
+            yield return new(BackupProblemKind.Missing, text, IsFault: true);
         }
         else if (missing > 0)
         {
-            yield return new(
-                BackupProblemKind.Missing,
-                $"the repository {_repository} no longer has {missing} of the older backups of {_cluster.Cluster}",
-                false
-            );
+            var text = $"the repository {_repository} no longer has {missing} of the older backups of {_cluster.Cluster}";
+            yield return new(BackupProblemKind.Missing, text, IsFault: false);
         }
 
-        if (_own.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
+        if (_restorable.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
         {
-            yield return new(
-                BackupProblemKind.Damaged,
-                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_repository}: {damage}",
-                true
-            );
+            var text = $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_repository}: {damage}";
+            yield return new(BackupProblemKind.Damaged, text, IsFault: true);
         }
-        else if (_own.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] older)
+        else if (_restorable.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] older)
         {
-            yield return new(
-                BackupProblemKind.Damaged,
-                $"the repository {_repository} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
-                false
-            );
+            var text = $"the repository {_repository} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}";
+            yield return new(BackupProblemKind.Damaged, text, IsFault: false);
         }
     }
 
     // The record lists backups in the order in which this machine learned of them, and an automatic one before it begins. So no clock is needed here.
-    private IEnumerable<BackupProblem> Outranking()
+    private IEnumerable<BackupProblem> FindOutranked()
     {
         var stored = Array.FindAll(_record.Backups, backup =>
             backup is { Position: not null, Origin: null, IsDeleted: false, IsMissing: false, Damage: null }
@@ -219,38 +195,34 @@ public sealed class BackupCheck
         );
         if (_repository is not null && BackupOrder.Newest(stored) is { } highest && highest.Position!.Epoch > _epoch)
         {
-            yield return new(
-                BackupProblemKind.Outranked,
-                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, but the cluster has only epoch {_epoch}. Either its disks went back, or that backup is from a copy of the cluster",
-                true
-            );
+            var text =
+                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, but the cluster has only epoch {_epoch}. Either its disks went back, or that backup is from a copy of the cluster";
+            yield return new(BackupProblemKind.Outranked, text, IsFault: true);
             yield break;
         }
 
-        var last = Array.FindLastIndex(stored, backup => backup is { IsForeign: false, IsFound: false });
-        if (_repository is null || last < 1)
+        var lastOwnIndex = Array.FindLastIndex(stored, backup => backup is { IsForeign: false, IsFound: false });
+        if (_repository is null || lastOwnIndex < 1)
         {
             yield break;
         }
 
-        var earlier = BackupOrder.Newest(stored[..last])!;
-        var newest = BackupOrder.Newest(stored[last..].Where(backup => !backup.IsForeign))!;
+        var earlier = BackupOrder.Newest(stored[..lastOwnIndex])!;
+        var newest = BackupOrder.Newest(stored[lastOwnIndex..].Where(backup => !backup.IsForeign))!;
         if (earlier.Position != newest.Position && BackupOrder.IsNewer(earlier, newest))
         {
-            yield return new(
-                BackupProblemKind.Outranked,
-                $"a restore of {_cluster.Cluster} would choose {earlier.Backup} of epoch {earlier.Position!.Epoch}, although it is older than the newest backup",
-                true
-            );
+            var epoch = earlier.Position!.Epoch;
+            var text = $"a restore of {_cluster.Cluster} would choose {earlier.Backup} of epoch {epoch}, although it is older than the newest backup";
+            yield return new(BackupProblemKind.Outranked, text, IsFault: true);
         }
     }
 
     private IEnumerable<BackupProblem> UnusableKeys()
     {
-        if (_own.LastOrDefault() is { Position.UnusableKeys: > 0 } newest)
+        if (_restorable.LastOrDefault() is { Position.UnusableKeys: > 0 } newest)
         {
             var text = $"the HSM can't decrypt {newest.Position.UnusableKeys} of the keys in {newest.Backup}, the newest backup of {_cluster.Cluster}";
-            yield return new(BackupProblemKind.UnusableKeys, text, true);
+            yield return new(BackupProblemKind.UnusableKeys, text, IsFault: true);
         }
     }
 
@@ -258,27 +230,21 @@ public sealed class BackupCheck
     private IEnumerable<BackupProblem> ScheduledDeletions()
     {
         var retention = TimeSpan.FromDays(_record.Find(_cluster.Cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
-        var early = _record
-            .Backups.Where(backup =>
-                backup is { State: BackupState.PendingDeletion, IsDeleted: false, IsExtra: false, DeletionCause: not DeletionCause.Expired }
-                && backup.Content == _cluster.Cluster
-                && (backup.NeverExpires || _now - backup.Created < retention)
-            )
-            .ToArray();
+        var early = Array.FindAll(_record.Backups, backup =>
+            backup is { State: BackupState.PendingDeletion, IsDeleted: false, IsExtra: false, DeletionCause: not DeletionCause.Expired }
+            && backup.Content == _cluster.Cluster
+            && (backup.NeverExpires || _now - backup.Created < retention)
+        );
         if (early.MinBy(backup => backup.Deletion) is { Deletion: { } date } first)
         {
-            yield return new(
-                BackupProblemKind.Scheduled,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"the deletion of {early.Length} of the backups of {_cluster.Cluster} is scheduled before their retention time is over, first of {first.Backup} on {date.UtcDateTime:yyyy-MM-dd}"
-                ),
-                false
-            );
+            var day = date.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+            var text =
+                $"the deletion of {early.Length} of the backups of {_cluster.Cluster} is scheduled before their retention time is over, first of {first.Backup} on {day}";
+            yield return new(BackupProblemKind.Scheduled, text, IsFault: false);
         }
     }
 
-    private BackupProblem? KmsProblem(DateTimeOffset? last, BackupFile? manual)
+    private BackupProblem? KmsProblem(DateTimeOffset? lastComplete, BackupFile? newestManual)
     {
         var kms = new KmsInBackups(_layout);
         if (kms.WaitingCluster == _cluster.Cluster)
@@ -286,32 +252,28 @@ public sealed class BackupCheck
             return new(BackupProblemKind.KmsNotRestored, $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}", true);
         }
 
-        var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
         if (!_hasKms)
         {
             return null;
         }
 
-        if (_own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause })
+        var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
+        if (_restorable.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause })
         {
             return new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true);
         }
 
-        if (manual is { HasKms: false } && !(last > manual.Made))
-        {
-            return new(BackupProblemKind.WithoutKms, text, false);
-        }
-
-        return null;
+        var isReplaced = lastComplete > newestManual?.Made;
+        return newestManual is { HasKms: false } && !isReplaced ? new(BackupProblemKind.WithoutKms, text, false) : null;
     }
 
-    private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
+    private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
 
     // Records of earlier releases do not say whether a backup has the KMS.
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
 
     // The servers start to work on a backup when they are started, or when the deployment gets a repository or a KMS. A missing file has a date in 1601.
-    private bool HadTime(DateTimeOffset since)
+    private bool IsGraceOver(DateTimeOffset since)
     {
         if (_now - since <= Grace)
         {

@@ -31,27 +31,24 @@ public static class BackupFindings
     /// <summary>Says how to use a restored KMS that found another endpoint or KMS in its place.</summary>
     public static string ToUseKms(Layout layout)
     {
-        var use = new ServerFolders(layout).HasKms
+        var howToUse = new ServerFolders(layout).HasKms
             ? "A deployment can have only one KMS. To use the backup's, run `strongroom restore` with another --dir."
             : $"To use it, let the backup's endpoint replace this one. Users and access keys of this endpoint then stop working:\n{OwnCommand.In(layout, "restore", "--replace-endpoint")}";
-        return $"{use}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).Arrival)}";
+        return $"{howToUse}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).Arrival)}";
     }
 
     /// <summary>Says what to do if backups do not reach a repository.</summary>
-    /// <param name="retry">The command that tries again.</param>
     public static string ToReachRepository(string retry) =>
-        $"Repair the repository, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+        $"Repair the repository, or choose another with `strongroom backup region set`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
 
     private static IEnumerable<Finding> FindingsOf(string directory, BackupStatus status)
     {
         if (status is { Problems: [], Last: { } last })
         {
             var place = status.Store is null ? "on this machine only" : $"to {status.Store}";
-            var newer = status.NewKeys > 0 ? $". Keys and KMIP objects that were created, changed or re-encrypted after this backup: {status.NewKeys}" : "";
-            return
-            [
-                Finding.Passed(string.Create(CultureInfo.InvariantCulture, $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {place}{newer}")),
-            ];
+            var keysNote = status.NewKeys > 0 ? $". Keys and KMIP objects that were created, changed or re-encrypted after this backup: {status.NewKeys}" : "";
+            var day = last.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+            return [Finding.Passed($"{status.Cluster} was backed up on {day}, {place}{keysNote}")];
         }
 
         return status.Problems.Select(problem => new Finding(KindOf(problem), status.Cluster, problem.Text, Remedy(new Layout(directory), status, problem.Kind))
@@ -89,20 +86,20 @@ public static class BackupFindings
 
     private static string Remedy(Layout layout, BackupStatus status, BackupProblemKind kind)
     {
-        var backup = OwnCommand.In(layout, "backup", "--cluster", status.Cluster, "--region", status.Region);
+        var create = OwnCommand.In(layout, "backup create", "--cluster", status.Cluster, "--region", status.Region);
         return kind switch
         {
             BackupProblemKind.Unreadable => "Put back a good copy of the file.",
-            BackupProblemKind.NotStored => ToReachRepository(backup),
-            BackupProblemKind.Missing => $"Check that the repository is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
-            BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
+            BackupProblemKind.NotStored => ToReachRepository(create),
+            BackupProblemKind.Missing => $"Check that the repository is mounted, and that nothing else deletes its files. To make a new backup:\n{create}",
+            BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{create}",
             BackupProblemKind.Outranked =>
                 "If a disk or a snapshot was put back, that backup has keys that the cluster lacks. Start and unseal all machines, and follow docs/operate/old-disks.md.\n"
-                    + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
-            BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{backup}",
+                    + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{create}",
+            BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{create}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ToContinueRestore(layout, status.Cluster) ?? ToUseKms(layout),
-            _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",
+            _ => $"This command makes a complete backup, or says what is wrong:\n{create}",
         };
     }
 

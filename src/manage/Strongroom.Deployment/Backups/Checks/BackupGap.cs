@@ -23,15 +23,14 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
     )
     {
         using var deadline = new AnswerDeadline(within, cancel);
-        var ofKms = OrDefaultAsync(OfKmsAsync);
-        var hsms = await Task.WhenAll(
-            DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster).Select(hsm => OrDefaultAsync(() => OfHsmAsync(hsm)))
-        );
-        var kms = await ofKms;
+        var kmsGap = OrDefaultAsync(AskKmsAsync);
+        var members = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster);
+        var hsms = await Task.WhenAll(members.Select(hsm => OrDefaultAsync(() => AskHsmAsync(hsm))));
+        var kms = await kmsGap;
         return new(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + hsms.DefaultIfEmpty().Max(hsm => hsm.Keys));
 
         // HSMs before release 0.10 report only their keys.
-        async Task<BackupGap> OfHsmAsync(HsmRecord record)
+        async Task<BackupGap> AskHsmAsync(HsmRecord record)
         {
             await using var control = new ControlClient(layout.ControlSocket(record.Id));
             var keys = await control.CountNewKeysAsync(backup.Sequence, deadline.Token);
@@ -40,7 +39,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             return new(keys > 0 || isChanged || hsm.Epoch > backup.Epoch, keys);
         }
 
-        async Task<BackupGap> OfKmsAsync()
+        async Task<BackupGap> AskKmsAsync()
         {
             var servers = new ServerFolders(layout);
             if (new KmsFiles(layout).Read()?.Cluster != cluster)
@@ -53,7 +52,10 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             );
 
             // The KMS writes its anchor at each commit. So the anchor's date shows a change if there are no sequences to compare.
-            var isChanged = report?.LastChange is { } last && backup.KmsSequence is { } copied ? last > copied : IsSince(servers.AnchorWritten, began);
+            var isChanged =
+                report?.LastChange is { } lastChange && backup.KmsSequence is { } copiedSequence
+                    ? lastChange > copiedSequence
+                    : IsSince(servers.AnchorWritten, began);
             return new(isChanged || servers.ReadDatesOfSettings().Any(written => IsSince(written, began)), report?.NewKeys ?? 0);
         }
 

@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Backups.Checks;
 
 /// <summary>Something that is wrong with a cluster's backups.</summary>
-/// <param name="Kind">Determines the next step.</param>
 /// <param name="IsFault">False for a warning.</param>
 public sealed record BackupProblem(BackupProblemKind Kind, string Text, bool IsFault)
 {

@@ -3,11 +3,9 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Checks;
 
 /// <summary>The state of a cluster's backups.</summary>
-/// <param name="Cluster">The cluster's id.</param>
 /// <param name="Region">The region that gets its automatic backups.</param>
 /// <param name="Store">That region's repository. Null if the backups stay in DIR.</param>
 /// <param name="Last">When the newest backup was made that is in the repository and contains the cluster's KMS. Null if there is none.</param>
-/// <param name="Problems">The faults and warnings.</param>
 public sealed record BackupStatus(string Cluster, string Region, string? Store, DateTimeOffset? Last, BackupProblem[] Problems)
 {
     /// <summary>How many keys were created or changed since the last backup, as far as the HSMs and the KMS answer.</summary>

@@ -31,41 +31,33 @@ internal static class StoredBackupCheck
 
     private static async Task<Finding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
     {
-        var name = regions.RepositoryOf(backup)!;
-        var settings = regions.Read(name)!;
-        var again = OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region);
+        var region = regions.RepositoryOf(backup)!;
+        var settings = regions.Read(region)!;
+        var createCommand = OwnCommand.In(layout, "backup create", "--cluster", backup.Content, "--region", backup.Region);
+        var subject = $"{backup.Backup} of {backup.Content}";
         try
         {
             using var repository = BackupRepositories.Open(settings);
-            var damage = await ReadBack.FindDamageAsync(repository, backup, regions.ReadKey(name), cancel);
+            var damage = await ReadBack.FindDamageAsync(repository, backup, regions.ReadKey(region), cancel);
             if (damage is not null)
             {
-                regions.RequestCheck(name);
-                return new(
-                    FindingKind.BackupLost,
-                    backup.Content,
-                    $"{backup.Backup} of {backup.Content} is damaged in {settings.Store}: {damage}",
-                    $"Find out what has changed the file. To make a new backup:\n{again}"
-                );
+                regions.RequestCheck(region);
+                var remedy = $"Find out what has changed the file. To make a new backup:\n{createCommand}";
+                return new(FindingKind.BackupLost, backup.Content, $"{subject} is damaged in {settings.Store}: {damage}", remedy);
             }
 
-            return backup.Sha256 is null
-                ? new(
-                    FindingKind.BackupDue,
-                    backup.Content,
-                    $"{backup.Backup} of {backup.Content} is from an earlier release, and has no hash to compare",
-                    $"Make a new backup:\n{again}"
-                )
-                : Finding.Passed($"{backup.Backup} of {backup.Content} was read back from {settings.Store}, and is whole");
+            if (backup.Sha256 is null)
+            {
+                var text = $"{subject} is from an earlier release, and has no hash to compare";
+                return new(FindingKind.BackupDue, backup.Content, text, $"Make a new backup:\n{createCommand}");
+            }
+
+            return Finding.Passed($"{subject} was read back from {settings.Store}, and is whole");
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or FormatException)
         {
-            return new(
-                FindingKind.BackupsNotStored,
-                backup.Content,
-                $"{backup.Backup} of {backup.Content} can't be read from {settings.Store}: {failed.Message}",
-                BackupFindings.ToReachRepository(again)
-            );
+            var text = $"{subject} can't be read from {settings.Store}: {failed.Message}";
+            return new(FindingKind.BackupsNotStored, backup.Content, text, BackupFindings.ToReachRepository(createCommand));
         }
     }
 }

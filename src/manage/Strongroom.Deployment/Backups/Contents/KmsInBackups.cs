@@ -48,17 +48,17 @@ public sealed class KmsInBackups(Layout layout)
     public void RequireRoom(string cluster, bool replacesEndpoint)
     {
         const string Otherwise = "To restore only the cluster, add --without-kms.";
-        var own = _kms.Read()?.Cluster;
-        var other = FindOtherWaiting(cluster) ?? own ?? cluster;
-        if (other != cluster)
+        var ownKmsCluster = _kms.Read()?.Cluster;
+        var kmsCluster = FindOtherWaiting(cluster) ?? ownKmsCluster ?? cluster;
+        if (kmsCluster != cluster)
         {
             throw new RefusalException(
-                $"Nothing was restored: {layout.Root} has the KMS of {other}, and a deployment can have only one KMS.",
+                $"Nothing was restored: {layout.Root} has the KMS of {kmsCluster}, and a deployment can have only one KMS.",
                 $"Restore the backup into another --dir. {Otherwise}"
             );
         }
 
-        if (own is null && !replacesEndpoint && _servers.List() is not [])
+        if (ownKmsCluster is null && !replacesEndpoint && _servers.List() is not [])
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has its own endpoint, and the backup's KMS brings another one.",
@@ -73,8 +73,8 @@ public sealed class KmsInBackups(Layout layout)
     public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        var hasOwn = _kms.Read()?.Cluster == cluster.Cluster;
-        if ((hasOwn && !replacesKms) || FindOtherWaiting(cluster.Cluster) is not null)
+        var hasSameKms = _kms.Read()?.Cluster == cluster.Cluster;
+        if ((hasSameKms && !replacesKms) || FindOtherWaiting(cluster.Cluster) is not null)
         {
             return false;
         }
@@ -84,7 +84,7 @@ public sealed class KmsInBackups(Layout layout)
             _waiting.Delete(); // Its cluster was deleted.
         }
 
-        _waiting.Reserve(cluster.Cluster, replacesKms: hasOwn);
+        _waiting.Reserve(cluster.Cluster, replacesKms: hasSameKms);
         return true;
     }
 
@@ -102,15 +102,15 @@ public sealed class KmsInBackups(Layout layout)
     public string? SetAside(TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        var taken = InTheWay();
-        var keepsKms = taken is ["kms", ..] && _kms.Read() is not null && !ReplacesKms;
-        if (taken is [] || keepsKms)
+        var inTheWay = ListFoldersInTheWay();
+        var keepsKms = inTheWay is ["kms", ..] && _kms.Read() is not null && !ReplacesKms;
+        if (inTheWay is [] || keepsKms)
         {
             return null;
         }
 
-        NoteReplacedAccounts();
-        return _servers.MoveAside(taken, time);
+        SaveReplacedAccounts();
+        return _servers.MoveAside(inTheWay, time);
     }
 
     /// <summary>Where the records of the cluster's KMS are. Null if this machine can find none.</summary>
@@ -125,12 +125,8 @@ public sealed class KmsInBackups(Layout layout)
                 return kms.IsShared ? store.KmsLocation : _kms.Store;
             }
 
-            if (store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel))
-            {
-                return store.KmsLocation;
-            }
-
-            return null;
+            var hasSharedKms = store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel);
+            return hasSharedKms ? store.KmsLocation : null;
         }
         catch (StoreException away)
         {
@@ -156,7 +152,8 @@ public sealed class KmsInBackups(Layout layout)
         while (true)
         {
             WireBackupFile[] files = [.. hasServer ? _servers.FindForBackup(IsNeedlessCopy) : [], .. FindSettings(cluster)];
-            var written = await write(store is null && files is [] ? null : (store ?? "", files));
+            var hasParts = store is not null || files is not [];
+            var written = await write(hasParts ? (store ?? "", files) : null);
             if (!hasServer || !_servers.HasLateFile(files))
             {
                 return written;
@@ -171,7 +168,6 @@ public sealed class KmsInBackups(Layout layout)
         new ClusterStore(layout, cluster) is { IsEtcd: true } store ? store.KmsLocation : Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _kms.Store));
 
     /// <summary>Moves a restored KMS to its place. This can be repeated after an interruption.</summary>
-    /// <param name="cluster">The restored cluster.</param>
     /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
     /// <param name="time">The clock for a new certificate.</param>
     /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
@@ -185,12 +181,12 @@ public sealed class KmsInBackups(Layout layout)
         }
 
         layout.Create();
-        if (InTheWay() is [var taken, ..])
+        if (ListFoldersInTheWay() is [var folder, ..])
         {
             throw new RefusalException(
-                $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(taken == "kms" ? "KMS" : "endpoint")}.",
+                $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(folder == "kms" ? "KMS" : "endpoint")}.",
                 Problem.KmsInTheWay,
-                taken
+                folder
             );
         }
 
@@ -219,16 +215,14 @@ public sealed class KmsInBackups(Layout layout)
     }
 
     // A folder that the backup lacks is in the way too. Otherwise the restored deployment would have a part of another one.
-    private string[] InTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
+    private string[] ListFoldersInTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
 
-    private string? FindOtherWaiting(string cluster) =>
-        WaitingCluster is { } other
-        && other != cluster
-        && (ListedClusters.Contains(layout, other) || DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == other))
-            ? other
-            : null;
+    private string? FindOtherWaiting(string cluster) => WaitingCluster is { } other && other != cluster && ClusterExists(other) ? other : null;
 
-    private void NoteReplacedAccounts()
+    private bool ClusterExists(string cluster) =>
+        ListedClusters.Contains(layout, cluster) || DeploymentFile.Read(layout).Clusters.Any(listed => listed.Cluster == cluster);
+
+    private void SaveReplacedAccounts()
     {
         try
         {
@@ -248,9 +242,12 @@ public sealed class KmsInBackups(Layout layout)
     {
         try
         {
-            return Path.GetFileName(file) == DeploymentRecords.FileName
-                && _endpoint.Records.Local is { Queue: [] } copy
-                && (copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierReleases(layout).HaveAllOf(copy));
+            if (Path.GetFileName(file) != DeploymentRecords.FileName || _endpoint.Records.Local is not { Queue: [] } copy)
+            {
+                return false;
+            }
+
+            return copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierReleases(layout).HaveAllOf(copy);
         }
         catch (IdentityException damaged)
         {

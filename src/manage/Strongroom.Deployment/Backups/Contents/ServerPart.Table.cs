@@ -64,11 +64,11 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
             ]
             : [];
 
-    private static DatedCertificate[] Chain(CertificateKind kind, string of, string? file) =>
-        file is { Length: > 0 } ? [DatedCertificate.OfChain(kind, of, file)] : [];
+    private static DatedCertificate[] Chain(CertificateKind kind, string owner, string? file) =>
+        file is { Length: > 0 } ? [DatedCertificate.OfChain(kind, owner, file)] : [];
 
-    private static DatedCertificate[] Authorities(CertificateKind kind, string of, string? file) =>
-        file is { Length: > 0 } ? [DatedCertificate.OfAuthorities(kind, of, file)] : [];
+    private static DatedCertificate[] Authorities(CertificateKind kind, string owner, string? file) =>
+        file is { Length: > 0 } ? [DatedCertificate.OfAuthorities(kind, owner, file)] : [];
 
     private static bool IsKept(string file) => KeptEndings.Contains(Path.GetExtension(file));
 

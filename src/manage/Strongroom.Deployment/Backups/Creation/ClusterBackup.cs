@@ -20,13 +20,13 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
         new SharedSettings(layout).CommitEdits();
         await using var control = new ControlClient(clusters.ControlSocket(hsm));
-        var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
+        var backup = new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
         while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
         {
             try
             {
-                var seen = await clusters.ReportAsync(hsm, cancel);
-                report($"backing up: {seen.CopiedRecords} records; the cluster has {seen.Module.Keys ?? 0} keys");
+                var hsmReport = await clusters.ReportAsync(hsm, cancel);
+                report($"backing up: {hsmReport.CopiedRecords} records; the cluster has {hsmReport.Module.Keys ?? 0} keys");
             }
             catch (HsmUnreachableException)
             {
@@ -34,12 +34,9 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
             }
         }
 
-        return await backup with
-        {
-            Proof = await FindProofAsync(control, file, cancel),
-
-            UnusableKeys = await CountUnusableKeysAsync(control, cancel),
-        };
+        var description = await backup;
+        var proof = await FindProofAsync(control, file, cancel);
+        return description with { Proof = proof, UnusableKeys = await CountUnusableKeysAsync(control, cancel) };
     }
 
     /// <summary>Counts the keys in an HSM's last backup that it could not decrypt. Before release 0.10, HSMs made no such backups.</summary>
@@ -58,9 +55,6 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         }
     }
 
-    private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>
-        new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
-
     private static async Task<BackupDescription> RequestBackupAsync(
         ControlClient control,
         DeployedCluster cluster,
@@ -69,18 +63,22 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         CancellationToken cancel
     )
     {
-        if (parts is not null)
+        if (parts is null)
         {
-            var (store, files) = parts.Value;
-            var both = await control.BackupAsync(file, store, files, cancel);
-            return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, store.Length == 0 ? null : both.KmsRecords)
-            {
-                KmsSequence = store.Length == 0 ? null : await FindKmsSequenceAsync(control, file, cancel),
-            };
+            var made = await control.BackupAsync(file, cancel);
+            return new(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
         }
 
-        var made = await control.BackupAsync(file, cancel);
-        return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
+        var (store, files) = parts.Value;
+        var reply = await control.BackupAsync(file, store, files, cancel);
+        var description = new BackupDescription(cluster.Cluster, file, reply.Bytes, reply.Records, reply.Epoch, reply.Sequence);
+        if (store.Length == 0)
+        {
+            return description;
+        }
+
+        var kmsSequence = await FindKmsSequenceAsync(control, file, cancel);
+        return description with { KmsRecords = reply.KmsRecords, KmsSequence = kmsSequence };
     }
 
     private static async Task<string?> FindProofAsync(ControlClient control, string file, CancellationToken cancel)

@@ -3,10 +3,7 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Creation;
 
 /// <summary>A backup that a command has written to a region's folder.</summary>
-/// <param name="Backup">The backup's id.</param>
-/// <param name="Region">The region whose folder contains it.</param>
 /// <param name="File">The content of its first line.</param>
-/// <param name="Bytes">The size of its file.</param>
 /// <param name="Written">When it was written, UTC.</param>
 public sealed record FoundBackup(string Backup, string Region, BackupFile File, long Bytes, DateTimeOffset Written)
 {

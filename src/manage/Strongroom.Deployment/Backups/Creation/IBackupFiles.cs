@@ -12,6 +12,9 @@ public interface IBackupFiles
     /// <summary>Whether the deployment has a KMS that makes its keys in this cluster.</summary>
     bool HasKms(string cluster);
 
+    /// <summary>Whether a restore that is not a drill has brought this cluster here, and is complete.</summary>
+    bool IsRestored(string cluster);
+
     /// <summary>Returns public values that identify the roots of trust of HSMs. Each change of a root of trust brings a new value.</summary>
     string[] RootVersions(IEnumerable<string> hsms);
 
@@ -37,7 +40,6 @@ public interface IBackupFiles
     string RepositoryVersion(string region);
 
     /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
-    /// <param name="known">Ids of backups that are already known.</param>
     IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known);
 
     /// <summary>Copies a backup to the file of another backup record.</summary>

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 
@@ -17,9 +18,8 @@ namespace Strongroom.Deployment.Backups.Creation;
 /// </summary>
 public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 {
-    private const string Ending = RegionUpload.Ending;
     private const string LostKms =
-        "this deployment does not have the KMS's records. If the KMS is no longer needed, withdraw its servers: strongroom kms withdraw";
+        "this deployment does not have the KMS's records. If the KMS is no longer needed, withdraw its servers: strongroom kms server delete";
 
     private readonly RootKeyCopies _rootKeys = new(layout);
     private readonly RegionFiles _regions = new(layout);
@@ -31,10 +31,10 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         _rootKeys.Keep(_clusters.Hsms(deployed));
         var file = _regions.PrepareFileOf(backup);
         var hasKms = HasKms(cluster.Cluster) || await new KmsInBackups(layout).FindStoreAsync(deployed, cancel) is not null;
-        var fault = !hasKms && await new ManualBackups(layout).LacksKmsAsync(deployed, cancel) ? LostKms : null;
+        var isKmsLost = !hasKms && await new ManualBackups(layout).LacksKmsAsync(deployed, cancel);
         try
         {
-            return await WriteAsync(hasKms) with { KmsFault = fault };
+            return await WriteAsync(hasKms) with { KmsFault = isKmsLost ? LostKms : null };
         }
         catch (Exception refused) when (hasKms && refused is HsmRefusedException or RefusalException && !cancel.IsCancellationRequested)
         {
@@ -45,7 +45,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         async Task<WrittenBackup> WriteAsync(bool withKms)
         {
             var made = await new ClusterBackup(layout, _clusters).WriteAsync(deployed, file, withKms, report: null, cancel);
-            return Written(file) with { Position = made.ToPosition(), HasKms = made.KmsRecords is not null };
+            return DescribeFile(file) with { Position = made.ToPosition(), HasKms = made.KmsRecords is not null };
         }
     }
 
@@ -53,13 +53,18 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     {
         try
         {
-            return DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == cluster) && new KmsFiles(layout).Read()?.Cluster == cluster;
+            return DeploymentFile.Read(layout).Clusters.Any(listed => listed.Cluster == cluster) && new KmsFiles(layout).Read()?.Cluster == cluster;
         }
         catch (RefusalException)
         {
             return true; // The attempt to back it up reports the error.
         }
     }
+
+    // The settings are in use only after the admins have accepted the cluster and its KMS. An earlier backup would fail, or lack the KMS.
+    public bool IsRestored(string cluster) =>
+        DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite)
+        && !MergeFiles.IsAnyRestored(layout, cluster);
 
     public string[] RootVersions(IEnumerable<string> hsms) =>
         [.. hsms.Select(hsm => RootOfTrustFiles.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
@@ -93,15 +98,13 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     public async Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel)
     {
         var file = _regions.PrepareFileOf(copy);
-        return await UseAsync(
-            source,
-            async from =>
-            {
-                await _regions.WriteCopyAsync(from, copy, cancel);
-                return Written(file);
-            },
-            cancel
-        );
+        return await UseAsync(source, CopyAsync, cancel);
+
+        async Task<WrittenBackup> CopyAsync(string sourceFile)
+        {
+            await _regions.WriteCopyAsync(sourceFile, copy, cancel);
+            return DescribeFile(file);
+        }
     }
 
     public async Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel)
@@ -132,12 +135,12 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {
-        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } seen && !_regions.HasFileOf(seen))
+        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } listed && !_regions.HasFileOf(listed))
         {
-            using var repository = OpenRepositoryOf(seen);
+            using var repository = OpenRepositoryOf(listed);
             if (repository is not null)
             {
-                await DeletionNotices.UpdateAsync(records, repository, await repository.ListByNameAsync(cancel), seen, now, cancel);
+                await DeletionNotices.UpdateAsync(records, repository, await repository.ListByNameAsync(cancel), listed, now, cancel);
             }
         }
     }
@@ -169,8 +172,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         var fetched = _regions.PrepareFileOf(backup) + ".fetched";
         try
         {
-            var hash = await repository.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
-            if (hash != (backup.Sha256 ?? hash))
+            var hash = await repository.DownloadAsync(backup.Backup + RegionUpload.Ending, null, fetched, cancel);
+            if (!backup.MatchesHash(hash))
             {
                 throw new RefusalException($"{backup.Backup} is damaged in its repository.");
             }
@@ -183,7 +186,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
     }
 
-    private static WrittenBackup Written(string file)
+    private static WrittenBackup DescribeFile(string file)
     {
         var header = BackupFile.Read(file);
         return new(header.Hsm, BackupFile.SizeOf(file)) { HasKms = header.HasKms };

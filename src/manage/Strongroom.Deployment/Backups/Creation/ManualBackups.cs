@@ -42,14 +42,15 @@ public sealed class ManualBackups(Layout layout)
 
         if (!options.WithoutKms && await LacksKmsAsync(cluster, cancel))
         {
-            var restore = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
+            var kmsAdvice = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
             throw new RefusalException(
                 $"{cluster.Cluster} makes the keys of a KMS that {layout.Root} does not have, so the backup would be without it.",
-                $"{restore}To leave the KMS out, repeat the command with --without-kms."
+                $"{kmsAdvice}To leave the KMS out, repeat the command with --without-kms."
             );
         }
 
-        var result = await (progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe()) ?? RunAsync(null));
+        var reportedRun = progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe());
+        var result = await (reportedRun ?? RunAsync(report: null));
         if (result.Backup.UnusableKeys > 0)
         {
             progress?.Warning($"The backup can restore only the other keys, so keep the earlier backups. {BackupFindings.ToRepairKeys}");
@@ -63,7 +64,6 @@ public sealed class ManualBackups(Layout layout)
                 : await SaveAsync(cluster, options, report, time, cancel);
     }
 
-    /// <summary>Writes a backup to a file. The parameters are those of <see cref="ClusterBackup.WriteAsync"/>.</summary>
     private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
         // The file states its time in whole seconds. Beginning in a new second makes that time later than those of all earlier backups.
@@ -82,24 +82,24 @@ public sealed class ManualBackups(Layout layout)
     )
     {
         // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
-        var file = options.File?.Path;
-        var written = new ManualBackupFolder(layout).NewBackup(cluster.Cluster, time.GetUtcNow(), isTemporary: file is not null);
+        var outFile = options.File?.Path;
+        var fileInDir = new ManualBackupFolder(layout).NewBackup(cluster.Cluster, time.GetUtcNow(), isTemporary: outFile is not null);
         try
         {
-            var made = await WriteAsync(cluster, written, !options.WithoutKms, report, cancel);
-            var maker = BackupFile.Read(written).Hsm;
+            var made = await WriteAsync(cluster, fileInDir, !options.WithoutKms, report, cancel);
+            var maker = BackupFile.Read(fileInDir).Hsm;
             if (options.File is { } target)
             {
-                await target.Copy(written, target.Path, cancel);
+                await target.Copy(fileInDir, target.Path, cancel);
             }
 
-            return (made with { File = file ?? written }, maker);
+            return (made with { File = outFile ?? fileInDir }, maker);
         }
         finally
         {
-            if (file is not null)
+            if (outFile is not null)
             {
-                BackupFile.Delete(written);
+                BackupFile.Delete(fileInDir);
             }
         }
     }
@@ -126,7 +126,7 @@ public sealed class ManualBackups(Layout layout)
         {
             progress.Warning($"No backup has this change yet, so a restore would undo it: {failed.Message}");
             progress.Line("Remove the cause, and then run:");
-            progress.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)));
+            progress.Command(OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)));
             return false;
         }
     }
@@ -162,17 +162,15 @@ public sealed class ManualBackups(Layout layout)
         {
             throw new RefusalException(
                 $"The backup has not reached {repository.Store}, and is only in {file}: {cause}",
-                BackupFindings.ToReachRepository(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
+                BackupFindings.ToReachRepository(OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", region))
             )
             {
                 Problem = Problem.BackupNotStored,
             };
         }
 
-        return made with
-        {
-            File = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
-        };
+        var location = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}";
+        return made with { File = location };
     }
 
     /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>
@@ -183,15 +181,15 @@ public sealed class ManualBackups(Layout layout)
             return false;
         }
 
-        var hsm = await _clusters.ServingHsmAsync(cluster, null, cancel);
+        var hsm = await _clusters.ServingHsmAsync(cluster, except: null, cancel);
         return (await _clusters.ReportAsync(hsm, cancel)).Module.HasKmsServers;
     }
 
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.
-    private async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
+    internal async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
     {
-        var found = new PollTimer(FoundWithin, time);
-        var stored = new PollTimer(StoredWithin, time);
+        var untilFound = new PollTimer(FoundWithin, time);
+        var untilStored = new PollTimer(StoredWithin, time);
         while (new RegionFiles(layout).HasFileOf(region, id))
         {
             var record = ApiFile.ReadFrom(layout);
@@ -200,17 +198,17 @@ public sealed class ManualBackups(Layout layout)
                 return fault.Cause;
             }
 
-            if (found.IsOver && record.Backups.All(backup => backup.Backup != id))
+            if (untilFound.IsOver && record.Backups.All(backup => backup.Backup != id))
             {
                 return "the deployment's servers, which move it, do not run.";
             }
 
-            if (stored.IsOver)
+            if (untilStored.IsOver)
             {
                 return $"the repository has not taken it within {StoredWithin.TotalMinutes} minutes.";
             }
 
-            await stored.PauseAsync(cancel);
+            await untilStored.PauseAsync(cancel);
         }
 
         return null;

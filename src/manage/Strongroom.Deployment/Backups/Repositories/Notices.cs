@@ -29,12 +29,10 @@ internal static class Notices
     /// <summary>Returns a listing in which each notice has the size and date of its newest file. If the dates are equal, a withdrawal counts.</summary>
     public static IReadOnlyList<StoredFile> Resolve(IEnumerable<StoredFile> files)
     {
-        var isNotice = files.ToLookup(file => Endings.Contains(Path.GetExtension(OriginalOf(file.Name))) && file.Version is null);
-        return
-        [
-            .. isNotice[false],
-            .. isNotice[true].GroupBy(file => OriginalOf(file.Name), (name, all) => all.MaxBy(file => (file.Written, file.Bytes))! with { Name = name }),
-        ];
+        var byIsNotice = files.ToLookup(file => Endings.Contains(Path.GetExtension(OriginalOf(file.Name))) && file.Version is null);
+        var byNotice = byIsNotice[true].GroupBy(file => OriginalOf(file.Name));
+        var newest = byNotice.Select(group => group.MaxBy(file => (file.Written, file.Bytes))! with { Name = group.Key });
+        return [.. byIsNotice[false], .. newest];
     }
 
     public static Task AnnounceAsync(this IBackupRepository repository, string name, CancellationToken cancel) => WriteAsync(repository, name, [], cancel);

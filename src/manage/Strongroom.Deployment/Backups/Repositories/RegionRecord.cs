@@ -124,6 +124,12 @@ public sealed record RegionRecord(int Format, string Store)
             throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1.");
         }
 
+        // An unset variable in a script would otherwise choose the current folder.
+        if (string.IsNullOrWhiteSpace(repository))
+        {
+            throw new RefusalException("The location of the backup repository is empty.", "Name a folder, or s3://BUCKET/PREFIX.");
+        }
+
         var isFolder = !repository.Contains("://", StringComparison.Ordinal);
         var record = new RegionRecord(CurrentFormat, isFolder ? Path.GetFullPath(repository, folder) : repository)
         {
@@ -145,7 +151,7 @@ public sealed record RegionRecord(int Format, string Store)
     }
 
     private static RefusalException NotInS3(string repository) =>
-        new($"{repository} is a folder; S3's options are for a repository in S3.", "--store s3://BUCKET/PREFIX");
+        new($"{repository} is a folder; S3's options are for a repository in S3.", "Name a repository in S3 as s3://BUCKET/PREFIX.");
 
     private void RequireFolder(string asGiven)
     {
@@ -164,7 +170,7 @@ public sealed record RegionRecord(int Format, string Store)
     {
         if (Bucket is not { Name.Length: > 0 })
         {
-            throw new RefusalException($"{Store} is neither a folder nor a place in S3.", "--store s3://BUCKET/PREFIX");
+            throw new RefusalException($"{Store} is neither a folder nor a place in S3.", "Name a repository in S3 as s3://BUCKET/PREFIX.");
         }
 
         if (Credentials is null)
@@ -175,7 +181,8 @@ public sealed record RegionRecord(int Format, string Store)
             );
         }
 
-        if (S3Endpoint is not null && (!Uri.TryCreate(S3Endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http")))
+        var isHttpUrl = Uri.TryCreate(S3Endpoint, UriKind.Absolute, out var url) && url.Scheme is "https" or "http";
+        if (S3Endpoint is not null && !isHttpUrl)
         {
             throw new RefusalException($"{S3Endpoint} is not the URL of a server.", "--s3-endpoint https://HOST:PORT");
         }

@@ -42,9 +42,9 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
 
     public async Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel)
     {
-        var left = names;
-        await RunAsync($"delete {names.Length} files", ListWithin, async (_, limit) => left = await repository.DeleteBatchAsync(names, limit), cancel);
-        return left;
+        var remaining = names;
+        await RunAsync($"delete {names.Length} files", ListWithin, async (_, limit) => remaining = await repository.DeleteBatchAsync(names, limit), cancel);
+        return remaining;
     }
 
     public void Dispose() => repository.Dispose();
@@ -52,8 +52,8 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
     private async Task RunAsync(string request, TimeSpan within, Func<Action, CancellationToken, Task> run, CancellationToken cancel)
     {
         using var deadline = new CancellationTokenSource(within, time);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel, deadline.Token);
-        var token = limit.Token;
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, deadline.Token);
+        var token = linked.Token;
         try
         {
             await AwaitAnswer(token);

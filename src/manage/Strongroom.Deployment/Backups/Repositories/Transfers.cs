@@ -62,7 +62,8 @@ internal static class Transfers
         {
             // The first file shows whether the repository refuses, or only hides files behind delete markers.
             await repository.DeleteAsync(batch[0], cancel);
-            foreach (var name in batch.Length > 1 ? await repository.DeleteBatchAsync(batch[1..], cancel) : [])
+            var remaining = batch.Length > 1 ? await repository.DeleteBatchAsync(batch[1..], cancel) : [];
+            foreach (var name in remaining)
             {
                 await repository.DeleteAsync(name, cancel);
             }

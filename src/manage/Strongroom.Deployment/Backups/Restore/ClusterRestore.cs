@@ -5,6 +5,7 @@ using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
@@ -13,6 +14,7 @@ using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
@@ -20,7 +22,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
-/// The procedure of <c>strongroom restore</c>: loads a backup into a new HSM, and puts its KMS and settings into use. With <c>--from</c>,
+/// The procedure of <c>strongroom restore</c>: loads a backup into a new HSM, and puts its KMS and settings into use. With <c>--repository</c>,
 /// <see cref="RepositoryRestore"/> fetches the newest backup, and repeats this procedure with the next one if that is damaged. The restored HSM serves only
 /// after admins have accepted it, because a backup brings back deleted users and keys.
 /// Their passwords are in the backup, so they can't be checked earlier.
@@ -33,13 +35,14 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
     private readonly Journal _journal = new(layout);
     private readonly RestoreOptions _options = input.Options;
-    private readonly string _again = OwnCommand.In(layout, LoadedBackup.Command, input.OptionsToContinue);
+    private readonly ReadableCopies _copies = new(DownloadFolder.OfRestore(layout), input.Options);
+    private readonly string _continueCommand = OwnCommand.Stored(layout.Root, LoadedBackup.Command, input.OptionsToContinue);
 
     // Earlier steps set these for later ones.
-    private NewHsm _wanted = input.Hsm;
+    private NewHsm _newHsm = input.Hsm;
     private RestoreChecks _checks = null!;
     private RestoredParts? _parts;
-    private JournalEntry? _earlier;
+    private JournalEntry? _earlierRun;
     private string? _originalCa = input.Options.IdentityCa;
     private HsmRunState _stateAtStart;
     private bool _isUnsealedFromPipe;
@@ -58,7 +61,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 Ensure("start and unseal the HSM", StartHsmAsync, id: "start-hsm"),
                 Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart), id: "check-hsm")
                     .Unless(() => !WasLoaded()),
-                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel), id: "certify")
+                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _newHsm.Ceremony, input.RootsPassphrase, cancel), id: "certify")
                     .Unless(WasLoaded),
                 Change("load the backup", LoadAsync, id: "load").Unless(WasLoaded),
                 Ensure("forget the secrets", ForgetSecrets, id: "forget-secrets"),
@@ -95,6 +98,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     // A drill must not write to the original's repository and receivers. A copy without the KMS serves only to rescue keys, so it is a drill too.
     private bool IsTrial => _options.WithoutRegionStore || _options.WithoutKms;
 
+    /// <summary>Whether DIR has an unfinished restore.</summary>
+    public static bool HasBegun(Layout layout) =>
+        DeploymentFile.Exists(layout) && new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
+
     /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
     public static string? FindEarlierMachine(Layout layout) =>
         DeploymentFile
@@ -106,10 +113,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     public async Task<IReadOnlyList<RefusalException>> RunAsync(CancellationToken cancel)
     {
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
-        if (IdentityCaId.Differs(_wanted.Ceremony, _originalCa))
+        if (IdentityCaId.Differs(_newHsm.Ceremony, _originalCa))
         {
             progress.Warning(
-                $"Warning: the restored cluster has the identity CAs in {_wanted.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.InEmptyFolder(layout)}"
+                $"Warning: the restored cluster has the identity CAs in {_newHsm.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.InEmptyFolder(layout)}"
             );
         }
 
@@ -121,7 +128,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             );
         }
 
-        if (_wasAccepted && _earlier?.Backup?.Missing is { } missing)
+        if (_wasAccepted && _earlierRun?.Backup?.Missing is { } missing)
         {
             throw new RefusalException($"The cluster serves, but the interrupted run has reported this: {missing}", OwnCommand.In(layout, "status"));
         }
@@ -133,7 +140,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private IPAddress? FindEarlierAddress()
     {
         var address = IPAddress.Parse(Hsm.Address);
-        return _earlier is null || IPAddress.IsLoopback(address) ? null : address;
+        return _earlierRun is null || IPAddress.IsLoopback(address) ? null : address;
     }
 
     private bool HasHsm() => _clusters.Hsms(Cluster) is not [];
@@ -143,34 +150,34 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private void CheckDeployment()
     {
         var hsms = _clusters.Hsms(Cluster);
-        _earlier = _journal.Find(LoadedBackup.Command, Cluster.Cluster);
-        _checks = new(layout, input, _earlier, progress);
+        _earlierRun = _journal.Find(LoadedBackup.Command, Cluster.Cluster);
+        _checks = new(layout, input, _earlierRun, progress);
         _checks.RequireRoom(hsms);
 
         // A later check refuses a cluster that no unfinished restore has loaded.
-        if (_earlier is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
+        if (_earlierRun is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
         {
-            new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_wanted.Given, EarlierChoices.InEmptyFolder(layout));
+            new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_newHsm.Given, EarlierChoices.InEmptyFolder(layout));
         }
 
         _checks.CheckIdentityCas(hsms.FirstOrDefault());
-        _wanted = _wanted with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
+        _newHsm = _newHsm with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
         if (HasHsm())
         {
-            FipsFiles.Require(layout, Hsm, _wanted.Options);
+            FipsFiles.Require(layout, Hsm, _newHsm.Options);
         }
     }
 
     private async Task CreateEtcdAsync(CancellationToken cancel)
     {
-        var etcd = await new NewEtcd(layout, time).CreateAsync(Cluster, MachineName!, _wanted.Address!, cancel);
-        _wanted = _wanted with { Store = etcd.Location, Address = IPAddress.Parse(etcd.Cluster.Member!.Address) };
+        var etcd = await new NewEtcd(layout, time).CreateAsync(Cluster, MachineName!, _newHsm.Address!, cancel);
+        _newHsm = _newHsm with { Store = etcd.Location, Address = IPAddress.Parse(etcd.Cluster.Member!.Address) };
     }
 
     private async Task CreateHsmAsync(CancellationToken cancel)
     {
         new KmsInBackups(layout).DiscardWaiting(Cluster.Cluster);
-        await _provisioner.CreateAsync(Cluster, _wanted, cancel);
+        await _provisioner.CreateAsync(Cluster, _newHsm, cancel);
     }
 
     // The same secret usually unseals the new HSM and opens the backup. A pipe has it only once, so the HSM's program keeps it.
@@ -178,20 +185,29 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     {
         var needsPipe = commands.Source != SecretSource.Terminal && RootsOfTrust.NeedsPerson(Hsm.RootOfTrust);
         _isUnsealedFromPipe = needsPipe && (await _provisioner.StartProcessAsync(Hsm, cancel)).State == HsmRunState.Sealed;
-        _stateAtStart = await _provisioner.StartAndKeepSecretsAsync(Hsm, _again, unsealsFromPipe: true, cancel);
+        _stateAtStart = await _provisioner.StartAndKeepSecretsAsync(Hsm, _continueCommand, unsealsFromPipe: true, cancel);
         _wasAccepted = _stateAtStart == HsmRunState.Active && !_checks.IsKmsWaiting;
     }
 
     private async Task LoadAsync(CancellationToken cancel)
     {
         CryptographicOperations.ZeroMemory(input.RootsPassphrase);
-        Remember(_ =>
+        UpdateJournal(_ =>
             new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = Path.GetFileNameWithoutExtension(input.Path) }
         );
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
-        if (await new BackupLoading(layout, Cluster, commands) { IsByOperator = true }.RunAsync(layout.Hsm(Hsm.Id), input.Path, _options, cancel))
+        try
         {
-            return;
+            var (path, options) = _copies.Make(input.Path, file => ServiceUnit.CanRead(layout, file));
+            var loading = new BackupLoading(layout, Cluster, commands) { IsByOperator = true };
+            if (await loading.RunAsync(layout.Hsm(Hsm.Id), path, options, cancel))
+            {
+                return;
+            }
+        }
+        finally
+        {
+            _copies.Delete();
         }
 
         // If an earlier run was killed during the load, the HSM may have finished by itself.
@@ -207,6 +223,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     {
         CryptographicOperations.ZeroMemory(input.RootsPassphrase);
         commands.ForgetSecrets();
+        _copies.Delete(); // A killed run may have left them.
         _options.WhenLoaded?.Invoke();
     }
 
@@ -239,10 +256,15 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         if (_originalCa is null)
         {
             _originalCa = new IdentityCaInBackups(layout, Cluster).ReadRestored();
-            RestoreChecks.CompareIdentityCas(_wanted.Ceremony, _originalCa, progress);
+            RestoreChecks.CompareIdentityCas(_newHsm.Ceremony, _originalCa, progress);
         }
 
         await _parts!.InstallRepositoriesAsync(takesRepositories: !IsTrial, cancel, _options.Source);
+        if (!IsTrial)
+        {
+            new HsmClusterFiles(layout, Hsm.Id).NoteReplacesLostSite();
+        }
+
         if (!Accepts)
         {
             progress.Line("It serves once an admin of the cluster has accepted it:");
@@ -259,13 +281,13 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         _parts.Missing.ForEach(input.ShowMissing);
         if (_parts.Missing is [var first, ..])
         {
-            Remember(loaded => loaded is null ? null : loaded with { Missing = first.Message });
+            UpdateJournal(loaded => loaded is null ? null : loaded with { Missing = first.Message });
         }
     }
 
     private async Task AcceptAsync(CancellationToken cancel)
     {
-        Remember(loaded => loaded is null ? null : loaded with { AcceptedId = Path.GetFileNameWithoutExtension(input.Path) });
+        UpdateJournal(loaded => loaded is null ? null : loaded with { AcceptedId = Path.GetFileNameWithoutExtension(input.Path) });
         var acceptance = new StoreAcceptance(layout, Cluster, input.AskAdmins, progress, time)
         {
             WaivesFipsProvider = input.WaivesFipsProvider,
@@ -284,7 +306,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         }
     }
 
-    private void Remember(Func<LoadedBackup?, LoadedBackup?> change) =>
+    private void UpdateJournal(Func<LoadedBackup?, LoadedBackup?> change) =>
         _journal.Change(LoadedBackup.Command, Cluster.Cluster, entry => entry is null ? null : entry with { Backup = change(entry.Backup) });
 
     private async Task<bool> IsUnacceptedAsync(CancellationToken cancel) =>
@@ -296,19 +318,15 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         var failed = $"{Hsm.Hsm} did not restore the backup; the line above says why.";
         if (!_isUnsealedFromPipe)
         {
-            return new(
-                failed,
-                _options.AtLeast is null
-                    ? "Correct that, and repeat the command."
-                    : "Correct that, and repeat the command. Or choose another backup with --backup."
-            );
+            var alternative = _options.AtLeast is null ? "" : " Or choose another backup with --backup.";
+            return new(failed, $"Correct that, and repeat the command.{alternative}");
         }
 
         await new SupervisorControl(layout, time).RestartAsync(Hsm.Hsm, cancel);
         await _provisioner.StartProcessAsync(Hsm, cancel);
         return new(
             $"{failed} It is sealed again, and keeps the secret that it got first. If that was mistyped, begin again in an empty --dir. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
-            $"{OwnCommand.In(layout, "unseal")}\n{_again}"
+            $"{OwnCommand.In(layout, "unseal")}\n{_continueCommand}"
         );
     }
 }

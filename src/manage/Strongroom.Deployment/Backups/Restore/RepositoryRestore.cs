@@ -76,23 +76,23 @@ public sealed class RepositoryRestore(
         var listed = await ListedBackup.ListAsync(settings, cancel);
 
         // A cluster that an interrupted run has accepted may have written newer backups since.
-        var accepted = new Journal(layout).Read().Where(entry => !entry.IsPaused && entry.Cluster == (Cluster ?? entry.Cluster));
-        Backup ??= accepted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
-        var candidates = Choose(listed);
+        var interrupted = new Journal(layout).Read().Where(entry => !entry.IsPaused && (Cluster is null || entry.Cluster == Cluster));
+        Backup ??= interrupted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
+        var candidates = ListCandidates(listed);
+        var ofSameClusters = listed.Where(backup => candidates.Any(chosen => chosen.Entry?.Content == backup.Entry?.Content));
+        await MoveNotice.WarnAsync(settings, ofSameClusters, progress, cancel);
         var needsKms = Backup is null && !options.WithoutKms && ListedBackup.OfferKms(candidates);
         var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
-        var loaded = FindLoaded(candidates);
-        foreach (var backup in candidates.Where(candidate => loaded is null || candidate.Id == loaded))
+        var loadedId = FindLoaded(candidates);
+        foreach (var backup in candidates.Where(candidate => loadedId is null || candidate.Id == loadedId))
         {
             try
             {
-                Require(backup, needsKms, skipped);
-                WarnOfGaps(backup, [.. candidates.SkipWhile(other => other != backup).Where(other => other.Fault is null)]);
-                var later = candidates
-                    .SkipWhile(other => other != backup)
-                    .Where(other => other.Arrived - backup.Arrived > MaxDelay)
-                    .MaxBy(other => other.Arrived);
-                return await TryAsync(backup, later, key, restore, cancel);
+                RequireUsable(backup, needsKms, skipped);
+                var thisAndOlder = candidates.SkipWhile(other => other != backup).ToArray();
+                WarnOfGaps(backup, Array.FindAll(thisAndOlder, other => other.Fault is null));
+                var later = thisAndOlder.Where(other => other.Arrived - backup.Arrived > MaxDelay).MaxBy(other => other.Arrived);
+                return await TryRestoreAsync(backup, later, key, restore, cancel);
             }
             catch (UnusableBackupException unusable)
             {
@@ -139,7 +139,7 @@ public sealed class RepositoryRestore(
         }
     }
 
-    private void Require(ListedBackup backup, bool needsKms, string[] skipped)
+    private void RequireUsable(ListedBackup backup, bool needsKms, string[] skipped)
     {
         var isNamedAndPresent = Backup is not null && backup.Files is not [];
         if (backup.Fault is { } fault && !isNamedAndPresent)
@@ -158,7 +158,7 @@ public sealed class RepositoryRestore(
         }
     }
 
-    private ListedBackup[] Choose(ListedBackup[] all)
+    private ListedBackup[] ListCandidates(ListedBackup[] all)
     {
         if (Backup is null)
         {
@@ -167,20 +167,21 @@ public sealed class RepositoryRestore(
 
         var named = Array.FindAll(all, backup => backup.Id == Backup);
         ListedBackup.RequireComplete(named is [] ? all : named, settings.Store);
-        return Array.FindAll(named, backup => Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster);
+        return Array.FindAll(named, backup => Cluster is null || backup.Entry is null || backup.Entry.Content == Cluster);
     }
 
-    private async Task<IReadOnlyList<RefusalException>> TryAsync(
+    private async Task<IReadOnlyList<RefusalException>> TryRestoreAsync(
         ListedBackup backup,
         ListedBackup? later,
-        string? key,
+        string? regionKey,
         Restore? restore,
         CancellationToken cancel
     )
     {
         var path = _folder.FileOf(backup.Id);
         await FetchAsync(backup, restore is null ? null : path, cancel);
-        var rootKey = options.RootKey is null && backup.Manifest?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
+        var usesManifestKey = options.RootKey is null && backup.Manifest?.RootKey is not null;
+        var rootKey = usesManifestKey && regionKey is not null ? OpenRootKey(backup, regionKey) : null;
         ShowPlan(backup);
         IsDoubtful = later is not null;
         if (later is not null)
@@ -202,24 +203,27 @@ public sealed class RepositoryRestore(
             return [];
         }
 
-        var file = BackupFile.ReadOrNull(path) ?? throw new UnusableBackupException("it is not a backup that this version can read");
-        if (backup.Entry is { } entry && (file.Cluster != entry.Content || file.Hsm != entry.Hsm || file.HasKms != (entry.HasKms ?? file.HasKms)))
+        var header = BackupFile.ReadOrNull(path) ?? throw new UnusableBackupException("it is not a backup that this version can read");
+        var differsInKms = backup.Entry?.HasKms is { } hasKms && hasKms != header.HasKms;
+        if (backup.Entry is { } entry && (header.Cluster != entry.Content || header.Hsm != entry.Hsm || differsInKms))
         {
             throw new UnusableBackupException("its first line contradicts its card");
         }
 
         try
         {
-            var given = options with
+            var needsRootKey = options.RootKey is null && header.RootOfTrust == RootsOfTrust.InFile;
+            var claimedPosition = Backup is null ? backup.Entry?.Position : null;
+            var restoreOptions = options with
             {
-                RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, rootKey) : null),
-                AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
-                Source = (settings, key),
+                RootKey = needsRootKey ? WriteRootKey(backup, rootKey) : options.RootKey,
+                AtLeast = claimedPosition ?? new(0, 0),
+                Source = (settings, regionKey),
                 IsDoubtful = IsDoubtful,
                 IdentityCa = backup.Manifest?.IdentityCa,
                 WhenLoaded = _folder.ShredRootKey,
             };
-            return await restore(path, file, given);
+            return await restore(path, header, restoreOptions);
         }
         catch (UnusableBackupException)
         {
@@ -241,12 +245,11 @@ public sealed class RepositoryRestore(
                     _folder.Create();
                 }
 
-                var hash = await (
-                    path is null
-                        ? repository.HashAsync(version.Name, version.Version, Stream.Null, cancel)
-                        : repository.DownloadAsync(version.Name, version.Version, path, cancel)
-                );
-                if (hash == (backup.Entry?.Sha256 ?? hash))
+                var fetching = path is null
+                    ? repository.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                    : repository.DownloadAsync(version.Name, version.Version, path, cancel);
+                var hash = await fetching;
+                if (backup.Entry is null || backup.Entry.MatchesHash(hash))
                 {
                     return;
                 }
@@ -283,10 +286,9 @@ public sealed class RepositoryRestore(
             _ => $"{(int)age.TotalDays} days ago",
         };
         var ofKms = entry.Position?.KmsSequence is { } sequence ? $", and sequence {sequence} of the KMS" : "";
-        var state = entry.Position is { } at ? $" It has epoch {at.Epoch}, sequence {at.Sequence}{ofKms}." : "";
-        progress.Line(
-            $"The plan: restore {entry.Content}{(entry.HasKms == true && !options.WithoutKms ? " and its KMS" : "")} from {backup.Id} into {layout.Root}."
-        );
+        var state = entry.Position is { } position ? $" It has epoch {position.Epoch}, sequence {position.Sequence}{ofKms}." : "";
+        var andKms = entry.HasKms == true && !options.WithoutKms ? " and its KMS" : "";
+        progress.Line($"The plan: restore {entry.Content}{andKms} from {backup.Id} into {layout.Root}.");
         progress.Line(
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -316,12 +318,10 @@ public sealed class RepositoryRestore(
     {
         if (rootKey is null)
         {
-            throw new RefusalException(
-                $"The root of trust of {backup.Id} is a file.",
-                backup.Manifest?.RootKey is null
-                    ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
-                    : "Give the region key with --key."
-            );
+            var remedy = backup.Manifest?.RootKey is null
+                ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
+                : "Give the region key with --region-key.";
+            throw new RefusalException($"The root of trust of {backup.Id} is a file.", remedy);
         }
 
         return _folder.WriteRootKey(rootKey);
@@ -341,7 +341,7 @@ public sealed class RepositoryRestore(
         {
             throw new RefusalException(
                 $"{keyFile} does not open {backup.Id}: {failed.Message}.",
-                "Give the key of this backup with --key, or choose another backup with --backup.",
+                "Give the key of this backup with --region-key, or choose another backup with --backup.",
                 failed
             );
         }

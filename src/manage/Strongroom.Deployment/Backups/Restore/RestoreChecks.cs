@@ -19,7 +19,6 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
 
     public bool IsKmsWaiting => new RestoredKmsFolder(layout).Exists && (_kms.WaitingCluster ?? _cluster) == _cluster;
 
-    /// <param name="hsms">The cluster's HSMs in this deployment.</param>
     public void RequireRoom(HsmRecord[] hsms)
     {
         var wantsKms = input.Backup.HasKms && !_options.WithoutKms;
@@ -111,7 +110,6 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
     }
 
-    /// <summary>Returns the root of trust of the new HSM.</summary>
     /// <param name="existing">The HSM that an earlier run has created; null if there is none.</param>
     public string ChooseRootOfTrust(HsmRecord? existing)
     {
@@ -132,19 +130,19 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     public void RequireSameRestore(HsmRecord hsm, HsmRunState state)
     {
         var isRecorded = earlier?.Backup is not null;
-        var isSame = earlier?.Backup?.Fingerprint == BackupFingerprint.Of(input.Path);
-        if (isSame && (state == HsmRunState.Unaccepted || (state == HsmRunState.Active && !earlier!.IsPaused)))
+        var isSameBackup = earlier?.Backup?.Fingerprint == BackupFingerprint.Of(input.Path);
+        if (isSameBackup && (state == HsmRunState.Unaccepted || (state == HsmRunState.Active && !earlier!.IsPaused)))
         {
             return;
         }
 
         // The CloudHSM API leaves the KMS waiting, and has no entry in the journal.
-        if (IsKmsWaiting && (isSame || !isRecorded) && state is HsmRunState.Unaccepted or HsmRunState.Active)
+        if (IsKmsWaiting && (isSameBackup || !isRecorded) && state is HsmRunState.Unaccepted or HsmRunState.Active)
         {
             return;
         }
 
-        if (!isSame && earlier is { IsPaused: false, Backup: not null })
+        if (!isSameBackup && earlier is { IsPaused: false, Backup: not null })
         {
             throw new RefusalException(
                 $"An unfinished restore has already loaded another backup into {hsm.Hsm}. {EarlierChoices.InEmptyFolder(layout)} To continue with the loaded backup, run:",

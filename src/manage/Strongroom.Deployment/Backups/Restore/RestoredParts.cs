@@ -28,7 +28,6 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     /// <summary>Whether the KMS came without a server, so that admins must enrol the new one.</summary>
     public bool NeedsEnrolment { get; private set; }
 
-    /// <summary>Installs the KMS that the HSM has restored.</summary>
     /// <param name="address">The endpoint's address, if it can't keep the one in the backup. Null: that of the replaced endpoint, or a loopback address.</param>
     /// <param name="replacesEndpoint">Whether the backup's endpoint may replace the deployment's.</param>
     public async Task InstallKmsAsync(IPAddress? address, bool replacesEndpoint, CancellationToken cancel)
@@ -42,7 +41,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
 
         _repositories.TakeFrom(_kms.Arrival);
-        var replaced = replacesEndpoint || _kms.ReplacesKms ? new EndpointFiles(layout).Read() : null;
+        var oldEndpoint = replacesEndpoint || _kms.ReplacesKms ? new EndpointFiles(layout).Read() : null;
         foreach (var place in _kms.MovedRecords)
         {
             progress.Done($"moved the KMS's records that were in etcd to {place}");
@@ -64,7 +63,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         try
         {
             NeedsEnrolment = _kms.LacksServer;
-            address ??= replaced is null ? null : IPAddress.Parse(replaced.Address);
+            address ??= oldEndpoint is null ? null : IPAddress.Parse(oldEndpoint.Address);
             if (_kms.Install(cluster, address, time, IsTrial) is { } installed)
             {
                 var (endpoint, isWhereItWas) = installed;
@@ -87,14 +86,14 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     private async Task OutrankStoredBackupsAsync(ListedBackup[] listed, CancellationToken cancel)
     {
         const ulong MaxEpoch = 1_000_000;
-        var last = listed
+        var lastEpoch = listed
             .Where(backup => backup.Entry is { Position.Epoch: <= MaxEpoch } entry && entry.Content == cluster.Cluster)
             .Max(backup => backup.Entry!.Position?.Epoch);
         var clusters = new ClusterControl(layout);
-        foreach (var hsm in last is null ? [] : clusters.Hsms(cluster))
+        foreach (var hsm in lastEpoch is null ? [] : clusters.Hsms(cluster))
         {
             await using var control = new ControlClient(clusters.ControlSocket(hsm));
-            await control.SkipEpochsAsync(last!.Value, cancel);
+            await control.SkipEpochsAsync(lastEpoch!.Value, cancel);
         }
     }
 
@@ -138,34 +137,34 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
 
         var repository = new RestoredRepository(layout, cluster, progress);
-        if (takesRepositories && source is { } given)
+        if (takesRepositories && source is { } origin)
         {
-            await repository.ChoosePlaceAsync(given.Store, given.Key, isChosenHere, cancel);
+            await repository.ChoosePlaceAsync(origin.Store, origin.Key, isChosenHere, cancel);
         }
 
         if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } place)
         {
-            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup region store` sends them elsewhere.");
+            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup region set` sends them elsewhere.");
             return;
         }
 
-        var unused = $"The backups of {cluster.Cluster} go to {place.Store}, but don't arrive there yet.";
+        var notArriving = $"The backups of {cluster.Cluster} go to {place.Store}, but don't arrive there yet.";
         try
         {
             var listed = await ListedBackup.ListAsync(place, cancel);
             await OutrankStoredBackupsAsync(listed, cancel);
-            if (takesRepositories && await repository.ChooseKeyAsync(place, listed, source?.Key, cancel) is { } replaced)
+            if (takesRepositories && await repository.ChooseKeyAsync(place, listed, source?.Key, cancel) is { } staleKeyAdvice)
             {
-                Missing.Add(replaced);
+                Missing.Add(staleKeyAdvice);
             }
 
             ServiceFolders.Require(layout, place);
             progress.Done($"its daily backups go to {place.Store}");
-            if (takesRepositories && source?.Store.Store is { } fetched && fetched != place.Store)
+            if (takesRepositories && source?.Store.Store is { } sourceStore && sourceStore != place.Store)
             {
                 progress.Warning(
-                    $"That was the repository when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`. "
-                        + "Give its present key with --key. Until then, searches lack the logs from after that change."
+                    $"That was the repository when the backup was made. If {sourceStore} has replaced it, choose that again with `strongroom backup region set`. "
+                        + "Give its present key with --region-key. Until then, searches lack the logs from after that change."
                 );
             }
 
@@ -176,8 +175,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
         catch (RefusalException refusal)
         {
-            var remedy = refusal.Remedy ?? "Make the repository available on this machine, or choose another with `strongroom backup region store`.";
-            Missing.Add(new($"{unused} {refusal.Message}", remedy));
+            var remedy = refusal.Remedy ?? "Make the repository available on this machine, or choose another with `strongroom backup region set`.";
+            Missing.Add(new($"{notArriving} {refusal.Message}", remedy));
         }
     }
 }

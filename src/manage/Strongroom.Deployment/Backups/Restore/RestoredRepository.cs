@@ -13,7 +13,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// </summary>
 internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress)
 {
-    private const string CredentialsAdvice = "If these credentials can delete, choose others with `strongroom backup region store`.";
+    private const string CredentialsAdvice = "If these credentials can delete, choose others with `strongroom backup region set`.";
 
     private readonly RegionFiles _regions = new(layout);
 
@@ -85,30 +85,30 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         }
 
         var restored = _regions.ReadKeyText(Region);
-        var use = await FindUseAsync(repository, listed, restored, cancel);
+        var restoredUse = await FindUseAsync(repository, listed, restored, cancel);
         if (given is not null && IdOf(given) != IdOf(restored))
         {
-            if (await FindUseAsync(repository, listed, given, cancel) > use)
+            if (await FindUseAsync(repository, listed, given, cancel) > restoredUse)
             {
                 _regions.Replace(Region, repository, given);
-                progress.Done($"it uses the region key {IdOf(given)} from --key, which has replaced the key {IdOf(restored)}");
+                progress.Done($"it uses the region key {IdOf(given)} from --region-key, which has replaced the key {IdOf(restored)}");
                 return null;
             }
 
             progress.Warning(
-                $"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {repository.Store} shows that the key from --key is newer."
+                $"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {repository.Store} shows that the key from --region-key is newer."
             );
         }
 
-        if (use != KeyUse.NotRecent || NewestIn(listed)?.RegionKeyId is not { } present)
+        if (restoredUse != KeyUse.NotRecent || NewestIn(listed)?.RegionKeyId is not { } newestKeyId)
         {
             return null;
         }
 
         return new(
-            $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {repository.Store} has the key {present}. "
+            $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {repository.Store} has the key {newestKeyId}. "
                 + "It can't read the stored logs, and would use the replaced key for new logs and backups.",
-            $"Choose the key {present} again: {OwnCommand.In(layout, "backup region store", "--region", Region)} --store STORE --key FILE"
+            $"Choose the key {newestKeyId} again: {OwnCommand.In(layout, "backup region set", Region)} --repository LOCATION --region-key FILE"
         );
     }
 
@@ -132,7 +132,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         var withKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == id);
         if (withKey is [])
         {
-            return await OpensLogsAsync(new(repository, Convert.FromHexString(key), cluster.Cluster), cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
+            var opensLogs = await OpensLogsAsync(new(repository, Convert.FromHexString(key), cluster.Cluster), cancel);
+            return opensLogs ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
         }
 
         // A deployment can change its key after it has deleted this cluster.
@@ -145,15 +146,16 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
     {
         try
         {
-            foreach (var source in (await logs.ListSourcesAsync(cancel)).Except(new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm)))
+            var sources = await logs.ListSourcesAsync(cancel);
+            foreach (var source in sources.Except(new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm)))
             {
                 var (pieces, growing) = await logs.ListFilesAsync(source, cancel);
-                if (growing.Max(StringComparer.Ordinal) is { } open)
+                if (growing.Max(StringComparer.Ordinal) is { } newestGrowing)
                 {
-                    pieces.AddRange(await logs.ListPiecesAsync(source, open, cancel));
+                    pieces.AddRange(await logs.ListPiecesAsync(source, newestGrowing, cancel));
                 }
 
-                if (pieces.MaxBy(piece => piece.Written) is { } last && await logs.TryGetAsync(source, last, cancel) is not null)
+                if (pieces.MaxBy(piece => piece.Written) is { } lastPiece && await logs.TryGetAsync(source, lastPiece, cancel) is not null)
                 {
                     return true;
                 }

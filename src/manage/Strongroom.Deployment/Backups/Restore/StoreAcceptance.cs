@@ -2,6 +2,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
@@ -27,6 +28,7 @@ public sealed class StoreAcceptance(
 )
 {
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan AppliedWithin = TimeSpan.FromSeconds(60);
     private readonly ClusterControl _clusters = new(layout);
     private bool _areSignaturesUsed;
 
@@ -55,7 +57,7 @@ public sealed class StoreAcceptance(
         await new SupervisorControl(layout, time).StartAsync(cancel);
 
         // An HSM that served during the acceptance fails at the new epoch, and gets its key when the supervisor has restarted it.
-        var hsms = await LookAsync(hsm => IsStarting(hsm) || (isDecided && hsm is { State: HsmRunState.Failed, IsSupervised: true }), cancel);
+        var hsms = await AwaitSettledAsync(hsm => IsStarting(hsm) || (isDecided && hsm is { State: HsmRunState.Failed, IsSupervised: true }), cancel);
         var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
         foreach (var hsm in failed)
         {
@@ -65,7 +67,6 @@ public sealed class StoreAcceptance(
         if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
         {
             await RequireClientCertificateAsync(hsms, cancel);
-
             await KmsReturn.AwaitAsync(
                 layout,
                 statement => _clusters.ApproveRepairAsync(cluster, statement, AskAdminsForKms(), cancel),
@@ -75,16 +76,17 @@ public sealed class StoreAcceptance(
             );
             if (isDecided)
             {
-                progress.Note("KMS servers that were withdrawn after this store was copied are enrolled again. `strongroom kms servers` lists all.");
+                progress.Note("KMS servers that were withdrawn after this store was copied are enrolled again. `strongroom kms server list` lists all.");
             }
         }
 
         if (failed is [var first, ..])
         {
-            throw new RefusalException($"{first.Hsm} does not serve.", NextCommand.For(layout.Root, first) is { Length: > 0 } next ? next : null);
+            var next = NextCommand.For(layout.Root, first);
+            throw new RefusalException($"{first.Hsm} does not serve.", string.IsNullOrEmpty(next) ? null : next);
         }
 
-        await RestoredSettings.ApplyAsync(layout, cluster, time, cancel);
+        await ApplySettingsAsync(cancel);
     }
 
     /// <summary>Removes a restore from the journal, unless its KMS still waits. A later acceptance has another cause.</summary>
@@ -96,14 +98,29 @@ public sealed class StoreAcceptance(
         }
     }
 
+    // Writes the cluster's settings into this machine's files, and waits until the servers have done the same for those
+    // of the KMS. The shared settings can be read only after admins have accepted the cluster.
+    private async Task ApplySettingsAsync(CancellationToken cancel)
+    {
+        var settings = new SharedSettings(layout);
+        for (var poll = new PollTimer(AppliedWithin, time); settings.IsRestoring(cluster.Cluster); await poll.PauseAsync(cancel))
+        {
+            var (_, failures) = settings.Update(withKms: false);
+            if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    $"{cluster.Cluster} serves, but not all settings of its backup are in use. {failures.FirstOrDefault("`strongroom logs` says why.")}",
+                    $"Remove the cause, and run:\n{OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster)}"
+                );
+            }
+        }
+    }
+
     // An acceptance ends the restore, so its open steps would never run. A recovery must not stop halfway because of them.
     private void RequireRestoredParts()
     {
-        if (
-            cluster.Member is not { IsRecovering: true }
-            && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is { IsPaused: false, Backup: not null } restore
-            && restore.StepId != ClusterRestore.AcceptanceStepId
-        )
+        var restore = cluster.Member is { IsRecovering: true } ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
+        if (restore is { IsPaused: false, Backup: not null, StepId: not ClusterRestore.AcceptanceStepId })
         {
             throw new RefusalException(
                 $"The restore of {cluster.Cluster} is not ready to be accepted. Its last step was to {restore.Step}. Finish it first:",
@@ -120,8 +137,8 @@ public sealed class StoreAcceptance(
         {
             if (await new LostSide(() => MachinePort.FindStateWithRetryAsync(machine, cancel), time).AwaitBackupAsync(cancel) is { } fork)
             {
-                var kept = fork.OwnBackup is { } file ? $"Its keys stay in DIR/backups/{file} there" : "It has no backup of them yet, so keep its disk";
-                progress.Warning($"An acceptance gives up the commits that only the machine {machine.Name} has. {kept}.");
+                var keysNote = fork.OwnBackup is { } file ? $"Its keys stay in DIR/backups/{file} there" : "It has no backup of them yet, so keep its disk";
+                progress.Warning($"An acceptance gives up the commits that only the machine {machine.Name} has. {keysNote}.");
             }
         }
     }
@@ -130,10 +147,8 @@ public sealed class StoreAcceptance(
     private async Task RequireClientCertificateAsync(HsmStatus[] hsms, CancellationToken cancel)
     {
         await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
-        if (
-            hsms.Any(hsm => hsm.Report.TrustAnchors.Count > 0)
-            && await MtlsProbe.FindRefusalAsync(await _clusters.ClientOptionsAsync(cluster, cancel), cancel) is { } cause
-        )
+        var enforcesMtls = hsms.Any(hsm => hsm.Report.TrustAnchors.Count > 0);
+        if (enforcesMtls && await MtlsProbe.FindRefusalAsync(await _clusters.ClientOptionsAsync(cluster, cancel), cancel) is { } cause)
         {
             throw new RefusalException(
                 $"The KMS does not serve: {cause} Give this machine a certificate, and repeat the command:",
@@ -149,8 +164,8 @@ public sealed class StoreAcceptance(
     // the epoch numbers that are already used. The others then continue by themselves within seconds.
     private async Task<bool> AcceptAtHsmsAsync(CancellationToken cancel)
     {
-        var found = await LookAsync(IsStarting, cancel);
-        if (WaivesFipsProvider && !found.Any(IsUnaccepted) && found.Any(hsm => hsm.Report.Module.Fips is { RequiresProvider: true }))
+        var hsms = await AwaitSettledAsync(IsStarting, cancel);
+        if (WaivesFipsProvider && !hsms.Any(IsUnaccepted) && hsms.Any(hsm => hsm.Report.Module.Fips is { RequiresProvider: true }))
         {
             throw new RefusalException(
                 "There is nothing to accept, so --waive-fips-provider has no effect.",
@@ -158,16 +173,16 @@ public sealed class StoreAcceptance(
             );
         }
 
-        foreach (var hsm in found.Where(Serves))
+        foreach (var hsm in hsms.Where(Serves))
         {
             progress.Line($"{hsm.Hsm}: there is nothing to accept.");
         }
 
         var isDecided = false;
-        foreach (var id in found.Where(IsUnaccepted).OrderByDescending(AnchorOf).Select(hsm => hsm.Hsm))
+        foreach (var id in hsms.Where(IsUnaccepted).OrderByDescending(AnchorOf).Select(hsm => hsm.Hsm))
         {
-            var now = await LookAsync(one => isDecided && one.Hsm == id && IsUnaccepted(one), cancel);
-            var hsm = now.First(one => one.Hsm == id);
+            var settled = await AwaitSettledAsync(other => isDecided && other.Hsm == id && IsUnaccepted(other), cancel);
+            var hsm = settled.First(other => other.Hsm == id);
             if (IsUnaccepted(hsm))
             {
                 progress.Line($"{id}: {hsm.Cause}");
@@ -189,10 +204,11 @@ public sealed class StoreAcceptance(
         _areSignaturesUsed = true;
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
-        var told = KmsReturn.Announce(layout, cluster);
-        var shared = isFork && cluster.Member is not { IsRecovering: true } && FindSharedRecords() is { IsUndecided: false } records ? records : null;
+        var announcement = KmsReturn.Announce(layout, cluster);
+        var needsKmsDecision = isFork && cluster.Member is not { IsRecovering: true };
+        var shared = needsKmsDecision && FindSharedRecords() is { IsUndecided: false } records ? records : null;
         shared?.RequireDecision();
-        var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
+        var hsm = _clusters.Hsms(cluster).First(other => other.Hsm == id);
         try
         {
             var accepted = await _clusters.AcceptStoreAsync(hsm, credentials, cancel, WaivesFipsProvider);
@@ -201,15 +217,16 @@ public sealed class StoreAcceptance(
         catch (HsmUnreachableException unsent) when (!unsent.MayHaveTakenEffect)
         {
             shared?.RequireNoDecision();
-            told?.NoteStaying();
+            announcement?.NoteStaying();
             throw;
         }
         catch (HsmRefusedException)
         {
-            if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Active or HsmState.Initialized))
+            var description = await _clusters.DescribeHsmAsync(hsm, cancel);
+            if ((HsmState)description.State is not (HsmState.Active or HsmState.Initialized))
             {
                 shared?.RequireNoDecision();
-                told?.NoteStaying();
+                announcement?.NoteStaying();
                 throw;
             }
 
@@ -232,9 +249,10 @@ public sealed class StoreAcceptance(
     }
 
     // Returns the cluster's HSMs of this machine. Waits for some time while one of them is about to change its state.
-    private async Task<HsmStatus[]> LookAsync(Predicate<HsmStatus> isChanging, CancellationToken cancel)
+    private async Task<HsmStatus[]> AwaitSettledAsync(Predicate<HsmStatus> isChanging, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(FollowsWithin, time); ; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(FollowsWithin, time);
+        while (true)
         {
             var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
             var hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster.Cluster);
@@ -242,14 +260,16 @@ public sealed class StoreAcceptance(
             {
                 return hsms;
             }
+
+            await poll.PauseAsync(cancel);
         }
     }
 
-    private static bool Serves(HsmStatus hsm) => hsm.IsServing || hsm.State == HsmRunState.Initialized;
+    internal static bool Serves(HsmStatus hsm) => hsm.IsServing || hsm.State == HsmRunState.Initialized;
 
     private static bool IsUnaccepted(HsmStatus hsm) => hsm.State == HsmRunState.Unaccepted;
 
-    private static bool IsStarting(HsmStatus hsm) =>
+    internal static bool IsStarting(HsmStatus hsm) =>
         hsm.State switch
         {
             HsmRunState.Down => hsm.IsSupervised,
@@ -259,5 +279,5 @@ public sealed class StoreAcceptance(
             _ => false,
         };
 
-    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) => (hsm.Report.Anchor?.Epoch ?? 0, hsm.Report.Anchor?.Sequence ?? 0);
+    internal static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) => (hsm.Report.Anchor?.Epoch ?? 0, hsm.Report.Anchor?.Sequence ?? 0);
 }

@@ -17,7 +17,6 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
 
     private static readonly TimeSpan ExtraKept = TimeSpan.FromDays(1);
 
-    /// <param name="isDryRun">Whether only to report what would be deleted.</param>
     /// <returns>The number of backups that are due, but that the credentials may not delete. Locked backups do not count.</returns>
     public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
     {
@@ -49,8 +48,8 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         }
 
         // If this machine's clock is ahead, the repository's newest file limits it.
-        var newest = files.Select(file => file.Written).DefaultIfEmpty().Max();
-        var now = newest < time.GetUtcNow() ? newest : time.GetUtcNow();
+        var lastWrite = files.Select(file => file.Written).DefaultIfEmpty().Max();
+        var now = lastWrite < time.GetUtcNow() ? lastWrite : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
         var early = listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays);
         if (early > 0)
@@ -60,21 +59,22 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             );
         }
 
-        var last = await FindLastAsync(repository, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
+        var ofSameClusters = listed.Where(backup => due.Any(other => other.Entry?.Content == backup.Entry?.Content));
+        var lastWhole = await FindLastAsync(repository, ofSameClusters, cancel);
         var deleted = 0;
         var refused = 0;
         foreach (var backup in due)
         {
-            if (last.Contains(backup) && backup.Entry!.Content != IncludingLastOf)
+            if (lastWhole.Contains(backup) && backup.Entry!.Content != IncludingLastOf)
             {
                 progress.Line(
-                    $"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts. To give it up, add --including-last {backup.Entry.Content}."
+                    $"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts. To give it up, add --including-last-of {backup.Entry.Content}."
                 );
             }
             else if (MayBeReplacedByJunk(backup))
             {
                 progress.Line(
-                    $"{backup.Id} stays, because its deletion was announced early, and no backup of its cluster has arrived {keptDays} days after it. To give it up, add --including-last {backup.Entry!.Content}."
+                    $"{backup.Id} stays, because its deletion was announced early, and no backup of its cluster has arrived {keptDays} days after it. To give it up, add --including-last-of {backup.Entry!.Content}."
                 );
             }
             else if (isDryRun)
@@ -84,16 +84,9 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             else
             {
                 // The notices go last, so that an interrupted run continues.
-                string[] names =
-                [
-                    .. Notices
-                        .Endings.Prepend(RegionUpload.Ending)
-                        .Prepend(BackupManifest.Ending)
-                        .SelectMany(ending => files.Where(file => Notices.OriginalOf(file.Name) == backup.Id + ending).OrderBy(file => file.Written))
-                        .Select(file => file.Name)
-                        .Distinct(),
-                ];
-                var refusal = await TryDeleteAsync(repository, names, cancel);
+                string[] endings = [BackupManifest.Ending, RegionUpload.Ending, .. Notices.Endings];
+                var ofBackup = endings.SelectMany(ending => FilesNamed(backup.Id + ending).OrderBy(file => file.Written));
+                var refusal = await TryDeleteAsync(repository, [.. ofBackup.Select(file => file.Name).Distinct()], cancel);
                 if (refusal is null)
                 {
                     progress.Line($"{backup.Id} is deleted.");
@@ -113,13 +106,10 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
 
         // These are left by probes, and by deployments whose deletion was interrupted or has nothing left to delete.
         var ids = listed.Select(backup => backup.Id).ToHashSet();
-        foreach (
-            var left in files
-                .GroupBy(file => file.Name)
-                .Where(all => !isDryRun && IsLeftOver(Notices.OriginalOf(all.Key), ids) && all.All(file => now - file.Written >= ExtraKept))
-        )
+        var leftOvers = files.GroupBy(file => file.Name).Where(group => !isDryRun && IsLeftOver(Notices.OriginalOf(group.Key), ids));
+        foreach (var leftOver in leftOvers.Where(group => group.All(file => now - file.Written >= ExtraKept)))
         {
-            await TryDeleteAsync(repository, [left.Key], cancel);
+            await TryDeleteAsync(repository, [leftOver.Key], cancel);
         }
 
         ListedBackup.RequireComplete(listed, settings.Store);
@@ -135,12 +125,16 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
 
         return refused;
 
-        bool IsDue(ListedBackup backup) =>
-            (AgeOf(backup).TotalDays >= keptDays && AgeOfNotice(backup, Notices.Deleting)?.TotalDays >= Math.Min(keptDays, DeletionNotices.Period.Days))
-            || (
-                (backup.Entry?.IsExtra ?? AgeOf(backup).TotalDays >= keptDays)
-                && AgeOfNotice(backup, Notices.Replaced)?.TotalDays >= Math.Min(keptDays, ExtraKept.Days)
-            );
+        IEnumerable<StoredFile> FilesNamed(string name) => files.Where(file => Notices.OriginalOf(file.Name) == name);
+
+        bool IsDue(ListedBackup backup)
+        {
+            var isOld = AgeOf(backup).TotalDays >= keptDays;
+            return (isOld && HasNoticeSince(Notices.Deleting, DeletionNotices.Period))
+                || ((backup.Entry?.IsExtra ?? isOld) && HasNoticeSince(Notices.Replaced, ExtraKept));
+
+            bool HasNoticeSince(string ending, TimeSpan period) => AgeOfNotice(backup, ending)?.TotalDays >= Math.Min(keptDays, period.Days);
+        }
 
         // A thief can leave notices and a forged newest backup, and then destroy the site. But the thief can't add files once the credentials are replaced.
         bool MayBeReplacedByJunk(ListedBackup backup) =>
@@ -168,10 +162,10 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     // one that arrived after it.
     private static async Task<HashSet<ListedBackup>> FindLastAsync(IBackupRepository repository, IEnumerable<ListedBackup> listed, CancellationToken cancel)
     {
-        var last = new HashSet<ListedBackup>();
+        var lastWhole = new HashSet<ListedBackup>();
         foreach (var backup in listed.Where(backup => backup.Fault is null))
         {
-            var isReplaced = last.Any(newer =>
+            var isReplaced = lastWhole.Any(newer =>
                 newer.Entry!.Content == backup.Entry!.Content
                 && newer.Arrived >= backup.Arrived
                 && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
@@ -183,13 +177,13 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             }
 
             var hash = await repository.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel);
-            if (hash == (backup.Entry!.Sha256 ?? hash))
+            if (backup.Entry!.MatchesHash(hash))
             {
-                last.Add(backup);
+                lastWhole.Add(backup);
             }
         }
 
-        return last;
+        return lastWhole;
     }
 
     private static async Task<DeletionRefusedException?> TryDeleteAsync(IBackupRepository repository, string[] names, CancellationToken cancel)

@@ -16,11 +16,10 @@ public static class UnexpiringBackups
         try
         {
             var record = ApiFile.ReadFrom(layout);
-            return
-            [
-                .. new RegionFiles(layout).Stored.SelectMany(region => OfOthers(layout, record, region, now).Concat(Undeleted(layout, record, region, now))),
-                .. Own(layout, record, now),
-            ];
+            var ofRepositories = new RegionFiles(layout).Stored.SelectMany(region =>
+                FindForeign(layout, record, region, now).Concat(FindUndeleted(layout, record, region, now))
+            );
+            return [.. ofRepositories, .. FindOwn(layout, record, now)];
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
@@ -28,56 +27,55 @@ public static class UnexpiringBackups
         }
     }
 
-    private static IEnumerable<Finding> OfOthers(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    private static IEnumerable<Finding> FindForeign(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
         var requests = ExpiryRequest.ReadAll(layout, region);
         var lost = new LostBackups(layout, region);
-        foreach (var made in ForeignBackups.In(record, region).Where(made => made.IsSilent(now)))
+        foreach (var machine in ForeignBackups.In(record, region).Where(machine => machine.IsSilent(now)))
         {
-            var subject = $"backups of {made.Newest.Content} by a deployment that has stored none for {(now - made.Newest.Created).Days} days";
-            var expire = OwnCommand.In(layout, "backup region expire", "--region", region, "--cluster", made.Newest.Content);
-            var ready = made.Backups.Where(IsMeantToExpire).ToArray();
-            if (Names(ready.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
+            var subject = $"backups of {machine.Newest.Content} by a deployment that has stored none for {(now - machine.Newest.Created).Days} days";
+            var expire = OwnCommand.In(layout, "backup region expire", region, "--cluster", machine.Newest.Content);
+            var expiring = machine.Backups.Where(IsMeantToExpire).ToArray();
+            var kept = expiring.Where(backup => lost.WhyKept(machine, backup, requests[backup.Backup], record) is not null);
+            if (NameFirst(expiring.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
             {
                 yield return Unexpiring($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
             }
-            else if (
-                Names(ready.Where(backup => lost.WhyKept(made, backup, requests[backup.Backup], record) is not null).Select(backup => backup.Backup)) is
-                { } last
-            )
+            else if (NameFirst(kept.Select(backup => backup.Backup)) is { } last)
             {
                 yield return Unexpiring(
                     $"the last {subject} do not expire: {last}",
                     $"Restore the cluster here. Or give up its keys: {expire} --including-last"
                 );
             }
-            else if (Names(ready.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
+            else if (NameFirst(expiring.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
             {
                 yield return Unexpiring(
                     $"{subject} are due, but not deleted yet: {late}",
                     $"To see the cause, run {OwnCommand.In(layout, "logs")}. {ToExpire(new RegionFiles(layout).Read(region)!.Store)}"
                 );
             }
-            else if (ready.Length > 0)
+            else if (expiring.Length > 0)
             {
                 yield return Finding.Passed($"{subject} will expire");
             }
         }
     }
 
-    private static IEnumerable<Finding> Undeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    private static IEnumerable<Finding> FindUndeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
         var regions = new RegionFiles(layout);
         var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.RepositoryOf(backup) == region);
 
         // `backup expire` deletes an extra backup a day after its notice, and may itself run only daily.
-        if (Names(refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2)).Select(backup => backup.Backup)) is { } overdue)
+        var late = refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2));
+        if (NameFirst(late.Select(backup => backup.Backup)) is { } overdue)
         {
             var repository = regions.Read(region)!.Store;
             yield return Unexpiring($"backups are overdue, because {repository} does not let this machine delete them: {overdue}", ToExpire(repository));
         }
 
-        foreach (var (file, left) in new FormerRepositoryFiles(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
+        foreach (var (file, left) in new FormerRepositoryFiles(layout, region).WithOriginals.Where(former => former.Left.Cause is not null))
         {
             yield return Unexpiring(
                 $"the former repository {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
@@ -87,12 +85,12 @@ public static class UnexpiringBackups
     }
 
     private static string ToExpire(string repository) =>
-        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--from", repository, "--s3-credentials", "FILE")}";
+        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--repository", repository, "--s3-credentials", "FILE")}";
 
-    private static IEnumerable<Finding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
+    private static IEnumerable<Finding> FindOwn(Layout layout, ApiRecord record, DateTimeOffset now)
     {
         var listed = record.Backups.Where(backup => !backup.IsForeign && IsMeantToExpire(backup) && IsOld(backup.Content, backup.Restored ?? backup.Created));
-        if (Names(listed.Select(backup => $"{backup.Backup} in {backup.Region}")) is { } ids)
+        if (NameFirst(listed.Select(backup => $"{backup.Backup} in {backup.Region}")) is { } ids)
         {
             yield return Unexpiring(
                 $"backups are past their retention time, but do not expire, because they are copies or no newer backup replaces them: {ids}",
@@ -101,11 +99,12 @@ public static class UnexpiringBackups
         }
 
         var manual = new ManualBackupFolder(layout).List().Order(StringComparer.Ordinal);
-        if (Names(manual.Where(file => BackupFile.ReadOrNull(file) is { Made: { } made } backup && IsOld(backup.Cluster, made))) is { } files)
+        var oldManual = manual.Where(file => BackupFile.ReadOrNull(file) is { Made: { } made } backup && IsOld(backup.Cluster, made));
+        if (NameFirst(oldManual) is { } files)
         {
             yield return Unexpiring(
                 $"manual backups are past their retention time, and never expire: {files}",
-                "Delete those that you no longer need, and move the others to your archive. Backups that you make with `strongroom backup --region REGION` expire."
+                "Delete those that you no longer need, and move the others to your archive. Backups that you make with `strongroom backup create --region REGION` expire."
             );
         }
 
@@ -118,7 +117,7 @@ public static class UnexpiringBackups
 
     private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false, IsDeleted: false };
 
-    private static string? Names(IEnumerable<string> names)
+    private static string? NameFirst(IEnumerable<string> names)
     {
         var all = names.ToArray();
         if (all is [])

@@ -103,8 +103,8 @@ public sealed class BackupTest(
         }
     }
 
-    private static RefusalException Replaced(NewestBackup newest) =>
-        new($"The file of {newest.Entry.Backup} contains another backup than was stored.", "Find out who has replaced it, and make a new backup.");
+    private RefusalException Replaced() =>
+        new($"The file of {_newest.Entry.Backup} contains another backup than was stored.", "Find out who has replaced it, and make a new backup.");
 
     private async Task FetchAsync(CancellationToken cancel)
     {
@@ -112,20 +112,20 @@ public sealed class BackupTest(
         _fetched = await _newest.FetchAsync(_hsm.Folder, cancel);
         if (Backup.Cluster != cluster.Cluster)
         {
-            throw Replaced(_newest);
+            throw Replaced();
         }
 
         progress.Done($"fetched {_newest.Entry.Backup} of {Backup.Made:u} from {_newest.Store?.Store ?? layout.Regions}");
         RequireKms(Backup, new KmsFiles(layout).Read()?.Cluster == cluster.Cluster);
         if (_newest.Store is null)
         {
-            progress.Warning("The backup would be lost with this machine. `strongroom backup region store` sends backups elsewhere.");
+            progress.Warning("The backup would be lost with this machine. `strongroom backup region set` sends backups elsewhere.");
         }
     }
 
     private async Task StartHsmAsync(CancellationToken cancel)
     {
-        await _hsm.StartAsync(_hsms.Where(own => FipsFiles.Of(layout, own) is not null).Select(layout.Hsm).FirstOrDefault(), cancel);
+        await _hsm.StartAsync(_hsms.Where(hsm => FipsFiles.Of(layout, hsm) is not null).Select(layout.Hsm).FirstOrDefault(), cancel);
         await HsmCertification.RunAsync(_hsm.Socket, new CeremonyRoots(ceremony), _secrets.RootsPassphrase, time, cancel);
     }
 
@@ -133,14 +133,8 @@ public sealed class BackupTest(
     {
         // The copy is on SQLite, whatever the cluster uses.
         var copy = cluster with { Etcd = null };
-        var isLoaded = await new BackupLoading(layout.BackupTest, copy, commands).RunAsync(
-            _hsm.State,
-            _fetched.Path,
-            RestoreOptions.ForTrial(_fetched.RootKey),
-            cancel
-        );
-
-        if (!isLoaded)
+        var loading = new BackupLoading(layout.BackupTest, copy, commands);
+        if (!await loading.RunAsync(_hsm.State, _fetched.Path, RestoreOptions.ForTrial(_fetched.RootKey), cancel))
         {
             throw new RefusalException(
                 $"{_newest.Entry.Backup} was not restored.",
@@ -155,9 +149,10 @@ public sealed class BackupTest(
     {
         await using var control = new ControlClient(_hsm.Socket);
         var accepted = await control.AcceptStoreAsync([.. _secrets.Admins], cancel);
-        if (_newest.HasOtherHash || (_newest.Entry.Position is { } listed && (listed.Epoch, listed.Sequence) != (accepted.Epoch, accepted.Sequence)))
+        var hasOtherPosition = _newest.Entry.Position is { } listed && (listed.Epoch != accepted.Epoch || listed.Sequence != accepted.Sequence);
+        if (_newest.HasOtherHash || hasOtherPosition)
         {
-            throw Replaced(_newest);
+            throw Replaced();
         }
 
         progress.Done($"the admins have accepted the copy at epoch {accepted.Epoch}, sequence {accepted.Sequence}");
@@ -229,23 +224,15 @@ public sealed class BackupTest(
     private async Task KeepProofAsync(CancellationToken cancel)
     {
         _proof = await _hsm.KeepLogAsync(cancel);
-        progress.Done($"{_newest.Entry.Backup} has passed the test. `strongroom evidence` includes the proof in {_proof}");
+        progress.Done($"{_newest.Entry.Backup} has passed the test. `strongroom evidence create` includes the proof in {_proof}");
     }
 
     private async Task<(string? Arn, bool IsEnrolled)> UseKmsAsync(HsmClientOptions client, CancellationToken cancel)
     {
         try
         {
-            var arn = await KmsKeyTrial.RunAsync(
-                _restoredKms.Folder,
-                client with
-                {
-                    InstanceKey = _restoredKms.InstanceKey(),
-                },
-                _restoredKms.FirstInstanceKey(),
-                time,
-                cancel
-            );
+            var asServer = client with { InstanceKey = _restoredKms.InstanceKey() };
+            var arn = await KmsKeyTrial.RunAsync(_restoredKms.Folder, asServer, _restoredKms.FirstInstanceKey(), time, cancel);
             return (arn, true);
         }
         catch (KmsObstacleException failed) when (failed.Obstacle == KmsObstacle.NotEnrolled)
@@ -284,7 +271,7 @@ public sealed class BackupTest(
             return;
         }
 
-        using var own = X509Certificate2.CreateFromPem(pem);
+        using var ofHsm = X509Certificate2.CreateFromPem(pem);
         using var chain = new X509Chain();
         chain.ChainPolicy = new()
         {
@@ -294,7 +281,7 @@ public sealed class BackupTest(
             DisableCertificateDownloads = true,
             VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
         };
-        if (!chain.Build(own))
+        if (!chain.Build(ofHsm))
         {
             throw new RefusalException(
                 $"The identity CAs in {ceremony} have not certified the HSMs of {cluster.Cluster}.",

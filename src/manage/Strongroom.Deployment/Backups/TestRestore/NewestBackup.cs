@@ -11,8 +11,6 @@ namespace Strongroom.Deployment.Backups.TestRestore;
 /// <param name="region">The region whose repository has it. Null if the backups stay in DIR.</param>
 internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? region)
 {
-    public const string RootKeyName = DownloadFolder.RootKeyName;
-
     // The servers look for new files every 5 s.
     private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(20);
     private readonly RegionFiles _regions = new(layout);
@@ -31,18 +29,19 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
     {
         var regions = new RegionFiles(layout);
         var region = regions.RegionOf(cluster);
-        var backUp = OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region);
-        for (var poll = new PollTimer(ListedWithin, time); ; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(ListedWithin, time);
+        while (true)
         {
-            var made = regions.ListBackups(region, cluster.Cluster);
+            var fileIds = regions.ListBackups(region, cluster.Cluster);
             var record = ApiFile.ReadFrom(layout);
-            var known = record.Find(cluster.Cluster);
-            var listed = known is { Deleted: null } ? record.BackupsOf(known).Where(backup => BackupHistory.IsSinceCreation(known, backup)) : [];
+            var entry = record.Find(cluster.Cluster);
+            var listed = entry is { Deleted: null } ? record.BackupsOf(entry).Where(backup => BackupHistory.IsSinceCreation(entry, backup)) : [];
             var newest = BackupOrder.Newest(listed.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false }).Reverse());
             var isWaiting = newest is not null && regions.IsWaiting(newest);
-            var unlisted = made.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
+            var unlisted = fileIds.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
             if ((isWaiting || unlisted is not null) && !poll.IsOver)
             {
+                await poll.PauseAsync(cancel);
                 continue;
             }
 
@@ -60,7 +59,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
             }
 
             // If the repository has lost this machine's newest backup, the test must fail with that one, and not pass with an older one.
-            if (await FindStoredAsync(regions.ReadTarget(region), cluster, cancel) is { } stored && (newest is null || BackupOrder.IsNewer(stored, newest)))
+            var stored = await FindStoredAsync(regions.ReadTarget(region), cluster, cancel);
+            if (stored is not null && (newest is null || BackupOrder.IsNewer(stored, newest)))
             {
                 return new(layout, stored, regions.TargetOf(region));
             }
@@ -70,7 +70,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 return new(layout, newest, regions.RepositoryOf(newest));
             }
 
-            throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp);
+            var createCommand = OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", region);
+            throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", createCommand);
         }
     }
 
@@ -84,9 +85,9 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
         try
         {
-            using var opened = BackupRepositories.Open(place);
-            var hash = await opened.DownloadAsync(name, null, file, cancel);
-            HasOtherHash = hash != (entry.Sha256 ?? hash);
+            using var repository = BackupRepositories.Open(place);
+            var hash = await repository.DownloadAsync(name, null, file, cancel);
+            HasOtherHash = !entry.MatchesHash(hash);
             if (BackupFile.Read(file) is not { RootOfTrust: RootsOfTrust.InFile, Hsm: var maker })
             {
                 return (file, null);
@@ -97,17 +98,14 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 return (file, new RootKeyCopies(layout).FileOf(maker));
             }
 
-            var manifest = BackupManifest.Parse(await opened.ReadSmallAsync(entry.Backup + BackupManifest.Ending, null, cancel), entry.Backup);
+            var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(entry.Backup + BackupManifest.Ending, null, cancel), entry.Backup);
             var key = manifest.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the repository does not have its root key");
             return (file, downloads.WriteRootKey(key));
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new RefusalException(
-                $"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}",
-                "Repair the repository, and make a new backup.",
-                failed
-            );
+            var text = $"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}";
+            throw new RefusalException(text, "Repair the repository, and make a new backup.", failed);
         }
     }
 

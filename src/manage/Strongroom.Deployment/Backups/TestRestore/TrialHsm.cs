@@ -174,9 +174,9 @@ internal sealed class TrialHsm : IAsyncDisposable
     {
         while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.State]) is { } found)
         {
-            using var left = found;
-            left.End();
-            await left.WaitAsync(time, CancellationToken.None);
+            using var process = found;
+            process.End();
+            await process.WaitAsync(time, CancellationToken.None);
         }
 
         folder.Delete();

@@ -18,8 +18,8 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
 {
     public const int CurrentFormat = 1;
     public const string Ending = ".json";
-    private const int Nonce = 12;
-    private const int Tag = 16;
+    private const int NonceBytes = 12;
+    private const int TagBytes = 16;
 
     /// <summary>Identifies the region key of the deployment that wrote the manifest. Null in manifests of earlier releases.</summary>
     public string? RegionKeyId { get; init; }
@@ -44,21 +44,25 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
     {
         try
         {
-            return JsonSerializer.Deserialize(text, ManifestJson.Default.BackupManifest) switch
+            var manifest = JsonSerializer.Deserialize(text, ManifestJson.Default.BackupManifest);
+            if (manifest is { Format: not CurrentFormat })
             {
-                { Format: not CurrentFormat } => throw new DamagedManifestException("its card is of another version"),
-                { Backup: { Content: { } cluster, Hsm: { } hsm, Region: { } region, Mode: "FIPS" or "NON_FIPS", HsmType: not null } backup } manifest
-                    when backup.Backup == id
-                        && ResourceName.IsOf(cluster, "cluster-")
-                        && ResourceName.IsOf(hsm, "hsm-")
-                        && RegionName.IsValid(region)
-                        && manifest.RootOfTrust is null or "file" or "passphrase" or "shares" => manifest with
-                {
-                    Backup = backup with { Tags = Array.FindAll(backup.Tags ?? [], tag => tag is { Key: not null, Value: not null }) },
-                    RegionKeyId = manifest.RegionKeyId is { Length: 16 } key && key.All(char.IsAsciiHexDigit) ? key : null,
-                    Shares = manifest.Shares?.Set?.All(letter => letter is > ' ' and <= '~') == true ? manifest.Shares : null,
-                },
-                _ => throw new DamagedManifestException("its card is incomplete, or belongs to another backup"),
+                throw new DamagedManifestException("its card is of another version");
+            }
+
+            if (manifest is null || !manifest.Describes(id))
+            {
+                throw new DamagedManifestException("its card is incomplete, or belongs to another backup");
+            }
+
+            var backup = manifest.Backup;
+            var hasValidKeyId = manifest.RegionKeyId is { Length: 16 } key && key.All(char.IsAsciiHexDigit);
+            var hasPrintableSet = manifest.Shares?.Set?.All(letter => letter is > ' ' and <= '~') == true;
+            return manifest with
+            {
+                Backup = backup with { Tags = Array.FindAll(backup.Tags ?? [], tag => tag is { Key: not null, Value: not null }) },
+                RegionKeyId = hasValidKeyId ? manifest.RegionKeyId : null,
+                Shares = hasPrintableSet ? manifest.Shares : null,
             };
         }
         catch (JsonException error)
@@ -89,37 +93,37 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
         }
     }
 
+    private bool Describes(string id) =>
+        Backup is { Content: { } cluster, Hsm: { } hsm, Region: { } region, Mode: "FIPS" or "NON_FIPS", HsmType: not null }
+        && Backup.Backup == id
+        && ResourceName.IsOf(cluster, "cluster-")
+        && ResourceName.IsOf(hsm, "hsm-")
+        && RegionName.IsValid(region)
+        && RootOfTrust is null or "file" or "passphrase" or "shares";
+
     private static byte[] Seal(BackupEntry backup, byte[] rootKey, byte[] regionKey)
     {
-        var all = new byte[Nonce + rootKey.Length + Tag];
-        RandomNumberGenerator.Fill(all.AsSpan(0, Nonce));
-        using var cipher = new AesGcm(regionKey, Tag);
-        cipher.Encrypt(
-            all.AsSpan(0, Nonce),
-            rootKey,
-            all.AsSpan(Nonce, rootKey.Length),
-            all.AsSpan(Nonce + rootKey.Length),
-            Encoding.UTF8.GetBytes($"{backup.Backup} {backup.Hsm}")
-        );
-        return all;
+        var encrypted = new byte[NonceBytes + rootKey.Length + TagBytes];
+        var nonce = encrypted.AsSpan(0, NonceBytes);
+        RandomNumberGenerator.Fill(nonce);
+        using var cipher = new AesGcm(regionKey, TagBytes);
+        cipher.Encrypt(nonce, rootKey, encrypted.AsSpan(NonceBytes..^TagBytes), encrypted.AsSpan(^TagBytes..), AadOf(backup));
+        return encrypted;
     }
 
-    private static byte[] Open(BackupEntry backup, byte[] all, byte[] regionKey)
+    private static byte[] Open(BackupEntry backup, byte[] encrypted, byte[] regionKey)
     {
-        if (all.Length < Nonce + Tag)
+        if (encrypted.Length < NonceBytes + TagBytes)
         {
             throw new CryptographicException("too short");
         }
 
-        var rootKey = new byte[all.Length - Nonce - Tag];
-        using var cipher = new AesGcm(regionKey, Tag);
-        cipher.Decrypt(
-            all.AsSpan(0, Nonce),
-            all.AsSpan(Nonce, rootKey.Length),
-            all.AsSpan(Nonce + rootKey.Length),
-            rootKey,
-            Encoding.UTF8.GetBytes($"{backup.Backup} {backup.Hsm}")
-        );
+        var rootKey = new byte[encrypted.Length - NonceBytes - TagBytes];
+        using var cipher = new AesGcm(regionKey, TagBytes);
+        var nonce = encrypted.AsSpan(0, NonceBytes);
+        cipher.Decrypt(nonce, encrypted.AsSpan(NonceBytes..^TagBytes), encrypted.AsSpan(^TagBytes..), rootKey, AadOf(backup));
         return rootKey;
     }
+
+    private static byte[] AadOf(BackupEntry backup) => Encoding.UTF8.GetBytes($"{backup.Backup} {backup.Hsm}");
 }

@@ -16,26 +16,26 @@ public static class DeletionNotices
     // A notice that is later than this gets its full period.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
-    /// <param name="seen">The backup's entry from before the repository was listed. So the listing is not older than the entry.</param>
+    /// <param name="snapshot">The backup's entry from before the repository was listed. So the listing is not older than the entry.</param>
     internal static async Task UpdateAsync(
         ApiFile records,
         IBackupRepository repository,
         IReadOnlyDictionary<string, StoredFile> files,
-        BackupEntry seen,
+        BackupEntry snapshot,
         DateTimeOffset now,
         CancellationToken cancel
     )
     {
-        var name = seen.Backup + Notices.Deleting;
-        var isPending = seen.State == BackupState.PendingDeletion;
+        var name = snapshot.Backup + Notices.Deleting;
+        var isPending = snapshot.State == BackupState.PendingDeletion;
         var isAnnounced = files.HasNotice(name);
-        if (seen.IsDeleted || seen.State == BackupState.Creating)
+        if (snapshot.IsDeleted || snapshot.State == BackupState.Creating)
         {
             // As long as the repository has refused the deletion, other machines can still cancel it.
-            if (seen.Refused is not null && isPending && !isAnnounced && RegionUpload.IsListed(files, seen))
+            if (snapshot.Refused is not null && isPending && !isAnnounced && RegionUpload.IsListed(files, snapshot))
             {
-                records.ChangeBackup(seen.Backup, entry =>
-                    entry == seen ? Follow(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
+                records.ChangeBackup(snapshot.Backup, entry =>
+                    entry == snapshot ? Follow(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
                 );
             }
 
@@ -43,29 +43,30 @@ public static class DeletionNotices
         }
 
         // `strongroom backup expire` has deleted it. An empty listing may only be an empty mount point.
-        if (seen.IsAnnounced && files.Count > 0 && !files.Keys.Any(file => file.StartsWith(seen.Backup + ".", StringComparison.Ordinal)))
+        if (snapshot.IsAnnounced && files.Count > 0 && !files.Keys.Any(file => file.StartsWith(snapshot.Backup + ".", StringComparison.Ordinal)))
         {
-            records.ChangeBackup(seen.Backup, entry => entry with { IsDeleted = true });
+            records.ChangeBackup(snapshot.Backup, entry => entry with { IsDeleted = true });
         }
-        else if (isPending != seen.IsAnnounced)
+        else if (isPending != snapshot.IsAnnounced)
         {
             if (isPending != isAnnounced)
             {
                 await (isPending ? repository.AnnounceAsync(name, cancel) : repository.WithdrawAsync(name, cancel));
             }
 
-            records.ChangeBackup(seen.Backup, entry =>
+            var end = now + Period;
+            records.ChangeBackup(snapshot.Backup, entry =>
                 entry with
                 {
                     IsAnnounced = isPending,
-                    Deletion = now + Period - entry.Deletion > MaxDelay ? now + Period : entry.Deletion,
+                    Deletion = end - entry.Deletion > MaxDelay ? end : entry.Deletion,
                 }
             );
         }
-        else if (isAnnounced != isPending && RegionUpload.IsListed(files, seen)) // An empty mount point has no notices either.
+        else if (isAnnounced != isPending && RegionUpload.IsListed(files, snapshot)) // An empty mount point has no notices either.
         {
-            records.ChangeBackup(seen.Backup, entry =>
-                (entry.State, entry.IsAnnounced, entry.IsDeleted) == (seen.State, seen.IsAnnounced, false) ? Follow(entry, isAnnounced, now) : entry
+            records.ChangeBackup(snapshot.Backup, entry =>
+                (entry.State, entry.IsAnnounced, entry.IsDeleted) == (snapshot.State, snapshot.IsAnnounced, false) ? Follow(entry, isAnnounced, now) : entry
             );
         }
     }

@@ -18,25 +18,25 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
             .Backups.Where(backup => backup.IsForeign && (backup.Store ?? backup.Region) == region)
             .GroupBy(backup => (backup.Content, backup.ClusterMade))
             .SelectMany(SplitByMachine)
-            .Select(made => new ForeignBackups([.. made.OrderBy(backup => backup.Created)]));
+            .Select(ofMachine => new ForeignBackups([.. ofMachine.OrderBy(backup => backup.Created)]));
 
     public bool IsSilent(DateTimeOffset now) => now - Newest.Created > SilentAfter;
 
     /// <summary>Whether a backup is the newest, or the newest with the KMS and only usable keys, and no stored backup of this deployment replaces it.</summary>
-    public bool IsLastWayBack(BackupEntry backup, ApiRecord record, RegionFiles regions) =>
-        (
-            backup == Backups.LastOrDefault(IsReady)
-            || backup == Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false && other.Position is not { UnusableKeys: > 0 })
-        )
-        && !record.Backups.Any(own =>
-            own is { IsForeign: false, State: BackupState.Ready, IsMissing: false, IsDeleted: false, Damage: null }
-            && own.Content == backup.Content
-            && own.Created > backup.Created
-            && (own.HasKms == true || backup.HasKms == false)
-            && !own.HasMoreUnusableKeysThan(backup)
-            && regions.RepositoryOf(own) is not null
-            && !regions.IsWaiting(own)
-        );
+    public bool IsLastWayBack(BackupEntry backup, ApiRecord record, RegionFiles regions)
+    {
+        var lastComplete = Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false && other.Position is not { UnusableKeys: > 0 });
+        return (backup == Backups.LastOrDefault(IsReady) || backup == lastComplete) && !record.Backups.Any(Replaces);
+
+        bool Replaces(BackupEntry newer) =>
+            newer is { IsForeign: false, State: BackupState.Ready, IsMissing: false, IsDeleted: false, Damage: null }
+            && newer.Content == backup.Content
+            && newer.Created > backup.Created
+            && (newer.HasKms == true || backup.HasKms == false)
+            && !newer.HasMoreUnusableKeysThan(backup)
+            && regions.RepositoryOf(newer) is not null
+            && !regions.IsWaiting(newer);
+    }
 
     // A cluster can have a deployment on each of several machines. Backups that name a common HSM are of the same machine.
     private static List<List<BackupEntry>> SplitByMachine(IEnumerable<BackupEntry> backups)
@@ -44,8 +44,8 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
         var machines = new List<List<BackupEntry>>();
         foreach (var backup in backups)
         {
-            var same = machines.FindAll(machine => machine.SelectMany(HsmsOf).Intersect(HsmsOf(backup)).Any());
-            machines = [.. machines.Except(same), [.. same.SelectMany(machine => machine), backup]];
+            var overlapping = machines.FindAll(machine => machine.SelectMany(HsmsOf).Intersect(HsmsOf(backup)).Any());
+            machines = [.. machines.Except(overlapping), [.. overlapping.SelectMany(machine => machine), backup]];
         }
 
         return machines;

@@ -22,7 +22,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
     /// <exception cref="RefusalException">Some backups were not copied.</exception>
     public async Task CopyToAsync(RegionRecord present, CancellationToken cancel)
     {
-        using var held = _files.Lock();
+        using var heldLock = _files.Lock();
 
         // A killed copy leaves its download, which would keep deleted keys for ever.
         _files.DeleteDownloads();
@@ -36,8 +36,10 @@ internal sealed class FormerRepositories(Layout layout, string region)
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
+                var logs = FormerLogFiles.In(layout, region).Where(files => files.TryRead()?.Record.Store == former.Store);
+                var paths = string.Join(" and the folder ", logs.Select(files => files.Folder).Prepend(file));
                 failure =
-                    $"New backups go to {present.Store}, but older ones were not copied there from {former.Store}: {error.Message}\nRepair that. The servers keep trying. If {former.Store} is permanently lost, delete {file}.";
+                    $"New backups go to {present.Store}, but older ones were not copied there from {former.Store}: {error.Message}\nRepair that. The servers keep trying. If {former.Store} is permanently lost, delete {paths}.";
             }
         }
 
@@ -51,19 +53,25 @@ internal sealed class FormerRepositories(Layout layout, string region)
     /// <param name="exists">Whether the API lists a backup, or the present repository has it.</param>
     public async Task ExpireAsync(Func<string, bool> exists, DateTimeOffset now, CancellationToken cancel)
     {
-        foreach (var (file, left) in _files.WithOriginals.Where(one => !((now - one.Left.Failed)?.Duration() < RetryAfter) && !one.Left.Backups.All(exists)))
+        foreach (var (file, originals) in _files.WithOriginals)
         {
-            var kept = left.Backups.ToList();
-            var cause = (string?)null;
+            var hasFailedRecently = (now - originals.Failed)?.Duration() < RetryAfter;
+            if (hasFailedRecently || originals.Backups.All(exists))
+            {
+                continue;
+            }
+
+            var remaining = originals.Backups.ToList();
+            string? cause = null;
             try
             {
-                using var repository = Open(left.Store);
-                foreach (var backup in left.Backups.Where(backup => !exists(backup)))
+                using var repository = Open(originals.Store);
+                foreach (var backup in originals.Backups.Where(backup => !exists(backup)))
                 {
                     try
                     {
                         await RegionUpload.DeleteAsync(repository, backup, cancel);
-                        kept.Remove(backup);
+                        remaining.Remove(backup);
                     }
                     catch (DeletionRefusedException refusal)
                     {
@@ -76,48 +84,41 @@ internal sealed class FormerRepositories(Layout layout, string region)
                 cause = error.Message;
             }
 
-            FormerRepositoryFiles.Write(file, new(left.Store, [.. kept], cause is null ? null : now, cause));
+            FormerRepositoryFiles.Write(file, new(originals.Store, [.. remaining], cause is null ? null : now, cause));
         }
     }
 
     // Returns the ids of the originals.
     private async Task<string[]> CopyAsync(RegionRecord former, RegionRecord present, CancellationToken cancel)
     {
-        BackupEntry[] own =
-        [
-            .. ApiFile
-                .ReadFrom(layout)
-                .Backups.Where(backup =>
-                    backup is { IsForeign: false, State: not BackupState.Creating } && _regions.RepositoryOf(backup) == region && !_regions.IsWaiting(backup)
-                )
-                .Reverse(),
-        ];
-        if (own.Length == 0 || (former.Store, former.S3Endpoint) == (present.Store, present.S3Endpoint))
+        var finished = ApiFile.ReadFrom(layout).Backups.Where(backup => backup is { IsForeign: false, State: not BackupState.Creating });
+        var ownBackups = finished.Where(backup => _regions.RepositoryOf(backup) == region && !_regions.IsWaiting(backup)).Reverse().ToArray();
+        if (ownBackups.Length == 0 || (former.Store, former.S3Endpoint) == (present.Store, present.S3Endpoint))
         {
             return [];
         }
 
-        using var to = Open(present);
-        var arrived = await to.ListByNameAsync(cancel);
-        if (former.Bucket is null && !FolderRepository.Exists(former) && own.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
+        using var target = Open(present);
+        var arrived = await target.ListByNameAsync(cancel);
+        if (former.Bucket is null && !FolderRepository.Exists(former) && ownBackups.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
         {
             return []; // The folder was renamed, or is mounted elsewhere now.
         }
 
-        using var from = Open(former);
-        var left = await from.ListByNameAsync(cancel);
-        own = [.. own.Where(backup => left.ContainsKey(backup.Backup + RegionUpload.Ending))];
+        using var source = Open(former);
+        var originals = await source.ListByNameAsync(cancel);
+        ownBackups = [.. ownBackups.Where(backup => originals.ContainsKey(backup.Backup + RegionUpload.Ending))];
 
-        foreach (var backup in own.Where(backup => !backup.IsDeleted))
+        foreach (var backup in ownBackups.Where(backup => !backup.IsDeleted))
         {
             // An earlier run may have made the copy. Two names can also lead to one place.
-            if (!RegionUpload.IsListed(arrived, backup) || await ReadBack.FindDamageAsync(to, backup, _regions.ReadKey(region), cancel) is not null)
+            if (!RegionUpload.IsListed(arrived, backup) || await ReadBack.FindDamageAsync(target, backup, _regions.ReadKey(region), cancel) is not null)
             {
-                await CopyAsync(from, to, backup, cancel);
+                await CopyAsync(source, target, backup, cancel);
             }
         }
 
-        return [.. own.Select(backup => backup.Backup)];
+        return [.. ownBackups.Select(backup => backup.Backup)];
     }
 
     // A damaged original is left out, so that it does not hold up the others. The servers then report its backup as missing.
@@ -127,7 +128,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
         try
         {
             var hash = await from.DownloadAsync(backup.Backup + RegionUpload.Ending, null, copy, cancel);
-            if (hash == (backup.Sha256 ?? hash))
+            if (backup.MatchesHash(hash))
             {
                 if (backup.IsAnnounced)
                 {

@@ -100,20 +100,15 @@ public sealed class ListedBackup
     {
         var versions = Notices.Resolve(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
         var listed = new List<ListedBackup>();
-        foreach (var some in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, BackupManifest.Ending)).Chunk(8))
+        foreach (var batch in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, BackupManifest.Ending)).Chunk(8))
         {
-            listed.AddRange(await Task.WhenAll(some.Select(id => ReadAsync(repository, id, versions, cancel))));
+            listed.AddRange(await Task.WhenAll(batch.Select(id => ReadAsync(repository, id, versions, cancel))));
         }
 
-        return
-        [
-            .. listed
-                .Where(backup => backup.Entry is not null)
-                .GroupBy(backup => backup.Entry!.Content)
-                .OrderBy(cluster => cluster.Key, StringComparer.Ordinal)
-                .SelectMany(cluster => BackupOrder.NewestFirst(cluster, backup => backup.Entry!)),
-            .. listed.Where(backup => backup.Entry is null),
-        ];
+        var byCluster = listed.Where(backup => backup.Entry is not null).GroupBy(backup => backup.Entry!.Content);
+        var clusters = byCluster.OrderBy(cluster => cluster.Key, StringComparer.Ordinal);
+        var sorted = clusters.SelectMany(cluster => BackupOrder.NewestFirst(cluster, backup => backup.Entry!));
+        return [.. sorted, .. listed.Where(backup => backup.Entry is null)];
     }
 
     /// <summary>Whether a whole backup has the KMS. A restore then skips the backups that lack it.</summary>

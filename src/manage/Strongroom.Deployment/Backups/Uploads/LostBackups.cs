@@ -39,22 +39,25 @@ public sealed class LostBackups(Layout layout, string named)
             throw new RefusalException($"Backups can be kept for 0 to {MaxKeptDays} days, not for {keptDays}.");
         }
 
-        var stored = RequireRepository();
+        var settings = RequireRepository();
         var record = ApiFile.ReadFrom(layout);
         var now = time.GetUtcNow();
-        var makers = Find(record, cluster).ToLookup(made => made.IsSilent(now));
-        foreach (var running in makers[false])
+        var machines = Find(record, cluster);
+        foreach (var running in machines.Where(machine => !machine.IsSilent(now)))
         {
             progress.Line($"Another deployment made a backup of {cluster} on {Day(running.Newest.Created)}, so it may still run. Its backups stay.");
         }
 
         var requests = new List<ExpiryRequest>();
-        foreach (var (made, backup) in makers[true].SelectMany(made => made.Backups.Select(backup => (made, backup))))
+        foreach (var machine in machines.Where(machine => machine.IsSilent(now)))
         {
-            var request = new ExpiryRequest(backup.Backup, now, new[] { now + DeletionNotices.Period, backup.Created.AddDays(keptDays) }.Max(), includesLast);
-            var fate = DescribeFate(made, backup, request, record);
-            progress.Line($"{backup.Backup} of {Day(backup.Created)} {fate}.");
-            requests.Add(request);
+            foreach (var backup in machine.Backups)
+            {
+                var due = new[] { now + DeletionNotices.Period, backup.Created.AddDays(keptDays) }.Max();
+                var request = new ExpiryRequest(backup.Backup, now, due, includesLast);
+                progress.Line($"{backup.Backup} of {Day(backup.Created)} {DescribeFate(machine, backup, request, record)}.");
+                requests.Add(request);
+            }
         }
 
         if (requests.Count == 0)
@@ -77,19 +80,19 @@ public sealed class LostBackups(Layout layout, string named)
             );
         }
 
-        await AnnounceAsync(stored, requests, cancel);
+        await AnnounceAsync(settings, requests, cancel);
         progress.Done("this deployment will delete the backups as listed, unless the deployment that made them uses the repository before then");
     }
 
     /// <summary>Cancels the expiry of a cluster's backups, also if another deployment has requested it.</summary>
     public async Task CancelAsync(string cluster, CancellationToken cancel)
     {
-        var stored = RequireRepository();
+        var settings = RequireRepository();
         string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(made => made.Backups).Select(backup => backup.Backup)];
 
         // This deployment's requests end even if the repository is unreachable. Otherwise they could be due when it returns.
         Array.ForEach(backups, DeleteRequest);
-        using var repository = BackupRepositories.Open(stored);
+        using var repository = BackupRepositories.Open(settings);
         var files = await repository.ListByNameAsync(cancel);
 
         // A deletion that the repository has refused has left a notice of the second kind.
@@ -105,35 +108,38 @@ public sealed class LostBackups(Layout layout, string named)
     public async Task<IReadOnlyList<string>> DeleteDueAsync(ApiRecord record, PassedTime passed, CancellationToken cancel)
     {
         // The requests are read before the repository, because a command writes the notice first.
-        if (ExpiryRequest.ReadAll(layout, _region) is not { Count: > 0 } requests || _regions.Read(_region) is not { } stored)
+        var requests = ExpiryRequest.ReadAll(layout, _region);
+        if (requests.Count == 0 || _regions.Read(_region) is not { } settings)
         {
             return [];
         }
 
-        using var repository = BackupRepositories.Open(stored);
-        var names = await repository.ListByNameAsync(cancel);
-        var known = ForeignBackups.In(record, _region).SelectMany(made => made.Backups.Select(backup => (made, backup))).ToDictionary(one => one.backup.Backup);
+        using var repository = BackupRepositories.Open(settings);
+        var files = await repository.ListByNameAsync(cancel);
+        var foreign = ForeignBackups.In(record, _region).SelectMany(machine => machine.Backups.Select(backup => (machine, backup)));
+        var foreignById = foreign.ToDictionary(pair => pair.backup.Backup);
         var deleted = new List<string>();
         foreach (var (id, request) in requests)
         {
-            var isKnown = known.TryGetValue(id, out var found);
+            var isKnown = foreignById.TryGetValue(id, out var found);
+            var (machine, backup) = found;
 
             // Earlier releases do not remove notices. Only a new backup shows that they run.
-            if (!names.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !found.made.IsSilent(request.Asked)))
+            if (!files.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !machine.IsSilent(request.Asked)))
             {
                 await ForgetAsync(repository, id, cancel);
                 continue;
             }
 
             // The manifest is deleted first, so a backup without one is from an interrupted deletion.
-            var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.ContainsKey(id + BackupManifest.Ending);
+            var isUnneeded = isKnown ? WhyKept(machine, backup, request, record) is null : !files.ContainsKey(id + BackupManifest.Ending);
 
             // If the file of the last way back is gone, an older backup may be the only one that works.
-            var isLastMissing =
-                isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
-            if (isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked))
+            var isLastMissing = isKnown && machine.Backups.Any(last => machine.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(files, last));
+            var isDue = isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked);
+            if (isDue && await TryDeleteAsync(repository, id, cancel))
             {
-                deleted.AddRange(await TryDeleteAsync(repository, id, cancel) ? [id] : []);
+                deleted.Add(id);
             }
         }
 
@@ -191,15 +197,15 @@ public sealed class LostBackups(Layout layout, string named)
         return null;
     }
 
-    private string DescribeFate(ForeignBackups made, BackupEntry backup, ExpiryRequest request, ApiRecord record)
+    private string DescribeFate(ForeignBackups machine, BackupEntry backup, ExpiryRequest request, ApiRecord record)
     {
-        if (WhyKept(made, backup, request, record) is { } reason)
+        if (WhyKept(machine, backup, request, record) is { } reason)
         {
             return $"stays as long as {reason}";
         }
 
         var deletion = $"will be deleted on {Day(request.Due)}";
-        return made.IsLastWayBack(backup, record, _regions) ? $"{deletion}. No backup replaces it, so its keys are then lost" : deletion;
+        return machine.IsLastWayBack(backup, record, _regions) ? $"{deletion}. No backup replaces it, so its keys are then lost" : deletion;
     }
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
@@ -216,7 +222,8 @@ public sealed class LostBackups(Layout layout, string named)
 
     private ForeignBackups[] Find(ApiRecord record, string cluster)
     {
-        if (ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is not { Length: > 0 } found)
+        var found = ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray();
+        if (found is [])
         {
             throw new RefusalException(
                 $"This deployment knows no backup of {cluster} that another deployment has put into the repository of {_region}. Its servers read the repository every minute.",
@@ -227,9 +234,9 @@ public sealed class LostBackups(Layout layout, string named)
         return found;
     }
 
-    private async Task AnnounceAsync(RegionRecord stored, List<ExpiryRequest> requests, CancellationToken cancel)
+    private async Task AnnounceAsync(RegionRecord settings, List<ExpiryRequest> requests, CancellationToken cancel)
     {
-        using var repository = BackupRepositories.Open(stored);
+        using var repository = BackupRepositories.Open(settings);
 
         foreach (var request in requests)
         {

@@ -13,9 +13,8 @@ internal static class ReadBack
     /// <exception cref="IOException">The repository does not return the files.</exception>
     public static async Task<string?> FindDamageAsync(IBackupRepository repository, BackupEntry backup, byte[] regionKey, CancellationToken cancel)
     {
-        // Earlier releases have recorded no hash.
         var hash = await repository.HashAsync(backup.Backup + RegionUpload.Ending, null, Stream.Null, cancel);
-        if (hash != (backup.Sha256 ?? hash))
+        if (!backup.MatchesHash(hash))
         {
             return "its content has changed";
         }
@@ -24,10 +23,9 @@ internal static class ReadBack
         try
         {
             var manifest = BackupManifest.Parse(text, backup.Backup);
-            manifest.OpenRootKey(regionKey);
-            return hash == (manifest.Backup.Sha256 ?? hash) && BackupPosition.Order(manifest.Backup.Position) == BackupPosition.Order(backup.Position)
-                ? null
-                : "its card describes other content";
+            manifest.OpenRootKey(regionKey); // throws if the key does not fit
+            var isSamePosition = BackupPosition.Order(manifest.Backup.Position) == BackupPosition.Order(backup.Position);
+            return isSamePosition && manifest.Backup.MatchesHash(hash) ? null : "its card describes other content";
         }
         catch (IOException damaged)
         {
@@ -37,22 +35,14 @@ internal static class ReadBack
 
     /// <summary>The backups on which a restore of each cluster would rely: the newest that is whole, the newest whole one with the KMS, and the newest at all.</summary>
     public static IEnumerable<BackupEntry> Newest(ApiRecord record, RegionFiles regions) =>
-        from cluster in record.Clusters
-        let stored = record
-            .BackupsOf(cluster)
-            .Where(backup =>
-                backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false }
-                && regions.RepositoryOf(backup) is not null
-                && !regions.IsWaiting(backup)
-            )
-            .ToArray()
-        from backup in new[]
-        {
-            stored.LastOrDefault(),
-            stored.LastOrDefault(one => one.Damage is null),
-            stored.LastOrDefault(one => one is { Damage: null, HasKms: true }),
-        }
-            .OfType<BackupEntry>()
-            .Distinct()
-        select backup;
+        record.Clusters.SelectMany(cluster => NewestOf(record.BackupsOf(cluster), regions));
+
+    private static IEnumerable<BackupEntry> NewestOf(IEnumerable<BackupEntry> backups, RegionFiles regions)
+    {
+        var ready = backups.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false });
+        var stored = ready.Where(backup => regions.RepositoryOf(backup) is not null && !regions.IsWaiting(backup)).ToArray();
+        var whole = Array.FindAll(stored, backup => backup.Damage is null);
+        BackupEntry?[] newest = [stored.LastOrDefault(), whole.LastOrDefault(), whole.LastOrDefault(backup => backup.HasKms == true)];
+        return newest.OfType<BackupEntry>().Distinct();
+    }
 }

@@ -43,11 +43,8 @@ internal static class RegionUpload
         {
             // The manifest of an interrupted attempt has another nonce, but is as good.
             var earlier = BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), backup.Backup);
-            if (
-                earlier.Backup.Sha256 != stored.Sha256
-                || earlier.RegionKeyId != manifest.RegionKeyId
-                || (rootKey is not null && earlier.OpenRootKey(regionKey) is null)
-            )
+            var isSame = earlier.Backup.Sha256 == stored.Sha256 && earlier.RegionKeyId == manifest.RegionKeyId;
+            if (!isSame || (rootKey is not null && earlier.OpenRootKey(regionKey) is null))
             {
                 throw;
             }

@@ -22,13 +22,14 @@ internal static class RepositoryProbe
             using var repository = BackupRepositories.Open(record with { IsMarked = false });
             if (await FindMisfitAsync(repository, key, cancel) is { } misfit)
             {
+                var subject = new RegionKeyFile(keyFile).Exists ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key";
                 throw new RefusalException(
-                    $"{(new RegionKeyFile(keyFile).Exists ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
-                        + "Nothing was changed. Give the key of these backups with --key, or choose an empty folder or prefix."
+                    $"{subject} opens no backup in {record.Store}, such as {misfit}. "
+                        + "Nothing was changed. Give the key of these backups with --region-key, or choose an empty folder or prefix."
                 );
             }
 
-            await TryAsync(repository, key, cancel);
+            await WriteAndReadProbeAsync(repository, key, cancel);
             if (record.IsMarked)
             {
                 FolderRepository.Mark(record.Store);
@@ -59,7 +60,7 @@ internal static class RepositoryProbe
             }
             catch (DamagedManifestException)
             {
-                misfit ??= manifest is null ? null : id;
+                misfit ??= manifest is null ? null : id; // Only a manifest that was parsed shows a wrong key.
             }
             catch (IOException failed)
             {
@@ -75,7 +76,7 @@ internal static class RepositoryProbe
         return misfit;
     }
 
-    private static async Task TryAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
+    private static async Task WriteAndReadProbeAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         var id = $"backup-{ResourceName.Draw()}";
         var secret = RandomNumberGenerator.GetBytes(ProbeBytes);

@@ -21,57 +21,57 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     private readonly RegionFiles _regions = new(layout);
     private readonly byte[] _key = new RegionFiles(layout).ReadKey(name);
 
-    private BackupEntry[] Known => [.. records.Current.Backups.Where(backup => _regions.RepositoryOf(backup) == name)];
+    private BackupEntry[] BackupsOfRepository => [.. records.Current.Backups.Where(backup => _regions.RepositoryOf(backup) == name)];
 
     /// <param name="settings">Those with which the repository was opened.</param>
     public async Task<RegionSnapshot> RunAsync(RegionRecord settings, CancellationToken cancel)
     {
-        foreach (var backup in Known.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && _regions.IsWaiting(backup)).Reverse())
+        var ready = BackupsOfRepository.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false });
+        foreach (var backup in ready.Where(_regions.IsWaiting).Reverse())
         {
             await UploadAsync(settings, backup, cancel);
         }
 
-        var uncopied = await CopyFromFormerRepositoriesAsync(settings, cancel);
-        var known = Known.Where(backup => backup.State != BackupState.Creating && !_regions.HasFileOf(backup)).ToArray();
+        var copyFailure = await CopyFromFormerRepositoriesAsync(settings, cancel);
+        var stored = BackupsOfRepository.Where(backup => backup.State != BackupState.Creating && !_regions.HasFileOf(backup)).ToArray();
         var files = await repository.ListByNameAsync(cancel);
-        records.Change(record =>
-            known.Where(backup => !backup.IsForeign).Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => Compare(entry, files)))
-        );
-        await LostBackups.ObjectAsync(repository, files, known, cancel);
-        foreach (var backup in known)
+        ChangeEach(stored.Where(backup => !backup.IsForeign), entry => CompareWithFiles(entry, files));
+        await LostBackups.ObjectAsync(repository, files, stored, cancel);
+        foreach (var backup in stored)
         {
             await DeletionNotices.UpdateAsync(records, repository, files, backup, now, cancel);
         }
 
         await ReadNewestAsync(cancel);
-        RetryRefusedDeletions(known, files);
+        RetryRefusedDeletions(stored, files);
         var (found, unreadable) = await FindOthersAsync(settings, files, cancel);
         await new FormerRepositories(layout, name).ExpireAsync(
             id => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id),
             now,
             cancel
         );
-        string[] gone =
-        [
-            .. known.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup)).Select(backup => backup.Backup),
-        ];
-        return new(found, gone, uncopied ?? unreadable);
+        var withdrawn = stored.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup));
+        return new(found, [.. withdrawn.Select(backup => backup.Backup)], copyFailure ?? unreadable);
     }
 
     private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
         files.ContainsKey(id + BackupManifest.Ending) && !files.HasNotice(id + Notices.Replaced);
 
-    private static BackupEntry Compare(BackupEntry entry, Dictionary<string, StoredFile> files)
+    private static BackupEntry CompareWithFiles(BackupEntry entry, Dictionary<string, StoredFile> files)
     {
-        var isWrong = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
+        var hasWrongSize = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
         var compared = entry with { IsMissing = entry is { State: BackupState.Ready, IsDeleted: false } && !RegionUpload.IsListed(files, entry) };
-        if (isWrong)
+        if (hasWrongSize)
         {
             return compared with { Damage = WrongSize };
         }
 
         return entry.Damage == WrongSize ? compared with { Damage = null, Checked = null } : compared;
     }
+
+    // Writes the file only once.
+    private void ChangeEach(IEnumerable<BackupEntry> backups, Func<BackupEntry, BackupEntry> change) =>
+        records.Change(record => backups.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, change)));
 
     private async Task UploadAsync(RegionRecord settings, BackupEntry backup, CancellationToken cancel)
     {
@@ -122,20 +122,21 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
             records.ChangeBackup(backup.Backup, entry => entry with { Checked = now, Damage = damage });
         }
 
-        bool IsDue(BackupEntry backup) =>
-            _regions.RepositoryOf(backup) == name
-            && backup.Damage != WrongSize
-            && !((now - backup.Checked)?.Duration() < (backup.Damage is null ? ReadBack.Every : ReadDamagedEvery));
+        bool IsDue(BackupEntry backup)
+        {
+            var interval = backup.Damage is null ? ReadBack.Every : ReadDamagedEvery;
+            var isCheckedRecently = (now - backup.Checked)?.Duration() < interval;
+            return _regions.RepositoryOf(backup) == name && backup.Damage != WrongSize && !isCheckedRecently;
+        }
     }
 
     // `strongroom backup expire` deletes the notice last. An object lock ends without a sign, so one backup is tried again in each round.
-    private void RetryRefusedDeletions(BackupEntry[] known, Dictionary<string, StoredFile> files)
+    private void RetryRefusedDeletions(BackupEntry[] stored, Dictionary<string, StoredFile> files)
     {
-        var refused = known.Where(backup => backup.Refused is not null).ToArray();
-        var due = refused
-            .Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeOf(backup)))
-            .Concat(refused.Where(backup => (now - backup.Refused!.Value).Duration() > DeleteAgainAfter).OrderBy(backup => backup.Refused).Take(1));
-        records.Change(record => due.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Refused = null })));
+        var refused = stored.Where(backup => backup.Refused is not null).ToArray();
+        var unannounced = refused.Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeOf(backup)));
+        var overdue = refused.Where(backup => (now - backup.Refused!.Value).Duration() > DeleteAgainAfter);
+        ChangeEach(unannounced.Concat(overdue.OrderBy(backup => backup.Refused).Take(1)), entry => entry with { Refused = null });
     }
 
     private async Task<(BackupEntry[] Found, string Unreadable)> FindOthersAsync(
@@ -147,12 +148,9 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         var found = new List<BackupEntry>();
         var unreadable = "";
         var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
-        foreach (
-            var id in RegionUpload
-                .IdsIn(files.Values.OrderBy(file => file.Written), BackupManifest.Ending)
-                .Except(records.Current.Backups.Select(backup => backup.Backup))
-                .Where(id => IsOffered(files, id))
-        )
+        var ids = RegionUpload.IdsIn(files.Values.OrderBy(file => file.Written), BackupManifest.Ending);
+        var knownIds = records.Current.Backups.Select(backup => backup.Backup);
+        foreach (var id in ids.Except(knownIds).Where(id => IsOffered(files, id)))
         {
             if (found.Count >= room)
             {
@@ -161,7 +159,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
 
             try
             {
-                found.Add(await TakeUpAsync(settings, id, files.HasNotice(id + Notices.Deleting), cancel));
+                found.Add(await ReadForeignAsync(settings, id, files.HasNotice(id + Notices.Deleting), cancel));
             }
             catch (IOException refusal)
             {
@@ -173,7 +171,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     }
 
     // A backup of this deployment's cluster keeps its region if that region uses this repository. Other backups are listed in the repository's region.
-    private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
+    private async Task<BackupEntry> ReadForeignAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
         var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
         var backup = manifest.Backup with { Policy = null, PolicyIds = null };

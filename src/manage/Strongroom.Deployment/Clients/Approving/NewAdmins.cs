@@ -38,8 +38,8 @@ public static class NewAdmins
         }
 
         var needed = (await client.GetQuorumSettingsAsync(cancel)).Quorum;
-        var left = admins.Count(admin => admin.Approves && admin.Name != name);
-        if (needed > 1 && (ulong)left < needed)
+        var remainingApprovers = admins.Count(admin => admin.Approves && admin.Name != name);
+        if (needed > 1 && (ulong)remainingApprovers < needed)
         {
             throw new RefusalException(
                 $"Without {name}, the cluster would have fewer than the {needed} approvers that it needs.",

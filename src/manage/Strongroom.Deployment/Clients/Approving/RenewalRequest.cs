@@ -25,7 +25,8 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     public static RenewalRequest? Find(WirePendingRequest request)
     {
         string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsOf(word, "hsm-"))];
-        return new RenewalRequest[] { new(hsms, WithCluster: true), new(hsms, WithCluster: false) }.FirstOrDefault(one => one.OperationText == request.Acts);
+        RenewalRequest[] candidates = [new(hsms, WithCluster: true), new(hsms, WithCluster: false)];
+        return Array.Find(candidates, candidate => candidate.OperationText == request.Acts);
     }
 
     /// <summary>Issues the new certificates. The CAs sign only names and keys that they have signed before.</summary>
@@ -41,26 +42,26 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         DateTimeOffset now
     )
     {
-        var present = PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0));
-        foreach (var (hsm, certificate) in Hsms.Zip(present))
+        var certificates = PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0));
+        foreach (var (hsm, certificate) in Hsms.Zip(certificates))
         {
             RequireIssuer(roots.Certificate(RootKind.Owner), certificate, hsm, "--ceremony");
         }
 
-        string[] ofCluster = [];
+        string[] clusterPart = [];
         if (WithCluster)
         {
             if (customer is not { Exists: true })
             {
                 throw new RefusalException(
                     "This request also needs your CA, which has signed the cluster's certificate.",
-                    "Add --ca with the folder of customerCA.crt and customerCA.key."
+                    "Add --ca-folder with the folder of customerCA.crt and customerCA.key."
                 );
             }
 
-            RequireIssuer(customer.ReadCertificate(), present[^1], "the cluster", "--ca");
-            using var shown = X509Certificate2.CreateFromPem(present[^1]);
-            if (Client.ClusterTrust.KeySha256(shown) != clusterKey)
+            RequireIssuer(customer.ReadCertificate(), certificates[^1], "the cluster", "--ca-folder");
+            using var presented = X509Certificate2.CreateFromPem(certificates[^1]);
+            if (Client.ClusterTrust.KeySha256(presented) != clusterKey)
             {
                 throw new RefusalException(
                     "The request asks your CA to certify another key than the cluster's. It was not approved.",
@@ -68,26 +69,29 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
                 );
             }
 
-            ofCluster = [customer.Renew(present[^1], passphrase, now), customer.ReadCertificate()];
+            clusterPart = [customer.Renew(certificates[^1], passphrase, now), customer.ReadCertificate()];
         }
 
         roots.RenewIfShort(passphrase, now);
         List<string> all = [roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer)];
-        foreach (var certificate in present[..Hsms.Length])
+        foreach (var certificate in certificates[..Hsms.Length])
         {
             var issued = roots.CertifyAgain(certificate, passphrase, now);
             all.AddRange([issued.Owner, issued.Manufacturer]);
         }
 
-        return Pack([.. all, .. ofCluster], MaxAnswerLength);
+        return Pack([.. all, .. clusterPart], MaxAnswerLength);
     }
 
     /// <param name="present">The certificates of the HSMs, and then the cluster's.</param>
     internal static string QuestionOf(IEnumerable<string> present) => Pack(present, MaxQuestionLength);
 
     /// <summary>Returns the arguments of the job, as the HSMs read them.</summary>
-    internal JsonObject ToArguments(string answer)
+    internal JsonObject ToArguments(string question, string answer)
     {
+        using var last = X509Certificate2.CreateFromPem(PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0))[^1]);
+
+        // The answer has both roots, a pair for each HSM, and optionally the cluster's certificate and its CA.
         var all = PackedCertificates.Unpack(answer, 2 + (2 * Hsms.Length) + (WithCluster ? 2 : 0));
         return new()
         {
@@ -98,6 +102,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
             ["identities"] = new JsonObject(Hsms.Zip(all[2..].Chunk(2), (hsm, pair) => KeyValuePair.Create(hsm, (JsonNode?)new JsonArray(pair[0], pair[1])))),
             ["cluster"] = WithCluster ? all[^2] : null,
             ["customer_ca"] = WithCluster ? all[^1] : null,
+            ["replaces"] = WithCluster ? last.GetCertHashString(HashAlgorithmName.SHA256) : null,
         };
     }
 
@@ -107,9 +112,12 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     private static string Pack(IEnumerable<string> certificates, int maxLength)
     {
         var packed = PackedCertificates.Pack(certificates);
-        return packed.Length <= maxLength
-            ? packed
-            : throw new RefusalException("The cluster has too many certificates for one request.", "Renew them on each machine: docs/operate/certificates.md");
+        if (packed.Length > maxLength)
+        {
+            throw new RefusalException("The cluster has too many certificates for one request.", "Renew them on each machine: docs/operate/certificates.md");
+        }
+
+        return packed;
     }
 
     private static void RequireIssuer(string authority, string certificate, string owner, string option)
@@ -117,10 +125,8 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         try
         {
             using var parsed = X509Certificate2.CreateFromPem(certificate);
-            if (
-                HsmCertificates.IsIssuer(authority, certificate)
-                && (!ResourceName.IsOf(owner, "hsm-") || parsed.Subject.Contains(owner, StringComparison.Ordinal))
-            )
+            var isHsm = ResourceName.IsOf(owner, "hsm-");
+            if (HsmCertificates.IsIssuer(authority, certificate) && (!isHsm || parsed.Subject.Contains(owner, StringComparison.Ordinal)))
             {
                 return;
             }

@@ -16,9 +16,8 @@ public static class RequestApproval
         try
         {
             var key = HsmAdmission.IdentityKeyOf(request.Question);
-            return request
-                .Acts.Split('\n')
-                .Any(operation => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster));
+            var operations = request.Acts.Split('\n');
+            return operations.Any(operation => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster));
         }
         catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)
         {
@@ -27,13 +26,16 @@ public static class RequestApproval
     }
 
     /// <summary>Adds the machine that a request adds. Otherwise the admin would not know the last machine that has joined.</summary>
-    public static Bundle WithMachineOf(Bundle bundle, WirePendingRequest request) =>
-        Machines.Joining.JoinRequest.FindAddress(request.Acts) is { } address && bundle.Hsms.Length < ClusterLimits.MaxHsms
-            ? bundle with
-            {
-                Hsms = [.. bundle.Hsms.Union([new IPEndPoint(address, HsmAddress.Port).ToString()])],
-            }
-            : bundle;
+    public static Bundle WithMachineOf(Bundle bundle, WirePendingRequest request)
+    {
+        if (Machines.Joining.JoinRequest.FindAddress(request.Acts) is not { } address || bundle.Hsms.Length >= ClusterLimits.MaxHsms)
+        {
+            return bundle;
+        }
+
+        var hsm = new IPEndPoint(address, HsmAddress.Port).ToString();
+        return bundle with { Hsms = [.. bundle.Hsms.Union([hsm])] };
+    }
 
     public static Task RejectAsync(HsmClient client, string cluster, WirePendingRequest request, string admin, ApprovalKey key, CancellationToken cancel) =>
         client.CallAsync<RejectRequestRequest, RejectRequestReply>(

@@ -67,7 +67,6 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>Only in FILE.new: when the password that <see cref="Pin"/> has replaced ends, in Unix seconds. A later rotation changes that time.</summary>
     public ulong? FormerPinEnds { get; init; }
 
-    /// <summary>Describes a deployment.</summary>
     public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
@@ -75,10 +74,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         var certificates = await clusters.FindCertificatesAsync(cluster, cancel);
         var endpoint = files.Read();
         using var certificate = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
-        var hsms = clusters
-            .Hsms(cluster)
-            .Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))
-            .Concat(KnownCluster.Find(layout, clusters.Hsms(cluster))?.EndPoints ?? []);
+        var local = clusters.Hsms(cluster).Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port));
+        var hsms = local.Concat(KnownCluster.Find(layout, clusters.Hsms(cluster))?.EndPoints ?? []);
         return new(CurrentFormat, cluster.Cluster, ClusterTrust.KeySha256(certificate), certificates.TrustAnchor, [.. hsms.Select(hsm => hsm.ToString())])
         {
             Endpoint = endpoint is null ? null : UrlOf(endpoint),
@@ -166,12 +163,13 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             return "cluster_ca";
         }
 
-        if (Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0))
+        static bool IsAddress(string? hsm) => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0;
+        if (Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(IsAddress))
         {
             return "hsms (a list of IP:PORT)";
         }
 
-        if (Pin?.Contains(':', StringComparison.Ordinal) == false)
+        if (Pin is not null && !Pin.Contains(':', StringComparison.Ordinal))
         {
             return "pin";
         }
@@ -181,12 +179,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             return "endpoint, endpoint_ca or region";
         }
 
-        if ((AccessKeyId is null) != (SecretAccessKey is null))
-        {
-            return "access_key_id or secret_access_key";
-        }
-
-        return null;
+        var isHalfKey = (AccessKeyId is null) != (SecretAccessKey is null);
+        return isHalfKey ? "access_key_id or secret_access_key" : null;
     }
 
     private static bool IsKey(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigit);

@@ -14,14 +14,14 @@ namespace Strongroom.Deployment.Clients.Bundles;
 public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, string? KeyFile)
 {
     /// <summary>Connects without a login, and returns the bundle with the cluster's present keys, CA and HSMs.</summary>
-    /// <param name="use">Gets the connected client.</param>
     public async Task<Bundle> UseAsync(Bundle bundle, Func<HsmClient, Task> use, CancellationToken cancel)
     {
         // One key must vouch for the whole answer. So first find out which of the two the cluster has.
         if (bundle.NextClusterKey is { } next)
         {
             await using var either = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, next));
-            bundle = IsKey(await AskAsync(either, bundle, cancel), next) ? bundle with { ClusterKey = next } : bundle;
+            var probe = await AskAsync(either, bundle, cancel);
+            bundle = IsKey(probe, next) ? bundle with { ClusterKey = next } : bundle;
         }
 
         await using var client = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, null));
@@ -50,13 +50,13 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         }
     }
 
-    private Bundle Apply(Bundle bundle, GetClusterTrustReply answer)
+    internal Bundle Apply(Bundle bundle, GetClusterTrustReply answer)
     {
         var places = Array.ConvertAll(answer.Hsms, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
 
         // Other machines don't reach an HSM on a loopback address.
         var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
-        var present = bundle with
+        var updated = bundle with
         {
             ClusterKey = answer.Key,
             NextClusterKey = answer.NextKey is "" ? null : answer.NextKey,
@@ -69,13 +69,11 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the original's endpoint.
         if (Only is null || bundle.Endpoint is null || bundle.Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
         {
-            return present;
+            return updated;
         }
 
-        return present with
-        {
-            Endpoint = new UriBuilder(bundle.Endpoint) { Host = Only.ToString() }.Uri.GetLeftPart(UriPartial.Authority),
-        };
+        var endpoint = new UriBuilder(bundle.Endpoint) { Host = Only.ToString() }.Uri.GetLeftPart(UriPartial.Authority);
+        return updated with { Endpoint = endpoint };
     }
 
     private IPEndPoint[] AddressesOf(Bundle bundle) => Only is null ? [.. bundle.Hsms.Select(IPEndPoint.Parse).Distinct()] : [new(Only, HsmAddress.Port)];

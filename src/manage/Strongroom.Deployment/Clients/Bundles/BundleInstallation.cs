@@ -37,20 +37,19 @@ public static class BundleInstallation
             connection = connection with { CertificateFile = certificate, KeyFile = key };
         }
 
-        var known = newer is null ? ClientHistory.Apply(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
+        var expected = newer is null ? ClientHistory.Apply(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
 
         // An application without a crypto user needs no way to the HSMs.
         var bundle = given.Application is null
-            ? await connection.UseAsync(known, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel)
-            : known;
+            ? await connection.UseAsync(expected, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel)
+            : expected;
         var trusted = bundle with
         {
             ClusterCa = TrustedCas.Merge(folder.FindAuthority(), installed?.ClusterCa, bundle.ClusterCa, isRepair: true),
             EndpointCa = TrustedCas.Merge(folder.FindEndpointAuthority(), installed?.EndpointCa, bundle.EndpointCa ?? "", isRepair: newer is not null),
         };
-        var failure = bundle is { Endpoint: not null, AccessKeyId: not null }
-            ? await EndpointTrial.RunAsync(trusted, isRepair: newer is not null, TimeProvider.System, cancel)
-            : null;
+        var hasAccessKey = bundle is { Endpoint: not null, AccessKeyId: not null };
+        var failure = hasAccessKey ? await EndpointTrial.RunAsync(trusted, isRepair: newer is not null, TimeProvider.System, cancel) : null;
 
         // Users who could read the former files must not get the credentials of another application.
         folder.Create();
@@ -60,12 +59,12 @@ public static class BundleInstallation
         }
 
         Write(layout, trusted, connection);
-        var mayBeDrill = connection.Only is not null && !known.Hsms.Intersect(bundle.Hsms).Any();
+        var mayBeDrill = connection.Only is not null && !expected.Hsms.Intersect(bundle.Hsms).Any();
 
         // The endpoint of a drill must not replace that of its original for good.
         var record = bundle with
         {
-            Endpoint = known.Endpoint,
+            Endpoint = expected.Endpoint,
             Pin = bundle.Pin is null ? null : bundle.User + ":",
             AccessKeyId = null,
             SecretAccessKey = null,
@@ -116,18 +115,15 @@ public static class BundleInstallation
         }
 
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
-        new ClientConfiguration(
-            [
-                new(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms)
-                {
-                    NextClusterKeySha256 = bundle.NextClusterKey,
-                    LearnedFile = folder.Learned,
-                    ClientCertPath = connection.CertificateFile,
-                    ClientKeyPath = connection.KeyFile,
-                },
-            ],
-            new(Path.Combine(layout.Client, "pkcs11.log"), "info")
-        ).MergeInto(layout, keepsHostNames: connection.Only is null);
+        var cluster = new ClientConfiguration.Cluster(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms)
+        {
+            NextClusterKeySha256 = bundle.NextClusterKey,
+            LearnedFile = folder.Learned,
+            ClientCertPath = connection.CertificateFile,
+            ClientKeyPath = connection.KeyFile,
+        };
+        var log = new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info");
+        new ClientConfiguration([cluster], log).MergeInto(layout, keepsHostNames: connection.Only is null);
         folder.ResetLearned(bundle.Cluster);
         string[] variables = [];
         if (bundle is { Endpoint: { } url, Region: { } region })
@@ -150,11 +146,13 @@ public static class BundleInstallation
     // A login can't detect an old bundle, because its credentials work during the overlap.
     private static void RefuseOlderBundle(Layout layout, Bundle given)
     {
-        if (
-            BundleFiles.ReadInstalled(layout) is { User: not null } installed
-            && installed.Cluster == given.Cluster
-            && (given.User is null || (given.User == installed.User && (given.Issued ?? DateTimeOffset.MinValue) < installed.Issued))
-        )
+        if (BundleFiles.ReadInstalled(layout) is not { User: not null } installed || installed.Cluster != given.Cluster)
+        {
+            return;
+        }
+
+        var isOlder = given.User == installed.User && (given.Issued ?? DateTimeOffset.MinValue) < installed.Issued;
+        if (given.User is null || isOlder)
         {
             throw new RefusalException(
                 $"{layout.Root} has credentials of {installed.User}, and this bundle has {(given.User is null ? "none" : "older ones")}. Nothing was changed.",

@@ -9,16 +9,16 @@ internal static class ClientHistory
     /// <summary>Replaces the outdated values of <paramref name="given"/> with those of this client.</summary>
     public static Bundle Apply(Bundle given, Bundle? installed, ClusterFacts? facts)
     {
-        var known = WithLearned(given, installed, facts);
+        var updated = WithLearned(given, installed, facts);
         if (given.Endpoint is null || installed?.Endpoint is null)
         {
-            return known;
+            return updated;
         }
 
         var isFormerCa = (installed.FormerEndpointCas ?? []).Any(former =>
             former == given.EndpointCa || TrustedCas.HasRetired(given.EndpointCa, former, installed.EndpointCa)
         );
-        return known with
+        return updated with
         {
             Endpoint = (installed.FormerEndpoints ?? []).Contains(given.Endpoint) ? installed.Endpoint : given.Endpoint,
             EndpointCa = isFormerCa ? installed.EndpointCa : given.EndpointCa,
@@ -46,25 +46,22 @@ internal static class ClientHistory
     // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key is used as it is.
     private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
     {
-        if (
-            installed is null
-            || facts is null
-            || !(installed.FormerClusterKeys ?? []).Append(installed.ClusterKey).Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase)
-        )
+        var trustedKeys = (installed?.FormerClusterKeys ?? []).Append(installed?.ClusterKey);
+        if (installed is null || facts is null || !trustedKeys.Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase))
         {
             return given;
         }
 
         var isOfSameKey = given.ClusterKey.Equals(facts.Key, StringComparison.OrdinalIgnoreCase);
-        var known = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
+        var withKeys = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
 
         if (FollowedHsms(given, installed) is [])
         {
-            return known;
+            return withKeys;
         }
 
         var learned = facts.Hsms.Select(hsm => IPAddress.TryParse(hsm.Host, out var address) ? new IPEndPoint(address, hsm.Port).ToString() : null);
-        return known with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
+        return withKeys with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
     }
 
     // Returns the present and former addresses of this client. Empty if the bundle has none of them, because the folder may be set up for a drill.

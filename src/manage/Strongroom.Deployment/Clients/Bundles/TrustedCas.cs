@@ -10,24 +10,26 @@ internal static class TrustedCas
     /// <param name="isRepair">Whether to also add the CAs that the operator has removed.</param>
     public static string Merge(string? file, string? before, string now, bool isRepair)
     {
-        var local = Parse(file);
+        var inFile = Parse(file);
         var former = Parse(before);
-        var present = Parse(now);
-        if (local is [] || former is [])
+        var current = Parse(now);
+        if (inFile is [] || former is [])
         {
             return now;
         }
 
         // An extended certificate of a stolen CA has the same key, so it is removed too.
         var retired = Retired(before, now);
-        var kept = local.Except(former.Except(present)).Where(ca => !retired.Contains(ca.Key));
-        Authority[] merged = [.. (isRepair ? present : present.Except(former)).Union(kept)];
-        if (merged.ToHashSet().SetEquals(local))
+        var removed = former.Except(current);
+        var added = isRepair ? current : current.Except(former);
+        var kept = inFile.Except(removed).Where(ca => !retired.Contains(ca.Key));
+        Authority[] merged = [.. added.Union(kept)];
+        if (merged.ToHashSet().SetEquals(inFile))
         {
             return file!;
         }
 
-        return merged is [] || merged.ToHashSet().SetEquals(present) ? now : string.Concat(merged.Select(ca => ca.Pem + "\n"));
+        return merged is [] || merged.ToHashSet().SetEquals(current) ? now : string.Concat(merged.Select(ca => ca.Pem + "\n"));
     }
 
     /// <summary>Whether <paramref name="pem"/> has a CA that was dropped between the two other lists.</summary>

@@ -76,12 +76,12 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
 
         using var heldLock = BundleFiles.LockDraft(file);
-        var isUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
+        var hasCryptoUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
-        var (begun, isSet) = await FindDraftAsync(name, file, isUser, iamUser, cancel);
+        var (draft, isSet) = await FindDraftAsync(name, file, hasCryptoUser, iamUser, cancel);
         if (!isSet)
         {
-            Check(name, isUser, iamUser, isNew: overlap is null);
+            RequireRoomFor(name, hasCryptoUser, iamUser, isNew: overlap is null);
         }
 
         var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
@@ -94,14 +94,15 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
-        var hasKey = _list.HasKms && (overlap is null || iamUser is not null);
+        var isNew = overlap is null;
+        var hasKey = _list.HasKms && (isNew || iamUser is not null);
         var bundle = await Bundle.OfAsync(layout, cluster, cancel) with
         {
             Issued = now,
             Application = admin is null ? name : null,
-            Pin = admin is null ? null : begun?.Pin ?? $"{name}:{RandomPassword.Draw()}",
-            AccessKeyId = hasKey ? begun?.AccessKeyId ?? key.Id : null,
-            SecretAccessKey = hasKey ? begun?.SecretAccessKey ?? key.Secret : null,
+            Pin = admin is null ? null : draft?.Pin ?? $"{name}:{RandomPassword.Draw()}",
+            AccessKeyId = hasKey ? draft?.AccessKeyId ?? key.Id : null,
+            SecretAccessKey = hasKey ? draft?.SecretAccessKey ?? key.Secret : null,
         };
         if (bundle.Pin is not null && !isSet)
         {
@@ -118,14 +119,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             {
                 // The password may have waited for its approvals.
                 now = time.GetUtcNow() + clocks.Latest;
-                AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, isNew: overlap is null, now + (overlap ?? TimeSpan.Zero));
+                AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, isNew, now + (overlap ?? TimeSpan.Zero));
             }
             catch (IdentityException refusal) when (admin is not null)
             {
                 BundleFiles.WriteDraft(file, bundle with { FormerPinEnds = await FindFormerEndAsync(name, cancel) });
                 throw new RefusalException(
                     $"The password of {name} is set, but its access key is not. {refusal.Message}",
-                    overlap is null ? null : "Finish this soon, because the former password ends after the overlap.",
+                    isNew ? null : "Finish this soon, because the former password ends after the overlap.",
                     inner: refusal
                 );
             }
@@ -151,14 +152,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     }
 
     // Returns the credentials of an earlier run, and whether their first part is set. Withdrawn ones are never used again, because they may have leaked.
-    private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool isUser, User? iamUser, CancellationToken cancel)
+    private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool hasCryptoUser, User? iamUser, CancellationToken cancel)
     {
-        if (
-            BundleFiles.ReadDraft(file) is not { } draft
-            || draft.User != name
-            || (draft.Pin is null) != (admin is null)
-            || draft.Issued < _list.FindRevocation(name)?.Time
-        )
+        var draft = BundleFiles.ReadDraft(file);
+        var isSameKind = (draft?.Pin is null) == (admin is null);
+        if (draft is null || draft.User != name || !isSameKind || draft.Issued < _list.FindRevocation(name)?.Time)
         {
             return (null, false);
         }
@@ -169,14 +167,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
 
         // A password that does not work may have been set and withdrawn. One that works may be the former one of a later rotation.
-        if (!isUser || !await WorksAsync(draft, cancel))
+        if (!hasCryptoUser || !await PasswordWorksAsync(draft, cancel))
         {
             BundleFiles.DeleteDraft(file);
             return (null, false);
         }
 
-        var end = draft.FormerPinEnds is null ? null : await FindFormerEndAsync(name, cancel);
-        var isReplaced = end > 0 && end != draft.FormerPinEnds;
+        var formerPinEnds = draft.FormerPinEnds is null ? null : await FindFormerEndAsync(name, cancel);
+        var isReplaced = formerPinEnds > 0 && formerPinEnds != draft.FormerPinEnds;
         return isReplaced ? (null, false) : (draft, true);
     }
 
@@ -216,7 +214,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             BundleFiles.RequireUnwritten(file);
             if (overlap is null && _list.FindIamUser(name) is not null)
             {
-                throw Exists(name);
+                throw AlreadyExists(name);
             }
 
             BundleFiles.WriteDraft(file, bundle);
@@ -232,17 +230,17 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    private static RefusalException Exists(string name) =>
+    private static RefusalException AlreadyExists(string name) =>
         new(
             $"There is already a user {name}.",
             "Choose another name. To give it new credentials, use `strongroom app rotate`. To begin again, use `strongroom app delete`."
         );
 
-    private void Check(string name, bool isUser, User? iamUser, bool isNew)
+    private void RequireRoomFor(string name, bool hasCryptoUser, User? iamUser, bool isNew)
     {
-        if (isNew && (isUser || iamUser is not null))
+        if (isNew && (hasCryptoUser || iamUser is not null))
         {
-            throw Exists(name);
+            throw AlreadyExists(name);
         }
 
         if (iamUser is { Keys.Length: >= User.MaxKeys } && !iamUser.Keys.Any(key => new ReplacedKeys(layout, time).Has(key.Id)))
@@ -254,7 +252,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    private async Task<bool> WorksAsync(Bundle bundle, CancellationToken cancel)
+    private async Task<bool> PasswordWorksAsync(Bundle bundle, CancellationToken cancel)
     {
         var pin = bundle.Pin!.Split(':', 2);
         await using var client = await new ClusterControl(layout).ConnectAsync(cluster, cancel);
@@ -273,7 +271,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     private void AddKey(string name, AccessKey key, bool isNew, DateTimeOffset endOfOthers)
     {
         var replaced = new ReplacedKeys(layout, time);
-        var after = _endpoint.Identities.Change(record =>
+        var updated = _endpoint.Identities.Change(record =>
         {
             var user = ApplicationPolicy.FindUser(record, name);
             if (user?.Keys.Any(other => other.Id == key.Id) == true)
@@ -284,14 +282,18 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             // Another command may have created or deleted the application meanwhile.
             if (isNew != (user is null))
             {
-                throw isNew ? Exists(name) : _list.Missing(name);
+                throw isNew ? AlreadyExists(name) : _list.Missing(name);
             }
 
             record = user is null ? ApplicationPolicy.WithUser(record, name, time.GetUtcNow()) : ApplicationPolicy.WithPresentPolicy(record, user);
-            record = (user?.Keys ?? []).Select(other => other.Id).Where(replaced.Has).Aggregate(record, (all, id) => all.WithoutKey(id));
+            foreach (var id in (user?.Keys ?? []).Select(other => other.Id).Where(replaced.Has))
+            {
+                record = record.WithoutKey(id);
+            }
+
             return record.WithKey(ApplicationPolicy.FindUser(record, name)!, key);
         });
-        foreach (var former in ApplicationPolicy.FindUser(after, name)!.Keys.Where(other => other.Id != key.Id))
+        foreach (var former in ApplicationPolicy.FindUser(updated, name)!.Keys.Where(other => other.Id != key.Id))
         {
             replaced.Add(former.Id, endOfOthers);
         }

@@ -51,10 +51,10 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
             return;
         }
 
-        var alone = Array.FindAll(details.Keys, key => key.Owner == name && key.OtherUsers == 0);
-        var lost = alone is [] ? "" : $" These keys would lose their only user: {KeyInheritance.Name(alone)}.";
+        var unshared = Array.FindAll(details.Keys, key => key.Owner == name && key.OtherUsers == 0);
+        var lossNote = unshared is [] ? "" : $" These keys would lose their only user: {KeyInheritance.Name(unshared)}.";
         throw new RefusalException(
-            $"Nothing was deleted: {name} owns {details.Owned} of the cluster's keys and other objects.{lost}",
+            $"Nothing was deleted: {name} owns {details.Owned} of the cluster's keys and other objects.{lossNote}",
             $"Add --new-owner USER to give them to another crypto-user. Or first delete them as {name}."
         );
     }
@@ -134,13 +134,13 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
             return;
         }
 
-        var given = 0L;
+        var transferred = 0L;
         await admin.Approve(new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {NewOwner}", Role.CryptoUser), async () =>
         {
             await CheckAsync(application, admin, cancel);
-            given = await admin.Client.DeleteUserAsync(name, NewOwner, cancel);
+            transferred = await admin.Client.DeleteUserAsync(name, NewOwner, cancel);
         });
-        progress.Done($"deleted the crypto-user {name}; {NewOwner} has got {given} of the cluster's keys and other objects");
+        progress.Done($"deleted the crypto-user {name}; {NewOwner} has got {transferred} of the cluster's keys and other objects");
     }
 
     private async Task DeleteIamUserAsync(User user, CancellationToken cancel)
@@ -148,10 +148,11 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
         await _description.AskKmsAsync(new(user.Id) { RevokesClients = true }, cancel);
         new EndpointFiles(layout).Records.Change(all =>
         {
-            var rest = ConsoleAccess.Forget(AppRevocation.WithoutCredentials(all, user.Id), user.Id);
-            rest = RevocationMark.Write(rest, user.Name, time.GetUtcNow(), RevocationMark.Renewed);
-            var identities = rest.Identities()!;
-            return Array.Find(identities.Users, other => other.Id == user.Id) is { } present ? rest.WithIdentities(identities.WithoutUser(present)) : rest;
+            var remaining = ConsoleAccess.Forget(AppRevocation.WithoutCredentials(all, user.Id), user.Id);
+            remaining = RevocationMark.Write(remaining, user.Name, time.GetUtcNow(), RevocationMark.Renewed);
+            var identities = remaining.Identities()!;
+            var current = Array.Find(identities.Users, other => other.Id == user.Id);
+            return current is null ? remaining : remaining.WithIdentities(identities.WithoutUser(current));
         });
         progress.Done($"deleted the IAM user {user.Name} with its access keys, Vault tokens and KMIP clients; no KMS key was deleted");
     }

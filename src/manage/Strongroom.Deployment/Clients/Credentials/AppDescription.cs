@@ -117,8 +117,8 @@ public sealed class AppDescription(Layout layout)
         }
 
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new(user.Id) }, cancel);
-        var working = OfIamUser(user, records).Concat(OfClients(report?.User?.Clients ?? [])).Where(one => one.State == "active");
-        var names = Credential.Describe(working.DistinctBy(one => (one.Kind, one.Name)));
+        var working = OfIamUser(user, records).Concat(OfClients(report?.User?.Clients ?? [])).Where(credential => credential.State == "active");
+        var names = Credential.Describe(working.DistinctBy(credential => (credential.Kind, credential.Name)));
         if (report?.User is null)
         {
             return names is "" ? "any KMIP clients" : $"{names}, and any KMIP clients";
@@ -137,9 +137,13 @@ public sealed class AppDescription(Layout layout)
         }
 
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new(user.Id) { ListsKeys = true } }, cancel);
-        return report?.User?.Keys is [_, ..] keys
-            ? string.Join(", ", keys.Take(MaxNamed).Select(key => key.Aliases.FirstOrDefault() ?? key.Arn)) + (keys.Length > MaxNamed ? " and more" : "")
-            : null;
+        if (report?.User?.Keys is not [_, ..] keys)
+        {
+            return null;
+        }
+
+        var names = string.Join(", ", keys.Take(MaxNamed).Select(key => key.Aliases.FirstOrDefault() ?? key.Arn));
+        return keys.Length > MaxNamed ? $"{names} and more" : names;
     }
 
     private static DateTimeOffset? TimeOf(ulong seconds) => seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds((long)seconds);

@@ -23,7 +23,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     private readonly ApplicationList _list = new(layout, cluster);
     private readonly AppDescription _description = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
-    private readonly List<string> _left = [];
+    private readonly List<string> _remainingRisks = [];
 
     /// <summary>Gets the application's name before anything is changed.</summary>
     public Action<string>? Found { get; init; }
@@ -33,8 +33,8 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     {
         var identities = all.Identities()!;
         var keys = Array.Find(identities.Users, user => user.Id == userId)?.Keys ?? [];
-        return all.WithIdentities(keys.Aggregate(identities, (record, key) => record.WithoutKey(key.Id)))
-            .Without(VaultToken.Kind, token => token.UserId == userId);
+        var withoutKeys = keys.Aggregate(identities, (record, key) => record.WithoutKey(key.Id));
+        return all.WithIdentities(withoutKeys).Without(VaultToken.Kind, token => token.UserId == userId);
     }
 
     /// <param name="login">Is called only if the application has a crypto-user.</param>
@@ -46,7 +46,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         await TryAsync("Its password", async () => users = await _list.ListUsersAsync(cancel));
         await TryAsync("Its access keys, Vault tokens and KMIP clients", () => Task.FromResult(records = _list.ReadRecords()));
         var application = ApplicationList.Find(ApplicationList.Of(users, records), name);
-        if (application is null && _left is [])
+        if (application is null && _remainingRisks is [])
         {
             throw _list.Missing(name);
         }
@@ -54,34 +54,33 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         if (application is not null)
         {
             Found?.Invoke(application.Name);
+            if (records is not null)
+            {
+                await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Begun, cancel));
+            }
         }
 
-        if (application is not null && records is not null)
-        {
-            await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Begun, cancel));
-        }
-
-        await EndOfIamUserAsync(application?.IamUser, isFirst: true, cancel);
+        await EndIamCredentialsAsync(application?.IamUser, isFirst: true, cancel);
         if (application?.CryptoUser is { } cryptoUser)
         {
             await EndPasswordAsync(cryptoUser, login, cancel);
 
             // The application may have got new credentials, or another IAM user, while the password waited for admins.
-            if (_left is [])
+            if (_remainingRisks is [])
             {
-                await TryAsync("Its newest credentials", () => EndOfIamUserAsync(_list.FindIamUser(name), isFirst: false, cancel));
+                await TryAsync("Its newest credentials", () => EndIamCredentialsAsync(_list.FindIamUser(name), isFirst: false, cancel));
             }
         }
 
-        if (_left is [])
+        if (_remainingRisks is [])
         {
             await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Finished, cancel));
         }
 
         await RevocationDelay.WaitAsync(time, cancel);
-        if (_left is not [])
+        if (_remainingRisks is not [])
         {
-            throw new RefusalException($"{name} is not fully revoked. {string.Join(' ', _left)}", "Remove the cause, and repeat this command.");
+            throw new RefusalException($"{name} is not fully revoked. {string.Join(' ', _remainingRisks)}", "Remove the cause, and repeat this command.");
         }
     }
 
@@ -93,14 +92,14 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
         catch (Exception failed) when (failed is RefusalException or IdentityException or HsmUnreachableException or HsmRefusedException or IOException)
         {
-            _left.Add($"{credentials} may still work: {failed.Message.TrimEnd('.')}.");
+            _remainingRisks.Add($"{credentials} may still work: {failed.Message.TrimEnd('.')}.");
         }
     }
 
     private Task MarkAsync(string name, string stage, CancellationToken cancel) =>
         Task.Run(() => _list.ChangeRecords(all => RevocationMark.Write(all, name, time.GetUtcNow(), stage)), cancel);
 
-    private async Task EndOfIamUserAsync(User? user, bool isFirst, CancellationToken cancel)
+    private async Task EndIamCredentialsAsync(User? user, bool isFirst, CancellationToken cancel)
     {
         if (user is not null)
         {
@@ -114,9 +113,9 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         Credential[] ended = [];
         _endpoint.Records.Change(all =>
         {
-            var present = Array.Find(all.Identities()!.Users, other => other.Id == user.Id);
-            ended = present is null ? [] : _description.OfIamUser(present, all);
-            return present is null ? all : ConsoleAccess.Revoke(WithoutCredentials(all, user.Id), user.Id, time.GetUtcNow());
+            var current = Array.Find(all.Identities()!.Users, other => other.Id == user.Id);
+            ended = current is null ? [] : _description.OfIamUser(current, all);
+            return current is null ? all : ConsoleAccess.Revoke(WithoutCredentials(all, user.Id), user.Id, time.GetUtcNow());
         });
         if (ended is not [])
         {
@@ -148,11 +147,11 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
 
             // A thief could register keys until the password ended.
             var users = await admin.Client.ListUsersAsync(cancel);
-            var now = users.FirstOrDefault(one => one.Name == user.Name && one.Role == user.Role);
-            if (now.MultiFactor || (now.Approves && !_left.Contains(NeededApprover)))
+            var current = users.FirstOrDefault(other => other.Name == user.Name && other.Role == user.Role);
+            if (current.MultiFactor || (current.Approves && !_remainingRisks.Contains(NeededApprover)))
             {
                 progress.Warning($"Somebody has registered a key for {user.Name} meanwhile. It works until this command has removed it.");
-                await EndPasswordAndKeysAsync(admin, now, cancel);
+                await EndPasswordAndKeysAsync(admin, current, cancel);
             }
 
             await TryAsync("Its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
@@ -161,7 +160,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         {
             if (!isEnded)
             {
-                _left.ForEach(progress.Warning);
+                _remainingRisks.ForEach(progress.Warning);
                 progress.Warning($"The password of {user.Name} and its logins may still work.");
             }
         }
@@ -176,7 +175,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         catch (HsmRefusedException refused) when (user.Approves && refused.Rv == Ckr.ActionProhibited)
         {
             await ChangePasswordAsync(admin, user with { Approves = false }, cancel);
-            _left.Add(NeededApprover);
+            _remainingRisks.Add(NeededApprover);
         }
     }
 

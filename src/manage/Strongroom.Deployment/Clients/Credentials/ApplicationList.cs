@@ -37,10 +37,11 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
 
         var names = users.Select(user => user.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         all.AddRange(iamUsers.Values.Where(user => !IsPerson(user, names, records!)).Select(user => new Application(user.Name, null, user)));
-        return [.. all.Where(one => !IsReserved(one.Name)).OrderBy(one => one.Name, StringComparer.OrdinalIgnoreCase)];
+        return [.. all.Where(application => !IsReserved(application.Name)).OrderBy(application => application.Name, StringComparer.OrdinalIgnoreCase)];
     }
 
-    public static Application? Find(Application[] all, string name) => Array.Find(all, one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    public static Application? Find(Application[] all, string name) =>
+        Array.Find(all, application => application.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Returns the records with the changes of all machines. Null if the cluster has no KMS.</summary>
     public RecordSet? ReadRecords() => HasKms ? _endpoint.Records.ReadNewest() : null;
@@ -84,7 +85,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         {
             return new(
                 $"{other.Name} is a user of the account {other.Account}, but applications belong to the first account.",
-                "End its credentials with `strongroom iam key delete`, `strongroom vault delete-token` and `strongroom kmip revoke-client`."
+                "End its credentials with `strongroom iam key delete`, `strongroom vault token delete` and `strongroom kmip client revoke`."
             );
         }
 

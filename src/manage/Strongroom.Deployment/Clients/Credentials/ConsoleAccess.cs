@@ -10,14 +10,14 @@ public static class ConsoleAccess
 {
     private const string Prefix = "revoked-user-";
 
-    private static readonly RecordKind<Password> Passwords = new(EarlierReleases.ConsoleLogins, ConsoleAccessJson.Default.Password, one =>
-        $"{one.UserId}/{one.Machine}"
+    private static readonly RecordKind<Password> Passwords = new(EarlierReleases.ConsoleLogins, ConsoleAccessJson.Default.Password, password =>
+        $"{password.UserId}/{password.Machine}"
     );
 
     /// <summary>The part of the console's record that names it.</summary>
     internal sealed record Password(string UserId, string? Machine);
 
-    public static bool HasPassword(RecordSet records, string userId) => records.All(Passwords).Any(one => one.UserId == userId);
+    public static bool HasPassword(RecordSet records, string userId) => records.All(Passwords).Any(password => password.UserId == userId);
 
     /// <summary>Whether a session that began at this time was revoked.</summary>
     public static bool IsRevoked(RecordSet records, string userId, DateTimeOffset began) => began <= RevocationOf(records, userId);
@@ -34,7 +34,7 @@ public static class ConsoleAccess
 
     /// <summary>Deletes the records of a deleted user.</summary>
     internal static RecordSet Forget(RecordSet records, string userId) =>
-        Setting.Write(records.Without(Passwords, one => one.UserId == userId), Prefix + userId, null);
+        Setting.Write(records.Without(Passwords, password => password.UserId == userId), Prefix + userId, null);
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

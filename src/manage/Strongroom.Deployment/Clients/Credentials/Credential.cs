@@ -16,5 +16,6 @@ public sealed record Credential(string Kind, string Name)
     /// <summary>"active", "disabled", "locked" or "revoked".</summary>
     public string State { get; init; } = "active";
 
-    public static string Describe(IEnumerable<Credential> credentials) => string.Join(", ", credentials.Select(one => $"the {one.Kind} {one.Name}"));
+    public static string Describe(IEnumerable<Credential> credentials) =>
+        string.Join(", ", credentials.Select(credential => $"the {credential.Kind} {credential.Name}"));
 }

@@ -36,11 +36,8 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
             approvalData = await GenerateAsync(change, cancel);
         }
 
-        await QuorumTokenFile.WriteAsync(
-            file,
-            QuorumTokenFile.New(service == QuorumService.User ? "user-management" : "cluster-management", approvalData),
-            cancel
-        );
+        var serviceName = service == QuorumService.User ? "user-management" : "cluster-management";
+        await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.New(serviceName, approvalData), cancel);
     }
 
     /// <summary>Sends the signed file to the HSM. One such operation is then allowed in this login.</summary>

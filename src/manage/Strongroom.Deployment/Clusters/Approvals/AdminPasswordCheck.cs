@@ -50,6 +50,9 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
             refused.Rv is Ckr.PinIncorrect or Ckr.PinLocked || (needsQuorum && refused.Reason == RefusalReason.TooFewAdmins);
 
         void Postpone(string cause) =>
-            progress.Note($"{hsm.Hsm} can't check the passwords yet: {cause.TrimEnd('.')}. If a later step refuses them, repeat the command.");
+            progress.Note(
+                $"{hsm.Hsm} can't check the passwords yet: {cause.TrimEnd('.')}. "
+                    + "If a later step refuses them, repeat the command. A wrong password loses nothing."
+            );
     }
 }

@@ -12,12 +12,21 @@ public static class ApprovalText
         request.Operation is { } operation ? Of(operation, request.TargetRole, request.Target) : OfService(request);
 
     /// <summary>Describes one of <see cref="OperationTexts"/>. Most of them are sentences already.</summary>
-    public static string OfOperation(string operationText) =>
-        operationText.Split(' ', 5) is ["as", var admin, var name, "0" or "1" or "2" or "6", var target] words
-        && Enum.TryParse<ApprovedOperation>(name, out var operation)
-        && Enum.IsDefined(operation)
-            ? $"{Printable.Text(admin)} may {Of(operation, words[3] is "0" ? null : Enum.Parse<Role>(words[3]), target)}"
-            : Printable.Text(operationText);
+    public static string OfOperation(string operationText)
+    {
+        if (operationText.Split(' ', 5) is not ["as", var admin, var name, var role, var target])
+        {
+            return Printable.Text(operationText);
+        }
+
+        var isKnown = Enum.TryParse<ApprovedOperation>(name, out var operation) && Enum.IsDefined(operation);
+        if (!isKnown || role is not ("0" or "1" or "2" or "6"))
+        {
+            return Printable.Text(operationText);
+        }
+
+        return $"{Printable.Text(admin)} may {Of(operation, role is "0" ? null : Enum.Parse<Role>(role), target)}";
+    }
 
     private static string Of(ApprovedOperation operation, Role? targetRole, string given)
     {

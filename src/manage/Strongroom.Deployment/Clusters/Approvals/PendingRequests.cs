@@ -1,3 +1,4 @@
+using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
@@ -23,18 +24,21 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
     public static WireAdminWord[] Credentials => [new("", default, null)];
 
+    /// <summary>The address at which admins reach the cluster, if their bundles have no working one.</summary>
+    public IPAddress? NewAddress { get; init; }
+
     /// <summary>Says what a request waits for. Returns null if its operations are permitted.</summary>
     public static string? WaitOf(WirePendingRequest request)
     {
         var needsRoots = request is { Question: not "", Answer: "" };
-        var waits = $"request {request.Number} (code {OperationTexts.Code(request.Acts)}) waits for";
+        var subject = $"request {request.Number} (code {OperationTexts.Code(request.Acts)}) waits for";
         if (request.Missing == 0)
         {
-            return needsRoots ? $"{waits} the admin who has the identity CAs" : null;
+            return needsRoots ? $"{subject} the admin who has the identity CAs" : null;
         }
 
         var admins = request.Missing == 1 ? "1 admin" : $"{request.Missing} admins";
-        return needsRoots ? $"{waits} {admins} and for the identity CAs" : $"{waits} {admins}";
+        return needsRoots ? $"{subject} {admins} and for the identity CAs" : $"{subject} {admins}";
     }
 
     public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) =>
@@ -56,7 +60,12 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     )
     {
         var request = await OpenAsync(operations, question, QuorumService.Cluster, cancel);
-        return !waits && WaitOf(request) is { } text ? throw Waiting(text, request) : await AwaitAsync(request, progress, time, cancel);
+        if (!waits && WaitOf(request) is { } text)
+        {
+            throw Waiting(text, request, NewAddress);
+        }
+
+        return await AwaitAsync(request, progress, time, cancel);
     }
 
     /// <summary>Returns when admins have approved an open request. An interruption leaves the request open.</summary>
@@ -68,11 +77,13 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     )
     {
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(1) };
-        for (string? shown = null; WaitOf(request) is { } text; shown = text)
+        string? shown = null;
+        while (WaitOf(request) is { } text)
         {
             if (text != shown)
             {
-                progress.Line($"The {text}.{(shown is null ? $" {HowToApprove}" : "")}");
+                progress.Line(shown is null ? $"The {text}. {HowToApproveAt(NewAddress)}" : $"The {text}.");
+                shown = text;
             }
 
             await poll.PauseAsync(cancel);
@@ -85,8 +96,9 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 
     /// <param name="text">A result of <see cref="WaitOf"/>.</param>
     /// <param name="request">The request, if this machine can approve it.</param>
-    public static RefusalException Waiting(string text, WirePendingRequest? request = null) =>
-        new($"The {text}.", $"{HowToApprove}\nThen repeat this command.") { Data = { [RequestKey] = request } };
+    /// <param name="address">See <see cref="NewAddress"/>.</param>
+    public static RefusalException Waiting(string text, WirePendingRequest? request = null, IPAddress? address = null) =>
+        new($"The {text}.", $"{HowToApproveAt(address)}\nThen repeat this command.") { Data = { [RequestKey] = request } };
 
     /// <summary>Whether an HSM has refused an operation because its request lacks approvals.</summary>
     public static bool IsWaiting(HsmRefusedException refused) =>
@@ -107,15 +119,15 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     /// <summary>Returns the request whose code <see cref="FindAwaitedCode"/> has found.</summary>
     public async Task<WirePendingRequest> ReadAwaitedAsync(Exception failure, CancellationToken cancel)
     {
-        if (failure.GetBaseException().Data[RequestKey] is WirePendingRequest known)
+        if (failure.GetBaseException().Data[RequestKey] is WirePendingRequest attached)
         {
-            return known;
+            return attached;
         }
 
         var code = FindAwaitedCode(failure);
         await using var client = await _clusters.ConnectAsync(cluster, cancel);
-        var open = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-        var found = Array.FindAll(open, request => OperationTexts.Code(request.Acts) == code);
+        var openRequests = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
+        var found = Array.FindAll(openRequests, request => OperationTexts.Code(request.Acts) == code);
         if (found.Length != 1)
         {
             throw new RefusalException($"{cluster.Cluster} has {found.Length} open requests with the code {code}.", OpenAgain);
@@ -160,10 +172,13 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         return request;
     }
 
+    private static string HowToApproveAt(IPAddress? address) => address is null ? HowToApprove : $"{HowToApprove} --address {address}";
+
     // An upgrade may restart this machine's HSM while a command waits.
     private async Task<WirePendingRequest?> RereadPatientlyAsync(WirePendingRequest request, TimeProvider time, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(RestartsWithin, time) { Interval = TimeSpan.FromSeconds(1) }; ; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(RestartsWithin, time) { Interval = TimeSpan.FromSeconds(1) };
+        while (true)
         {
             try
             {
@@ -171,7 +186,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             }
             catch (Exception away) when (away is HsmUnreachableException or HsmRefusedException or RefusalException && !poll.IsOver)
             {
-                // The next attempt follows.
+                await poll.PauseAsync(cancel);
             }
         }
     }

@@ -46,12 +46,8 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
             throw new InvalidDataException($"{path} belongs to another request.");
         }
 
-        return
-        [
-            .. (file["signatures"] as JsonArray ?? [])
-                .OfType<JsonObject>()
-                .Select(one => (Read<string>(one, "username") ?? "", QuorumTokenFile.Bytes(one, "signature", path))),
-        ];
+        var entries = (file["signatures"] as JsonArray ?? []).OfType<JsonObject>();
+        return [.. entries.Select(entry => (Read<string>(entry, "username") ?? "", QuorumTokenFile.Bytes(entry, "signature", path)))];
     }
 
     public byte[] Format() =>

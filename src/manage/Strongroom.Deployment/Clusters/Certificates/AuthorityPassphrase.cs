@@ -27,13 +27,15 @@ public sealed class AuthorityPassphrase(string ceremony, CustomerAuthority? cust
 
         if (customer is { Exists: false })
         {
-            throw new RefusalException($"{customer.KeyFile} or its certificate is missing.", "Name the folder of your CA with --ca, or leave that option out.");
+            throw new RefusalException(
+                $"{customer.KeyFile} or its certificate is missing.",
+                "Name the folder of your CA with --ca-folder, or leave that option out."
+            );
         }
     }
 
     /// <summary>After an interruption, each key has one of the two passphrases. The same call then changes the remaining keys.</summary>
     /// <param name="presentForms">The forms in which the present passphrase may have been stored.</param>
-    /// <param name="next">The new passphrase.</param>
     /// <param name="progress">Gets a line for each key.</param>
     public void Change(byte[][] presentForms, byte[] next, IProgress<ProgressReport> progress)
     {

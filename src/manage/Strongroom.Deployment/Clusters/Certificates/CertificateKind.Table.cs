@@ -28,54 +28,52 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind EndpointCa { get; } = new("endpoint-ca", NoAwsClient, RenewEndpoint);
     public static CertificateKind Console { get; } = new("console", "browsers refuse the console", ReplaceFile);
     public static CertificateKind ConsoleProviderCa { get; } =
-        new("console-provider-ca", "nobody logs in through the identity provider", (_, _) =>
-            "Repeat `strongroom console oidc` with the new CA as --authority."
-        );
+        new("console-provider-ca", "nobody logs in through the identity provider", (_, _) => "Repeat `strongroom console oidc set` with the new CA as --ca.");
     public static CertificateKind Xks { get; } = new("xks", "AWS KMS refuses the XKS proxy", ReplaceFile);
     public static CertificateKind XksClientCa { get; } = new("xks-client-ca", "the XKS proxy refuses AWS KMS", ReplaceFile);
     public static CertificateKind OwnEtcd { get; } =
-        new("etcd", NoStore, (layout, one) => OwnCommand.In(layout, "certificate renew-etcd", "--cluster", one.Of));
+        new("etcd", NoStore, (layout, dated) => OwnCommand.In(layout, "certificate renew-etcd", "--cluster", dated.Of));
     public static CertificateKind EtcdCa { get; } =
-        new("etcd-ca", NoStore, (_, one) => $"Renew the CA, and replace {one.Source} on every machine: docs/operate/certificates.md");
+        new("etcd-ca", NoStore, (_, dated) => $"Renew the CA, and replace {dated.Source} on every machine: docs/operate/certificates.md");
     public static CertificateKind EtcdClient { get; } = new("etcd-client", NoStore, ReplaceFile);
     public static CertificateKind EtcdMember { get; } =
-        new("etcd-member", "the HSMs refuse this member of etcd", (_, one) => $"Replace the certificate and key on the machine of {one.Source}.");
+        new("etcd-member", "the HSMs refuse this member of etcd", (_, dated) => $"Replace the certificate and key on the machine of {dated.Source}.");
     public static CertificateKind KmsClient { get; } = new("kms-client", "custom key stores refuse the KMS", ReplaceFile);
     public static CertificateKind KmsProxyCa { get; } = new("kms-proxy-ca", "the KMS refuses external key stores", ReplaceFile);
     public static CertificateKind KmsAttestationCa { get; } = new("kms-attestation-ca", "the KMS refuses attested programs", ReplaceAndRestart);
     public static CertificateKind KmipClient { get; } =
-        new("kmip-client", "this client can't fetch its keys", (layout, one) => OwnCommand.In(layout, "kmip renew-client", "--name", one.Of));
+        new("kmip-client", "this client can't fetch its keys", (layout, dated) => OwnCommand.In(layout, "kmip client renew", dated.Of));
     public static CertificateKind OldKmipClient { get; } =
-        new("kmip-client-old", "this client needs its newer certificate", (layout, one) =>
-            $"Install the newer certificate, then run: {OwnCommand.In(layout, "kmip revoke-client", "--name", one.Of, "--fingerprint", one.Source)}"
+        new("kmip-client-old", "this client needs its newer certificate", (layout, dated) =>
+            $"Install the newer certificate, then run: {OwnCommand.In(layout, "kmip client revoke", dated.Of, "--fingerprint", dated.Source)}"
         );
     public static CertificateKind AuditReceiverCa { get; } = new("audit-receiver-ca", "the audit log is not forwarded", ReplaceFile);
 
     /// <summary>How to renew an expired certificate. Null if <see cref="Renewal"/> also applies then.</summary>
     public Func<Layout, DatedCertificate, string>? RenewalAfterExpiry { get; init; }
 
-    private static string Request(Layout layout, DatedCertificate one) =>
-        OwnCommand.In(layout, "certificate request", "--cluster", one.Of, "--out", "cluster.csr");
+    private static string Request(Layout layout, DatedCertificate dated) =>
+        OwnCommand.In(layout, "certificate request", "--cluster", dated.Of, "--out", "cluster.csr");
 
     // Replacing a trust anchor disconnects its clients. So while they can still connect, the new CA is added beside it.
     private static Func<Layout, DatedCertificate, string> RenewAnchor(bool replace) =>
-        (layout, one) =>
+        (layout, dated) =>
             OwnCommand.In(
                 layout,
                 "certificate renew-client-ca",
-                ["--cluster", one.Of, .. replace ? ["--replace", one.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
+                ["--cluster", dated.Of, .. replace ? ["--replace-anchor", dated.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
             );
 
-    private static string RenewAll(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "certificate renew", "--cluster", one.Of);
+    private static string RenewAll(Layout layout, DatedCertificate dated) => OwnCommand.In(layout, "certificate renew", "--cluster", dated.Of);
 
-    private static string RenewAllOfHsm(Layout layout, DatedCertificate one) =>
-        RenewAll(layout, one with { Of = DeploymentFile.Read(layout).Hsms.FirstOrDefault(hsm => hsm.Hsm == one.Of)?.Cluster ?? "CLUSTER" });
+    private static string RenewAllOfHsm(Layout layout, DatedCertificate dated) =>
+        RenewAll(layout, dated with { Of = DeploymentFile.Read(layout).Hsms.FirstOrDefault(hsm => hsm.Hsm == dated.Of)?.Cluster ?? "CLUSTER" });
 
-    private static string RenewEndpoint(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "endpoint certificate");
+    private static string RenewEndpoint(Layout layout, DatedCertificate dated) => OwnCommand.In(layout, "endpoint certificate renew");
 
-    private static string ReplaceFile(Layout layout, DatedCertificate one) => $"Replace {one.Source}. If the key changes, replace its file too.";
+    private static string ReplaceFile(Layout layout, DatedCertificate dated) => $"Replace {dated.Source}. If the key changes, replace its file too.";
 
-    private static string ReplaceAndRestart(Layout layout, DatedCertificate one) => $"Replace {one.Source}, then restart the deployment.";
+    private static string ReplaceAndRestart(Layout layout, DatedCertificate dated) => $"Replace {dated.Source}, then restart the deployment.";
 
     private static Func<Layout, DatedCertificate, string> Configure(string options) => (_, _) => $"configure-cli {options}";
 }

@@ -35,7 +35,6 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     /// <summary>Registers a CA for client certificates, and returns its reference.</summary>
     /// <param name="certificates">The CA in PEM.</param>
     /// <param name="replaces">The reference of the trust anchor that it replaces, or 0.</param>
-    /// <param name="credentials">The admins' approvals.</param>
     public async Task<ulong> RenewClientAuthorityAsync(string certificates, ulong replaces, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var reference = 0UL;
@@ -61,13 +60,9 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         await AskAsync(hsm, async control =>
         {
             var issued = roots.Certify(await control.GetIdentityRequestAsync(cancel), passphrase.Span, now);
-            await control.RenewIdentityAsync(
-                issued.Owner,
-                issued.Manufacturer,
-                roots.Certificate(RootKind.Owner),
-                roots.Certificate(RootKind.Manufacturer),
-                cancel
-            );
+            var ownerRoot = roots.Certificate(RootKind.Owner);
+            var manufacturerRoot = roots.Certificate(RootKind.Manufacturer);
+            await control.RenewIdentityAsync(issued.Owner, issued.Manufacturer, ownerRoot, manufacturerRoot, cancel);
         });
         roots.CopyCertificatesTo(layout.Hsm(hsm.Id));
     }

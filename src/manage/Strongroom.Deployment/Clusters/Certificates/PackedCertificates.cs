@@ -33,12 +33,11 @@ internal static class PackedCertificates
     {
         try
         {
-            using var deflate = new DeflateStream(
-                new MemoryStream(Convert.FromBase64String(IsPacked(text) ? text[Beginning.Length..] : "")),
-                CompressionMode.Decompress
-            );
-            var all = new byte[MaxBytes];
-            var reader = new AsnReader(all.AsMemory(0, deflate.ReadAtLeast(all, all.Length, throwOnEndOfStream: false)), AsnEncodingRules.DER);
+            var compressed = Convert.FromBase64String(IsPacked(text) ? text[Beginning.Length..] : "");
+            using var deflate = new DeflateStream(new MemoryStream(compressed), CompressionMode.Decompress);
+            var buffer = new byte[MaxBytes];
+            var length = deflate.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+            var reader = new AsnReader(buffer.AsMemory(0, length), AsnEncodingRules.DER);
             string[] found = [.. Enumerable.Range(0, count).Select(_ => PemEncoding.WriteString("CERTIFICATE", reader.ReadEncodedValue().Span) + "\n")];
             reader.ThrowIfNotEmpty();
             return found;

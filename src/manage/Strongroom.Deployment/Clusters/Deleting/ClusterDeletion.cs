@@ -19,24 +19,24 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
     {
         var hsms = new ClusterControl(layout).Hsms(cluster);
         new RootKeyCopies(layout).KeepUsed(hsms);
-        var others = DeploymentFile
-            .Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster != cluster.Cluster)] })
-            .Hsms;
+        bool Stays(HsmRecord hsm) => hsm.Cluster != cluster.Cluster;
+        var remaining = DeploymentFile.Change(layout, record => record with { Hsms = [.. record.Hsms.Where(Stays)] });
         var supervisor = new SupervisorControl(layout, time);
         await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
         if (cluster.Etcd is not null || cluster.Member is not null)
         {
-            DeploymentFile.Change(layout, cluster, known => known with { Etcd = null, Member = null });
+            DeploymentFile.Change(layout, cluster, listed => listed with { Etcd = null, Member = null });
             await supervisor.DropAsync([.. cluster.Etcd?.Select(member => member.Name) ?? [MemberProgram.Name]], cancel);
         }
 
-        foreach (var folder in new ClusterFolder(layout, cluster.Id).ListWithHsmFolders(hsms, others))
+        foreach (var folder in new ClusterFolder(layout, cluster.Id).ListWithHsmFolders(hsms, remaining.Hsms))
         {
+            var name = Path.GetFileName(folder);
             await RootsOfTrust.DestroyAsync(folder, cancel);
-            if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
+            if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(name, "hsm-"))
             {
-                KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines
-                await new EndedAuditLogs(layout).TrySendKeptAsync(cluster.Cluster, Path.GetFileName(folder), cancel);
+                KeptAuditLogs.Keep(layout, HsmId.Parse(name)); // the cluster may continue on other machines
+                await new EndedAuditLogs(layout).TrySendKeptAsync(cluster.Cluster, name, cancel);
             }
 
             ClusterFolder.Delete(folder);
@@ -45,6 +45,6 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
         HsmDraft.DeleteLeft(layout);
         new Journal(layout).EndAllOf(cluster.Cluster);
         ClientFiles.Remove(layout, cluster);
-        DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters.Where(known => known.Cluster != cluster.Cluster)] });
+        DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters.Where(listed => listed.Cluster != cluster.Cluster)] });
     }
 }

@@ -19,7 +19,8 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
     public async Task RunAsync(DeployedCluster cluster, Action? confirm, CancellationToken cancel)
     {
         var hsms = await ReadHsmsAsync(cluster, cancel);
-        RequireNoOtherMachine(cluster, hsms, await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel));
+        var description = await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel);
+        RequireNoOtherMachine(cluster, hsms, description);
         if (hsms.Any(hsm => hsm.State == HsmRunState.Down))
         {
             hsms = await ReadHsmsAsync(cluster, cancel); // an HSM that was only busy has answered by now
@@ -35,7 +36,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
         confirm?.Invoke();
         using (await HsmChanges.BeginAsync(layout, progress, time, cancel))
         {
-            RequireSame(cluster, hsms);
+            RequireNoNewHsm(cluster, hsms);
             await new ClusterDeletion(layout, time).RunAsync(cluster, cancel);
         }
 
@@ -54,26 +55,24 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
     }
 
     // Another command may have changed the cluster since the user saw what would be lost.
-    private void RequireSame(DeployedCluster cluster, HsmStatus[] shown)
+    private void RequireNoNewHsm(DeployedCluster cluster, HsmStatus[] shown)
     {
         var deployment = DeploymentFile.Read(layout);
-        if (
-            deployment.Clusters.Any(known => known.Cluster == cluster.Cluster)
-            && deployment.Hsms.FirstOrDefault(hsm => hsm.Cluster == cluster.Cluster && shown.All(other => other.Hsm != hsm.Hsm)) is { } added
-        )
+        var added = deployment.Hsms.FirstOrDefault(hsm => hsm.Cluster == cluster.Cluster && shown.All(other => other.Hsm != hsm.Hsm));
+        if (added is not null && deployment.Clusters.Any(listed => listed.Cluster == cluster.Cluster))
         {
             throw new RefusalException($"Nothing was deleted: {cluster.Cluster} got another HSM in the meantime, {added.Hsm}.", "Repeat the command.");
         }
     }
 
     // The cluster's HSMs on other machines would continue to run, and count the HSMs of this machine as lost.
-    private void RequireNoOtherMachine(DeployedCluster cluster, HsmStatus[] here, ClusterDescription all)
+    private void RequireNoOtherMachine(DeployedCluster cluster, HsmStatus[] localHsms, ClusterDescription description)
     {
-        if (all.Hsms.FirstOrDefault(hsm => here.All(own => own.Hsm != hsm.Hsm)) is { } other)
+        if (description.Hsms.FirstOrDefault(hsm => localHsms.All(local => local.Hsm != hsm.Hsm)) is { } other)
         {
             throw new RefusalException(
                 $"Nothing was deleted: {cluster.Cluster} also has {other.Hsm}, on another machine ({other.Address}).",
-                $"To delete the whole cluster, first remove that HSM: {OwnCommand.In(layout, "hsm remove", "--hsm", other.Hsm)}\nTo remove only this machine, run there for each HSM of this machine: {OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", here[0].Hsm)}"
+                $"To delete the whole cluster, first remove that HSM: {OwnCommand.In(layout, "hsm delete", other.Hsm)}\nTo remove only this machine, run there for each HSM of this machine: {OwnCommand.Elsewhere(layout.Root, "hsm delete", localHsms[0].Hsm)}"
             );
         }
     }
@@ -101,7 +100,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
 
         var backups = StoredBackup.All(layout).Count(backup => backup.Cluster == cluster.Cluster);
         progress.Note($"Only a backup brings it back. There {(backups == 1 ? "is 1, which stays" : $"are {backups}, which stay")}. To make one now:");
-        progress.Note("  $ " + OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster));
+        progress.Note("  $ " + OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster));
         foreach (var hsm in hsms)
         {
             progress.Note(

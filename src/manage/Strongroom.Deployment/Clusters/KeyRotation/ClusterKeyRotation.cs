@@ -27,7 +27,6 @@ public sealed class ClusterKeyRotation(
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan HsmsConfirmWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether the rotation ends all logins.</summary>
     public bool EndsLogins { get; init; }
 
     internal Procedure Procedure =>
@@ -97,7 +96,8 @@ public sealed class ClusterKeyRotation(
     private async Task AwaitRecordsAsync(CancellationToken cancel)
     {
         var shown = "";
-        for (var poll = new PollTimer(MaxStandstill, time); ; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(MaxStandstill, time);
+        while (true)
         {
             var status = await ReadAsync(cancel);
             if (status is { RecordsLeft: 0, WaitsForTokenEpoch: false })
@@ -119,15 +119,19 @@ public sealed class ClusterKeyRotation(
                     OwnCommand.In(layout, "status")
                 );
             }
+
+            await poll.PauseAsync(cancel);
         }
     }
 
     private async Task AwaitHsmsAsync(CancellationToken cancel)
     {
         var status = await ReadAsync(cancel);
-        for (var poll = new PollTimer(HsmsConfirmWithin, time); status.KeptUntil == 0 && !poll.IsOver; status = await ReadAsync(cancel))
+        var poll = new PollTimer(HsmsConfirmWithin, time);
+        while (status.KeptUntil == 0 && !poll.IsOver)
         {
             await poll.PauseAsync(cancel);
+            status = await ReadAsync(cancel);
         }
 
         progress.Done($"all records of {cluster} are encrypted under the new cluster key");

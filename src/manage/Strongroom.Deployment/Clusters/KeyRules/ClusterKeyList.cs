@@ -30,7 +30,6 @@ public static class ClusterKeyList
 
     /// <summary>Returns the keys of all users. <see cref="KeyFacts.MaterialSince"/> is null: the audit logs have the time, also for copies of keys.</summary>
     /// <param name="admin">A client that is logged in as an admin.</param>
-    /// <param name="cluster">The cluster's id.</param>
     public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(HsmClient admin, string cluster, CancellationToken cancel)
     {
         // PKCS#11 gives an admin no read-only session.
@@ -54,11 +53,12 @@ public static class ClusterKeyList
             try
             {
                 var info = await admin.GetKeyInfoAsync(key.Handle, cancel);
+                var keyClass = Number(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private";
                 var type = Number(key.Attributes[1]);
                 return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
                 {
                     Owner = info.Owner,
-                    Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {(Number(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private")} key",
+                    Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {keyClass} key",
                     IsExtractable = extractable.Contains(key.Handle),
                     Approvals = (int)info.ManageQuorum,
                 };
@@ -75,12 +75,8 @@ public static class ClusterKeyList
     {
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
         WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Label, Encoding.UTF8.GetBytes(label))];
-        return
-        [
-            .. (await SearchAsync(session, query, [Cka.Class], cancel))
-                .Where(key => withPrivateKeys || Number(key.Attributes[0]) != Cko.PrivateKey)
-                .Select(key => key.Handle),
-        ];
+        var keys = await SearchAsync(session, query, [Cka.Class], cancel);
+        return [.. keys.Where(key => withPrivateKeys || Number(key.Attributes[0]) != Cko.PrivateKey).Select(key => key.Handle)];
     }
 
     private static ulong Number(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);
@@ -91,7 +87,8 @@ public static class ClusterKeyList
         SearchKeysReply page;
         do
         {
-            page = await session.SearchAsync(query, found.Count == 0 ? 0 : found[^1].Handle, 0, Page, count: false, types, cancel);
+            var lastHandle = found.Count == 0 ? 0 : found[^1].Handle;
+            page = await session.SearchAsync(query, lastHandle, 0, Page, count: false, types, cancel);
             found.AddRange(page.Keys);
         } while (page.More);
         return found;

@@ -20,10 +20,8 @@ public static class KmsKeyList
                 var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
                 var spec = (string?)metadata["KeySpec"];
                 var origin = (string?)metadata["Origin"];
-                var rotations =
-                    spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL"
-                        ? await kms.ListAsync("ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel)
-                        : [];
+                var canRotate = spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL";
+                var rotations = canRotate ? await kms.ListAsync("ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel) : [];
                 keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
             }
             catch (KmsClientException refused) when (refused.IsRefusal)
@@ -35,7 +33,6 @@ public static class KmsKeyList
         return keys;
     }
 
-    /// <summary>Returns the facts about a key.</summary>
     /// <param name="metadata">The KeyMetadata of DescribeKey.</param>
     /// <param name="rotated">The last rotation in seconds since 1970. Null if there was none.</param>
     public static KeyFacts FactsOf(JsonNode metadata, double? rotated) =>

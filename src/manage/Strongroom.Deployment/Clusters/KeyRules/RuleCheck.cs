@@ -23,13 +23,15 @@ public static class RuleCheck
         }
 
         (string Name, ulong Approvals)[] services = [("user", quorum.User), ("quorum", quorum.Quorum), ("cluster", quorum.Cluster)];
-        return
-        [
-            .. services
-                .Where(service => rule.SecondApprover && service.Approvals < TwoApprovers)
-                .Select(service => new RuleFinding(cluster, null, KeyRule.SecondApproverName, true, $"the quorum service {service.Name} needs only one admin")),
-            .. keys.SelectMany(key => OfKey(rule, key, now)),
-        ];
+        var weakServices = services.Where(service => rule.SecondApprover && service.Approvals < TwoApprovers);
+        var ofQuorum = weakServices.Select(service => new RuleFinding(
+            cluster,
+            null,
+            KeyRule.SecondApproverName,
+            true,
+            $"the quorum service {service.Name} needs only one admin"
+        ));
+        return [.. ofQuorum, .. keys.SelectMany(key => OfKey(rule, key, now))];
     }
 
     /// <summary>Checks KMS keys against the rules of their accounts.</summary>
@@ -62,10 +64,8 @@ public static class RuleCheck
 
         if (rule.NonExtractable && key.IsExtractable == true)
         {
-            yield return Violation(
-                KeyRule.NonExtractableName,
-                key.Owner is null ? "its material was imported, so a copy can exist elsewhere" : "it is extractable"
-            );
+            var reason = key.Owner is null ? "its material was imported, so a copy can exist elsewhere" : "it is extractable";
+            yield return Violation(KeyRule.NonExtractableName, reason);
         }
 
         if (rule.SecondApprover && key.Approvals < TwoApprovers)

@@ -26,7 +26,8 @@ public static class TrustedKeys
     {
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
         byte[] wanted = [Convert.ToByte(isTrusted)];
-        if (!(await session.GetAttributesAsync(key, [Cka.Trusted], cancel))[0].Value.GetValueOrDefault().Span.SequenceEqual(wanted))
+        var attributes = await session.GetAttributesAsync(key, [Cka.Trusted], cancel);
+        if (!attributes[0].Value.GetValueOrDefault().Span.SequenceEqual(wanted))
         {
             await session.SetAttributesAsync(key, [new(Cka.Trusted, wanted)], cancel);
         }

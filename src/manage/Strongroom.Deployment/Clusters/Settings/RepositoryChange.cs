@@ -50,6 +50,7 @@ public sealed class RepositoryChange(Layout layout)
         new SharedSettings(layout).Set(new RepositorySetting(layout, region), RepositorySetting.ValueOf(record, key), () =>
             _files.Replace(region, record, key)
         );
+        await MoveNotice.WithdrawAsync(record, _files.ListClustersOf(region), cancel);
         await new FormerRepositories(layout, region).CopyToAsync(record, cancel);
 
         // The repository has changed since the servers saw the new record.
@@ -71,12 +72,8 @@ public sealed class RepositoryChange(Layout layout)
     // A single machine otherwise uses the new repository at once, and commits it later. During a restore, the admins' acceptance covers that.
     private void RequireAnsweringHsm()
     {
-        if (
-            _files.Stored.Count > 0
-            && new SharedSettings(layout).FindMainCluster() is { Files.IsRestored: false } main
-            && main.Read() is null
-            && ApiFile.ReadFrom(layout).NeedsApprovals(main.Cluster)
-        )
+        var main = _files.Stored.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;
+        if (main is { Files.IsRestored: false } && main.Read() is null && ApiFile.ReadFrom(layout).NeedsApprovals(main.Cluster))
         {
             throw new RefusalException(
                 $"Admins must approve another backup repository, but {main.Cluster} does not serve on this machine. Nothing was changed.",

@@ -13,17 +13,20 @@ public static class SettingChange
     /// <exception cref="RefusalException">The cluster has no such setting.</exception>
     public static async Task<bool> IsNeededAsync(HsmClient admin, WireSetting wanted, CancellationToken cancel)
     {
-        var present = await admin.ListSettingsAsync(cancel);
-        if (!present.Any(setting => setting.Name == wanted.Name))
+        var settings = await admin.ListSettingsAsync(cancel);
+        if (!settings.Any(setting => setting.Name == wanted.Name))
         {
             throw new RefusalException(
                 $"The cluster has no setting {Printable.Text(wanted.Name)}.",
-                $"Its settings are: {string.Join(", ", present.Select(setting => setting.Name))}"
+                $"Its settings are: {string.Join(", ", settings.Select(setting => setting.Name))}"
             );
         }
 
-        return wanted.Value.Length <= MaxValueLength
-            ? !present.Contains(wanted)
-            : throw new RefusalException($"{wanted.Name} can't have this value.", "Write on, off, or a time such as 12h.");
+        if (wanted.Value.Length > MaxValueLength)
+        {
+            throw new RefusalException($"{wanted.Name} can't have this value.", "Write on, off, or a time such as 12h.");
+        }
+
+        return !settings.Contains(wanted);
     }
 }

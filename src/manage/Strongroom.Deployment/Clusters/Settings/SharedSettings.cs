@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
@@ -36,7 +37,8 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     public void Set(SharedSetting setting, JsonNode? value, Action write)
     {
         ArgumentNullException.ThrowIfNull(write);
-        if (MergeOf(setting) is { } merge)
+        var merge = setting is RepositorySetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
+        if (merge is not null)
         {
             merge.Set(setting, value, write);
         }
@@ -47,30 +49,11 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     }
 
     /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
-    public void Inherit(SharedSetting setting)
-    {
-        try
-        {
-            OfKms.Inherit(_ => [setting]);
-        }
-        catch (Exception failed) when (SettingMerge.IsFailure(failed))
-        {
-            // Check reports it.
-        }
-    }
+    public void Inherit(SharedSetting setting) => IgnoreFailure(() => OfKms.Inherit(_ => [setting]));
 
     /// <summary>Like <see cref="Inherit"/>, for all stores for backups.</summary>
-    public void InheritRepositories()
-    {
-        try
-        {
-            OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records));
-        }
-        catch (Exception failed) when (SettingMerge.IsFailure(failed))
-        {
-            // Check reports it. It must not prevent a backup.
-        }
-    }
+    public void InheritRepositories() =>
+        IgnoreFailure(() => OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records)));
 
     /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
     /// <param name="withKms">Whether the KMS serves.</param>
@@ -81,23 +64,14 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     public void CommitEdits() => Update(withKms: true, onlyCommits: true);
 
     /// <summary>Commits and follows only the settings of a cluster's HSMs, without waiting for the servers to do that.</summary>
-    internal void UpdateHsms(string cluster)
-    {
-        try
-        {
-            new SettingMerge(layout, Records(cluster), _ => HsmSetting.All(layout, cluster)) { IsComplete = false }.Update([], []);
-        }
-        catch (Exception failed) when (SettingMerge.IsFailure(failed))
-        {
-            // Check reports it. It must not prevent a restart.
-        }
-    }
+    internal void UpdateHsms(string cluster) =>
+        IgnoreFailure(() => new SettingMerge(layout, Records(cluster), _ => HsmSetting.All(layout, cluster)) { IsComplete = false }.Update([], []));
 
     internal ClusterRecords? FindMainCluster() => ListClusters().FirstOrDefault();
 
     /// <summary>Whether settings of a restored cluster or KMS are not in this machine's files yet.</summary>
     internal bool IsRestoring(string cluster) =>
-        OfClusters(one => one == cluster).Any(merge => merge.IsRestoring) || (ClusterOfKms() == cluster && OfKms.IsRestoring);
+        OfClusters(id => id == cluster).Any(merge => merge.IsRestoring) || (ClusterOfKms() == cluster && OfKms.IsRestoring);
 
     private (SharedSetting[] Written, string[] Failures) Update(bool withKms, bool onlyCommits)
     {
@@ -137,9 +111,19 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         }
     }
 
-    private ClusterRecords Records(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
+    private static void IgnoreFailure(Action merge)
+    {
+        try
+        {
+            merge();
+        }
+        catch (Exception failed) when (SettingMerge.IsFailure(failed))
+        {
+            // Check reports it. It must not prevent a backup or a restart.
+        }
+    }
 
-    private SettingMerge? MergeOf(SharedSetting setting) => setting is RepositorySetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
+    private ClusterRecords Records(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
 
     // The main cluster is first. It is the one that other machines share, or else the KMS's, or else the oldest.
     private IEnumerable<ClusterRecords> ListClusters()
@@ -149,21 +133,17 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         return clusters.OrderBy(records => clusters.Length > 1 && !records.HasOtherMachines).ThenBy(records => records.Cluster != ofKms);
     }
 
-    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> isMeant) =>
+    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> includes) =>
         ListClusters()
             .Select((records, index) => (Records: records, IsMain: index == 0))
-            .Where(one => isMeant(one.Records.Cluster))
-            .Select(one => OfCluster(one.Records, one.IsMain));
+            .Where(cluster => includes(cluster.Records.Cluster))
+            .Select(cluster => OfCluster(cluster.Records, cluster.IsMain));
 
     private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
-        new(layout, cluster, records =>
-            HsmSetting
-                .All(layout, cluster.Cluster)
-                .Concat(isMain ? [.. RepositorySetting.All(layout, records), .. WholeFileSetting.All(layout), .. KmsSetting.OfTrail(layout)] : [])
-        )
-        {
-            IsComplete = isMain,
-        };
+        new(layout, cluster, records => HsmSetting.All(layout, cluster.Cluster).Concat(isMain ? ListMainSettings(records) : [])) { IsComplete = isMain };
+
+    private SharedSetting[] ListMainSettings(RecordSet records) =>
+        [.. RepositorySetting.All(layout, records), .. WholeFileSetting.All(layout), .. KmsSetting.OfTrail(layout)];
 
     private string? ClusterOfKms()
     {

@@ -20,7 +20,6 @@ public sealed record UsageMark(string Boot, double Uptime, DateTimeOffset Time, 
 
 /// <summary>The use of a cluster in one month.</summary>
 /// <param name="Month">The month in UTC, for example 2026-12.</param>
-/// <param name="Cluster">The cluster's id.</param>
 /// <param name="Account">The account that owns the cluster; empty if a command created it.</param>
 /// <param name="HsmHours">The hours from the creation of each HSM to its removal, whether it ran or not.</param>
 /// <param name="Operations">The number of operations with keys.</param>
@@ -28,7 +27,6 @@ public sealed record UsageMark(string Boot, double Uptime, DateTimeOffset Time, 
 public sealed record UsageMonth(string Month, string Cluster, string Account, double HsmHours, ulong Operations, double BackupGibHours);
 
 /// <summary>The use of a cluster at one moment.</summary>
-/// <param name="Cluster">The cluster's id.</param>
 /// <param name="Account">The account that owns the cluster; empty if a command created it.</param>
 /// <param name="Hsms">The number of operations of each HSM since its process started; null if the HSM does not answer.</param>
 /// <param name="BackupBytes">The size of all backups of the cluster and their copies.</param>

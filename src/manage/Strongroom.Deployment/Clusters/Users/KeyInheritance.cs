@@ -30,6 +30,6 @@ public static class KeyInheritance
 
     /// <summary>Returns the handles and labels of the first objects.</summary>
     public static string Name(WireUserKey[] objects) =>
-        string.Join(", ", objects.Take(MaxNamed).Select(one => $"0x{one.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(one.Label.Span))}'"))
+        string.Join(", ", objects.Take(MaxNamed).Select(key => $"0x{key.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(key.Label.Span))}'"))
         + (objects.Length > MaxNamed ? " and more" : "");
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Backups.Catalog;
 
 namespace Strongroom.Deployment.Disk.Backups;
@@ -38,26 +37,16 @@ internal sealed class ApiRecordFile(Layout layout)
             throw new RefusalException($"{path} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
         }
 
-        try
+        var record = VersionedFile.Read(path, ApiJson.Default.ApiRecord);
+        if (record is not { Clusters: not null, Backups: not null, Format: ApiRecord.CurrentFormat })
         {
-            var record = SavedJson.Read(path, ApiJson.Default.ApiRecord);
-            return record switch
-            {
-                { Clusters: not null, Backups: not null, Format: ApiRecord.CurrentFormat } => record,
-                { Format: > ApiRecord.CurrentFormat } => throw new RefusalException(
-                    $"{path} has format {record.Format}; this version knows {ApiRecord.CurrentFormat}.",
-                    Problem.NewerFormat
-                ),
-                _ => throw new RefusalException($"{path} is incomplete."),
-            };
+            throw VersionedFile.Unusable(path, record?.Format, ApiRecord.CurrentFormat);
         }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
-        }
+
+        return record;
     }
 
-    public void Write(ApiRecord record) => PrivateFile.Write(layout.ApiFile, JsonSerializer.Serialize(record, ApiJson.Default.ApiRecord) + "\n");
+    public void Write(ApiRecord record) => PrivateFile.WriteJson(layout.ApiFile, record, ApiJson.Default.ApiRecord);
 
     /// <summary>Returns the accounts of an endpoint that a restore has replaced. Returns null if there is no such list.</summary>
     public string[]? ReadReplacedAccounts() => File.Exists(layout.ReplacedAccountsFile) ? File.ReadAllLines(layout.ReplacedAccountsFile) : null;

@@ -7,8 +7,6 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// The content of a backup's first line: <c>strongroom-backup FORM CLUSTER HSM MODE ROOT-OF-TRUST TIME</c>. Only the HSM verifies it. Here it is read without
 /// verification, for example to find the backup's cluster.
 /// </summary>
-/// <param name="Cluster">The cluster's id.</param>
-/// <param name="Hsm">The HSM that made the backup.</param>
 /// <param name="Mode">FIPS or NON_FIPS.</param>
 /// <param name="RootOfTrust">The root of trust that opens the backup: file or passphrase.</param>
 public sealed record BackupFile(string Cluster, string Hsm, string Mode, string RootOfTrust)
@@ -72,16 +70,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
     }
 
     /// <summary>Creates or empties the file for a download. Only its owner can read it.</summary>
-    internal static Stream Create(string path) =>
-        new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                UnixCreateMode = PrivateFile.OwnerOnly,
-            }
-        );
+    internal static Stream Create(string path) => PrivateFile.Create(path);
 
     internal static Stream OpenContent(string path) => File.OpenRead(path);
 

@@ -13,6 +13,7 @@ public static class BackupFingerprint
     {
         var start = new byte[IdentifyingBytes];
         using var file = File.OpenRead(backup);
-        return Convert.ToHexStringLower(SHA256.HashData(start.AsSpan(0, file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false))));
+        var length = file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        return Convert.ToHexStringLower(SHA256.HashData(start.AsSpan(0, length)));
     }
 }

@@ -26,7 +26,7 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     /// <returns>Null if the file is missing or damaged.</returns>
     internal static BackupPosition? Read(string file)
     {
-        var words = File.Exists(file) ? File.ReadAllText(file).Trim().Split(' ') : [];
+        var words = IfPresent.ReadText(file)?.Trim().Split(' ') ?? [];
         if (NumberAt(0) is not { } epoch || NumberAt(1) is not { } sequence)
         {
             return null;

@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>The set of shares that opens a backup. Only the HSM verifies it.</summary>
-/// <param name="Set">The set's id.</param>
 /// <param name="Threshold">How many shares are needed.</param>
 public sealed record BackupShares(string Set, int Threshold)
 {
@@ -27,14 +26,9 @@ public sealed record BackupShares(string Set, int Threshold)
             }
 
             var set = JsonNode.Parse(frames.Slice(sizeof(uint), (int)length))?["set"];
-            if (set?["id"] is not { } id || set["threshold"] is not { } threshold)
-            {
-                return null;
-            }
-
-            return new(id.GetValue<string>(), threshold.GetValue<int>());
+            return set?["id"] is { } id && set["threshold"] is { } threshold ? new(id.GetValue<string>(), threshold.GetValue<int>()) : null;
         }
-        catch (Exception other) when (other is JsonException or InvalidOperationException or ArgumentException)
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentException)
         {
             return null;
         }

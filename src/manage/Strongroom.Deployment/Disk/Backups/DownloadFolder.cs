@@ -27,6 +27,14 @@ internal sealed class DownloadFolder(string folder)
 
     public string FileOf(string backup) => Path.Combine(folder, backup + RegionUpload.Ending);
 
+    /// <summary>Copies a backup's file into the folder, and returns the copy's path.</summary>
+    public string CopyBackup(string file)
+    {
+        var copy = FileOf(Path.GetFileNameWithoutExtension(file));
+        File.Copy(file, copy, overwrite: true);
+        return copy;
+    }
+
     public async Task<string[]> ReadSkippedAsync(CancellationToken cancel) => File.Exists(SkippedFile) ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
 
     /// <summary>Lists a backup as unusable, and deletes its file.</summary>
@@ -45,6 +53,19 @@ internal sealed class DownloadFolder(string folder)
         DurableFile.Replace(RootKeyFile, rootKey, PrivateFile.OwnerOnly);
         CryptographicOperations.ZeroMemory(rootKey);
         return RootKeyFile;
+    }
+
+    /// <summary>Copies a root key that the HSM can't read into the folder.</summary>
+    /// <returns>The copy's path; null if the file does not exist or the HSM can read it.</returns>
+    public string? CopyHiddenRootKey(string? file, Func<string, bool> canRead)
+    {
+        if (!File.Exists(file) || canRead(Path.GetFullPath(file)))
+        {
+            return null;
+        }
+
+        Create();
+        return WriteRootKey(File.ReadAllBytes(file));
     }
 
     public void ShredRootKey()

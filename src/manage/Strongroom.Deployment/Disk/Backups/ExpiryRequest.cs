@@ -15,10 +15,7 @@ internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTi
 
     /// <summary>Returns a region's requests by backup id. A damaged file requests nothing.</summary>
     public static Dictionary<string, ExpiryRequest> ReadAll(Layout layout, string region) =>
-        (Directory.Exists(layout.RegionBackups(region)) ? Directory.GetFiles(layout.RegionBackups(region), "*" + Ending) : [])
-            .Select(Read)
-            .OfType<ExpiryRequest>()
-            .ToDictionary(request => request.Backup);
+        IfPresent.ListFiles(layout.RegionBackups(region), "*" + Ending).Select(Read).OfType<ExpiryRequest>().ToDictionary(request => request.Backup);
 
     public void Write(Layout layout, string region) =>
         PrivateFile.Write(

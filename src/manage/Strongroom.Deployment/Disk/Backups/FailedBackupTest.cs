@@ -10,7 +10,7 @@ public sealed record FailedBackupTest(DateTimeOffset Began, string Cause)
     /// <summary>Returns a cluster's failed tests, oldest first.</summary>
     public static IEnumerable<FailedBackupTest> ReadAll(Layout layout, string cluster)
     {
-        var files = Directory.Exists(layout.TestedBackups) ? Directory.GetFiles(layout.TestedBackups, $"{cluster}.*.failed") : [];
+        var files = IfPresent.ListFiles(layout.TestedBackups, $"{cluster}.*.failed");
         foreach (var file in files.Order(StringComparer.Ordinal))
         {
             var time = Path.GetFileName(file).Split('.')[1];

@@ -44,7 +44,8 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
         var path = RequireMounted();
         foreach (var name in names)
         {
-            if (!Directory.Exists(path = Path.Combine(path, name)))
+            path = Path.Combine(path, name);
+            if (!Directory.Exists(path))
             {
                 var mode = File.GetUnixFileMode(folder);
                 Directory.CreateDirectory(path);
@@ -65,15 +66,9 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
     {
         // Another machine may write the same name at the same time.
         var draft = Path.Combine(RequireMounted(), $"{name}.{ResourceName.Draw()}{Draft}");
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = PrivateFile.OwnerOnly,
-        };
         try
         {
-            await using (var file = new FileStream(draft, options))
+            await using (var file = PrivateFile.Create(draft, FileMode.CreateNew))
             {
                 LetGroupRead(file);
                 await content.CopyToAsync(file, cancel);
@@ -89,9 +84,9 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
             throw;
         }
 
-        foreach (var left in Directory.GetFiles(folder, "*" + Draft).Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > DraftIsLeftAfter))
+        foreach (var oldDraft in Directory.GetFiles(folder, "*" + Draft).Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > DraftIsLeftAfter))
         {
-            File.Delete(left);
+            File.Delete(oldDraft);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 
@@ -26,11 +25,11 @@ internal sealed record FormerLogFiles(string Folder)
         }
 
         // An interrupted run can leave a folder with only the key. Nothing else would delete it.
-        var files = ListAll(layout, region).FirstOrDefault(left => !File.Exists(left.RecordFile))
+        var files = ListAll(layout, region).FirstOrDefault(leftOver => !File.Exists(leftOver.RecordFile))
             ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
         Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(files.KeyFile, former.Key + "\n");
-        PrivateFile.Write(files.RecordFile, JsonSerializer.Serialize(isSamePlace ? next.Record : former.Record, RegionJson.Default.RegionRecord) + "\n");
+        PrivateFile.WriteJson(files.RecordFile, isSamePlace ? next.Record : former.Record, RegionJson.Default.RegionRecord);
     }
 
     /// <exception cref="RefusalException">A file is damaged.</exception>
@@ -41,11 +40,14 @@ internal sealed record FormerLogFiles(string Folder)
     }
 
     /// <returns>Null if the logs were copied meanwhile, or if a file can't be read. The transfer reports such a file.</returns>
-    public byte[]? TryReadKey()
+    public byte[]? TryReadKey() => TryRead()?.Key;
+
+    /// <inheritdoc cref="TryReadKey"/>
+    public (RegionRecord Record, byte[] Key)? TryRead()
     {
         try
         {
-            return Read().Key;
+            return Read();
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
         {

@@ -30,8 +30,7 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
     public IEnumerable<(string File, Originals Left)> WithOriginals =>
         Directory.GetFiles(_folder, Copied + "*.json").Select(file => (file, ReadOriginals(file)));
 
-    public void Add(RegionRecord former) =>
-        PrivateFile.Write(FileOf(Uncopied, former), JsonSerializer.Serialize(former, RegionJson.Default.RegionRecord) + "\n");
+    public void Add(RegionRecord former) => PrivateFile.WriteJson(FileOf(Uncopied, former), former, RegionJson.Default.RegionRecord);
 
     /// <summary>Lets only one process copy. Both commands and the servers do that.</summary>
     public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
@@ -58,25 +57,19 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
         }
         else
         {
-            PrivateFile.Write(file, JsonSerializer.Serialize(left, RegionJson.Default.Originals) + "\n");
+            PrivateFile.WriteJson(file, left, RegionJson.Default.Originals);
         }
     }
 
     private static Originals ReadOriginals(string file)
     {
-        try
+        var originals = VersionedFile.Read(file, RegionJson.Default.Originals);
+        if (originals is not { Store.Store: not null, Backups: not null })
         {
-            if (SavedJson.Read(file, RegionJson.Default.Originals) is not { Store.Store: not null, Backups: not null } left)
-            {
-                throw new JsonException("It is incomplete.");
-            }
+            throw VersionedFile.Unreadable(file, new JsonException("It is incomplete."));
+        }
 
-            return left;
-        }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
-        }
+        return originals;
     }
 
     private string FileOf(string state, RegionRecord repository)

@@ -10,7 +10,7 @@ internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster
     private const string Name = $"{RepositoriesInBackups.Folder}/identity-ca";
 
     /// <summary>Returns null if the backup has no id, or if its settings are already installed.</summary>
-    public string? ReadRestored() => Read(Path.Combine(new RepositoriesInBackups(layout, cluster).Arrival, Name));
+    public string? ReadRestored() => IfPresent.ReadText(Path.Combine(new RepositoriesInBackups(layout, cluster).Arrival, Name));
 
     public WireBackupFile[] Find()
     {
@@ -22,11 +22,7 @@ internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster
         var saved = Path.Combine(layout.Clusters, cluster.Cluster, "identity-ca");
         try
         {
-            if (Read(saved) != id)
-            {
-                PrivateFile.Write(saved, id);
-            }
-
+            PrivateFile.WriteIfChanged(saved, id);
             return [new(Name, saved)];
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
@@ -35,6 +31,4 @@ internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster
             return [];
         }
     }
-
-    private static string? Read(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
 }

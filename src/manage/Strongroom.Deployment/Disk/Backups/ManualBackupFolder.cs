@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <summary>DIR/backups: the backups that commands have made without a region. They never expire.</summary>
 internal sealed class ManualBackupFolder(Layout layout)
 {
-    public string[] List() => Directory.Exists(layout.Backups) ? Directory.GetFiles(layout.Backups, "*.backup") : [];
+    public string[] List() => IfPresent.ListFiles(layout.Backups, "*.backup");
 
     /// <summary>Creates the folder, and returns the path for a new backup.</summary>
     /// <param name="isTemporary">Whether the caller deletes the file again. It then gets a name that no other backup has.</param>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Repositories;
@@ -17,17 +16,7 @@ public sealed class RegionFiles(Layout layout)
     private const string Copying = ".copying";
 
     /// <summary>The regions that have a repository outside DIR.</summary>
-    public IReadOnlyList<string> Stored =>
-        !Directory.Exists(layout.Regions)
-            ? []
-            :
-            [
-                .. Directory
-                    .EnumerateDirectories(layout.Regions)
-                    .Select(folder => Path.GetFileName(folder))
-                    .Where(region => File.Exists(RecordFile(region)))
-                    .Order(StringComparer.Ordinal),
-            ];
+    public IReadOnlyList<string> Stored => [.. ListRegions().Where(region => File.Exists(RecordFile(region))).Order(StringComparer.Ordinal)];
 
     /// <summary>
     /// The path for a new backup in a region's folder, where the CloudHSM API finds it. The root keys that open the backup are copied now, so that they are
@@ -104,6 +93,10 @@ public sealed class RegionFiles(Layout layout)
         return new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
     }
 
+    /// <summary>Returns the ids of the clusters whose automatic backups go to a region's repository.</summary>
+    internal IEnumerable<string> ListClustersOf(string region) =>
+        DeploymentFile.Read(layout).Clusters.Where(cluster => TargetOf(RegionOf(cluster)) == region).Select(cluster => cluster.Cluster);
+
     /// <summary>Sets a region's repository on this machine. Call <see cref="FormerRepositories.CopyToAsync"/> afterwards.</summary>
     /// <param name="hasLogs">Whether the repository is the former one under another name, or a copy of it.</param>
     internal void Replace(string region, RegionRecord record, string key, bool hasLogs = false)
@@ -116,11 +109,11 @@ public sealed class RegionFiles(Layout layout)
 
         if (!hasLogs)
         {
-            NoteFormerLogs(region, record, key);
+            KeepFormerLogAccess(region, record, key);
         }
 
         PrivateFile.Write(KeyFile(region), key + "\n");
-        PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, RegionJson.Default.RegionRecord) + "\n");
+        PrivateFile.WriteJson(RecordFile(region), record, RegionJson.Default.RegionRecord);
         RequestCheck(region);
     }
 
@@ -131,22 +124,13 @@ public sealed class RegionFiles(Layout layout)
             return null;
         }
 
-        try
+        var record = VersionedFile.Read(file, RegionJson.Default.RegionRecord);
+        if (record is not { Format: RegionRecord.CurrentFormat or RegionRecord.FormatWithKey, Store: not null })
         {
-            return SavedJson.Read(file, RegionJson.Default.RegionRecord) switch
-            {
-                { Format: RegionRecord.CurrentFormat or RegionRecord.FormatWithKey, Store: not null } record => record,
-                { Format: > RegionRecord.FormatWithKey } record => throw new RefusalException(
-                    $"{file} has format {record.Format}; this version knows {RegionRecord.FormatWithKey}.",
-                    Problem.NewerFormat
-                ),
-                _ => throw new RefusalException($"{file} is incomplete."),
-            };
+            throw VersionedFile.Unusable(file, record?.Format, RegionRecord.FormatWithKey);
         }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
-        }
+
+        return record;
     }
 
     /// <summary>Whether a backup's file is in DIR, although the deployment has a repository.</summary>
@@ -185,7 +169,7 @@ public sealed class RegionFiles(Layout layout)
     {
         try
         {
-            return File.ReadAllText(RecordFile(region)) + (File.Exists(RequestFile(region)) ? File.ReadAllText(RequestFile(region)) : "");
+            return File.ReadAllText(RecordFile(region)) + IfPresent.ReadText(RequestFile(region));
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
@@ -240,29 +224,18 @@ public sealed class RegionFiles(Layout layout)
     }
 
     /// <summary>Returns the ids of a cluster's backups in a region's folder.</summary>
-    internal string[] ListBackups(string region, string cluster)
-    {
-        var folder = layout.RegionBackups(region);
-        return
+    internal string[] ListBackups(string region, string cluster) =>
         [
-            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + RegionUpload.Ending) : []
+            .. from file in IfPresent.ListFiles(layout.RegionBackups(region), "*" + RegionUpload.Ending)
             let id = Path.GetFileNameWithoutExtension(file)
             where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster
             select id,
         ];
-    }
 
     /// <summary>Returns the backups in the folders of all regions, except those with known ids.</summary>
-    internal FoundBackup[] FindBackups(IReadOnlySet<string> known)
-    {
-        if (!Directory.Exists(layout.Regions))
-        {
-            return [];
-        }
-
-        return
+    internal FoundBackup[] FindBackups(IReadOnlySet<string> known) =>
         [
-            .. from region in Directory.EnumerateDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))
+            .. from region in ListRegions()
             where Directory.Exists(layout.RegionBackups(region))
             from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + RegionUpload.Ending)
             let id = file.Name[..^RegionUpload.Ending.Length]
@@ -274,7 +247,8 @@ public sealed class RegionFiles(Layout layout)
                 Position = BackupPosition.Find(layout, file.FullName),
             },
         ];
-    }
+
+    private IEnumerable<string> ListRegions() => IfPresent.ListFolders(layout.Regions).Select(folder => Path.GetFileName(folder));
 
     private string FileOf(string region, string backup) => Path.Combine(layout.RegionBackups(region), backup + RegionUpload.Ending);
 
@@ -294,7 +268,7 @@ public sealed class RegionFiles(Layout layout)
     }
 
     // A region without a repository of its own has had its logs in the deployment's repository.
-    private void NoteFormerLogs(string region, RegionRecord record, string key)
+    private void KeepFormerLogAccess(string region, RegionRecord record, string key)
     {
         try
         {

@@ -21,11 +21,11 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
 
     internal IEnumerable<WireBackupFile> Find()
     {
-        var own = _regions.Stored.Count == 0 ? null : _regions.RegionOf(cluster);
-        return from region in _regions.Stored.OrderBy(region => region != own).Take(MaxRegions)
+        var ownRegion = _regions.Stored.Count == 0 ? null : _regions.RegionOf(cluster);
+        return from region in _regions.Stored.OrderBy(region => region != ownRegion).Take(MaxRegions)
             from file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) }
             where File.Exists(file)
-            select new WireBackupFile($"{Folder}/{(region == own ? Own : region)}/{Path.GetFileName(file)}", file);
+            select new WireBackupFile($"{Folder}/{(region == ownRegion ? Own : region)}/{Path.GetFileName(file)}", file);
     }
 
     /// <summary>Moves the files that an HSM has restored together with a KMS to <see cref="Arrival"/>.</summary>
@@ -41,20 +41,22 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
     /// <summary>Sets the restored repositories for the regions that have none. This can be repeated after an interruption.</summary>
     public void Install()
     {
-        foreach (var restored in Directory.Exists(Path.Combine(Arrival, Folder)) ? Directory.GetDirectories(Path.Combine(Arrival, Folder)) : [])
+        foreach (var restored in IfPresent.ListFolders(Path.Combine(Arrival, Folder)))
         {
             var name = Path.GetFileName(restored);
             var region = name == Own ? _regions.RegionOf(cluster) : name;
-            if (!_regions.Stored.Contains(region))
+            if (_regions.Stored.Contains(region))
             {
-                Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
-                foreach (var file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) })
+                continue;
+            }
+
+            Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
+            foreach (var file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) })
+            {
+                var source = Path.Combine(restored, Path.GetFileName(file));
+                if (File.Exists(source))
                 {
-                    var source = Path.Combine(restored, Path.GetFileName(file));
-                    if (File.Exists(source))
-                    {
-                        DurableFile.Rename(source, file);
-                    }
+                    DurableFile.Rename(source, file);
                 }
             }
         }
@@ -63,11 +65,5 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
     }
 
     /// <summary>Deletes the restored files.</summary>
-    public void Discard()
-    {
-        if (Directory.Exists(Path.Combine(Arrival, Folder)))
-        {
-            Directory.Delete(Path.Combine(Arrival, Folder), recursive: true);
-        }
-    }
+    public void Discard() => IfPresent.DeleteFolder(Path.Combine(Arrival, Folder));
 }

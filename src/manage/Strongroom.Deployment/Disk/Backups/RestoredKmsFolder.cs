@@ -27,11 +27,7 @@ internal sealed class RestoredKmsFolder(Layout layout)
 
     public bool Has(string serverFolder) => Path.Exists(Path.Combine(_folder, serverFolder));
 
-    public string[] ReadMovedRecords()
-    {
-        var file = Path.Combine(_folder, "moved-records");
-        return File.Exists(file) ? File.ReadAllLines(file) : [];
-    }
+    public string[] ReadMovedRecords() => IfPresent.ReadLines(Path.Combine(_folder, "moved-records"));
 
     public void Reserve(string cluster, bool replacesKms)
     {

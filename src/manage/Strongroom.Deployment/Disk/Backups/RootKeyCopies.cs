@@ -8,7 +8,6 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// </summary>
 public sealed class RootKeyCopies(Layout layout)
 {
-    /// <summary>The path of the copy for an HSM.</summary>
     public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
 
     /// <summary>
@@ -34,11 +33,7 @@ public sealed class RootKeyCopies(Layout layout)
     {
         if (Directory.Exists(folder))
         {
-            var makers = Directory
-                .GetFiles(folder, "*.backup", SearchOption.AllDirectories)
-                .Select(BackupFile.ReadOrNull)
-                .Select(backup => backup?.Hsm)
-                .ToHashSet();
+            var makers = ReadBackupsBelow(folder).Select(backup => backup?.Hsm).ToHashSet();
             Keep(hsms.Where(hsm => makers.Contains(hsm.Hsm)));
         }
     }
@@ -66,11 +61,7 @@ public sealed class RootKeyCopies(Layout layout)
             return;
         }
 
-        var backups = new[] { layout.Regions, layout.Backups }
-            .Where(Directory.Exists)
-            .SelectMany(folder => Directory.GetFiles(folder, "*.backup", SearchOption.AllDirectories))
-            .Select(BackupFile.ReadOrNull)
-            .ToArray();
+        var backups = new[] { layout.Regions, layout.Backups }.Where(Directory.Exists).SelectMany(ReadBackupsBelow).ToArray();
         if (backups.Contains(null))
         {
             return;
@@ -87,4 +78,7 @@ public sealed class RootKeyCopies(Layout layout)
             PrivateFile.Shred(key);
         }
     }
+
+    private static IEnumerable<BackupFile?> ReadBackupsBelow(string folder) =>
+        Directory.GetFiles(folder, "*.backup", SearchOption.AllDirectories).Select(BackupFile.ReadOrNull);
 }

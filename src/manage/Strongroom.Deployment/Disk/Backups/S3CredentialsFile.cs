@@ -39,17 +39,20 @@ internal static class S3CredentialsFile
     public static RegionRecord Embed(RegionRecord repository, string file)
     {
         var key = Read(file).GetCredentials();
-        return key.UseToken
-            ? throw new RefusalException(
+        if (key.UseToken)
+        {
+            throw new RefusalException(
                 $"{file} has a session token, which would expire.",
-                "Use a permanent access key. Or give each machine its own file, and run `strongroom backup region store`."
-            )
-            : repository with
-            {
-                Format = RegionRecord.FormatWithKey,
-                Credentials = null,
-                S3AccessKey = key.AccessKey,
-                S3Secret = key.SecretKey,
-            };
+                "Use a permanent access key. Or give each machine its own file, and run `strongroom backup region set`."
+            );
+        }
+
+        return repository with
+        {
+            Format = RegionRecord.FormatWithKey,
+            Credentials = null,
+            S3AccessKey = key.AccessKey,
+            S3Secret = key.SecretKey,
+        };
     }
 }

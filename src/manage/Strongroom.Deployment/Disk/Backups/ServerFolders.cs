@@ -31,11 +31,7 @@ internal sealed class ServerFolders(Layout layout)
     /// <summary>Returns the names of the folders that exist, in the order of a restore.</summary>
     public string[] List() => [.. ServerPart.All.Select(part => part.Folder).Where(folder => Path.Exists(Path.Combine(layout.Root, folder)))];
 
-    public string[] FilesOf(ServerPart part)
-    {
-        var folder = Path.Combine(layout.Root, part.Folder);
-        return Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
-    }
+    public string[] FilesOf(ServerPart part) => IfPresent.ListFiles(Path.Combine(layout.Root, part.Folder));
 
     /// <summary>The dates of the files whose changes a restore needs. The copy of the records counts only while it has changes that the KMS lacks.</summary>
     public IEnumerable<DateTime> ReadDatesOfSettings() =>
@@ -55,14 +51,14 @@ internal sealed class ServerFolders(Layout layout)
             .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
 
     /// <summary>Whether the KMS has created a file that a restore needs since these files were listed.</summary>
-    public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(late => listed.All(one => one.Path != late));
+    public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(late => listed.All(file => file.Path != late));
 
     /// <summary>Moves these folders and the copy of the KMS's anchor into a new folder, and returns its path.</summary>
     public string MoveAside(string[] taken, TimeProvider time)
     {
         var aside = Enumerable
             .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
-            .Select(second => Path.Combine(layout.Root, $"before-restore-{second}"))
+            .Select(unixTime => Path.Combine(layout.Root, $"before-restore-{unixTime}"))
             .First(folder => !Path.Exists(folder));
         Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
         if (File.Exists(_kms.AnchorCopy))

@@ -46,11 +46,7 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
                 return [];
             }
 
-            var text = JsonSerializer.Serialize(settings, InheritedSettingsJson.Default.InheritedSettings);
-            if (!File.Exists(_saved) || File.ReadAllText(_saved) != text)
-            {
-                PrivateFile.Write(_saved, text);
-            }
+            PrivateFile.WriteIfChanged(_saved, JsonSerializer.Serialize(settings, InheritedSettingsJson.Default.InheritedSettings));
         }
         catch (Exception failed)
             when (failed is RefusalException or IOException or UnauthorizedAccessException or InvalidOperationException or ArgumentException)

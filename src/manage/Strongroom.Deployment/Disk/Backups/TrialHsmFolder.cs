@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Backups.TestRestore;
-
 namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>The temporary folder of a backup test, and the lock that allows only one test at a time.</summary>
@@ -12,18 +10,7 @@ internal sealed class TrialHsmFolder(Layout layout)
     public bool Exists => Directory.Exists(Root);
 
     /// <summary>Returns null if a test is running.</summary>
-    public IDisposable? TryLock()
-    {
-        var file = Root + ".lock";
-        try
-        {
-            return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException) when (File.Exists(file))
-        {
-            return null;
-        }
-    }
+    public IDisposable? TryLock() => ChangeLock.TryOpenExclusively(Root + ".lock");
 
     /// <summary>Whether the folder exists although no test is running.</summary>
     public bool IsLeftBehind()
@@ -55,7 +42,7 @@ internal sealed class TrialHsmFolder(Layout layout)
     {
         if (Exists)
         {
-            PrivateFile.Shred(Path.Combine(Root, NewestBackup.RootKeyName));
+            PrivateFile.Shred(Path.Combine(Root, DownloadFolder.RootKeyName));
             Directory.Delete(Root, recursive: true);
         }
     }

@@ -28,19 +28,13 @@ internal static class ApplicationEnvironment
             layout.Create();
         }
 
-        var text = string.Join(
-            '\n',
-            [
-                "# Written by strongroom for applications. It has no secret: each application sets its own STRONGROOM_PIN (user:password) or access key.",
-                .. ShellEnvironment.Begin(layout),
-                .. hasCluster ? ShellEnvironment.Cluster(layout, new ClientFolder(layout).FindLabel() ?? ClientFiles.TokenLabel) : [],
-                .. endpoint is null ? [] : EndpointEnvironment.Address(endpoint.Url, endpoint.Region),
-                "",
-            ]
-        );
-        if (!File.Exists(PathIn(layout)) || File.ReadAllText(PathIn(layout)) != text)
-        {
-            ApplicationFile.Write(layout, PathIn(layout), text, PrivateFile.Everyone);
-        }
+        string[] lines =
+        [
+            "# Written by strongroom for applications. It has no secret: each application sets its own STRONGROOM_PIN (user:password) or access key.",
+            .. ShellEnvironment.Begin(layout),
+            .. hasCluster ? ShellEnvironment.Cluster(layout, new ClientFolder(layout).FindLabel() ?? ClientFiles.TokenLabel) : [],
+            .. endpoint is null ? [] : EndpointEnvironment.Address(endpoint.Url, endpoint.Region),
+        ];
+        ApplicationFile.WriteIfChanged(layout, PathIn(layout), string.Join('\n', lines) + "\n", PrivateFile.Everyone);
     }
 }

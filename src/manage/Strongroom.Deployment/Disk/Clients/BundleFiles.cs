@@ -22,10 +22,8 @@ internal static class BundleFiles
             var bundle = SavedJson.Read(file, BundleJson.Default.Bundle) ?? throw new JsonException("it is empty");
             if (bundle.Format > Bundle.CurrentFormat)
             {
-                throw new RefusalException(
-                    $"{file} has format {bundle.Format}; this version knows {Bundle.CurrentFormat}.",
-                    "Upgrade Strongroom on this machine."
-                );
+                var text = $"{file} has format {bundle.Format}; this version knows {Bundle.CurrentFormat}.";
+                throw new RefusalException(text, "Upgrade Strongroom on this machine.");
             }
 
             if (bundle.FindInvalidMember() is { } member)
@@ -69,7 +67,7 @@ internal static class BundleFiles
         if (File.Exists(file))
         {
             heldLock.Dispose();
-            throw Written(file);
+            throw WrittenMeanwhile(file);
         }
 
         return heldLock;
@@ -79,7 +77,7 @@ internal static class BundleFiles
     {
         if (File.Exists(file))
         {
-            throw Written(file);
+            throw WrittenMeanwhile(file);
         }
     }
 
@@ -108,7 +106,7 @@ internal static class BundleFiles
 
     public static void DeleteInstalled(Layout layout) => File.Delete(InstalledIn(layout));
 
-    private static RefusalException Written(string file) =>
+    private static RefusalException WrittenMeanwhile(string file) =>
         new($"Nothing was changed, because another command has written {file} meanwhile.", "Choose another --out.");
 
     private static string ToText(Bundle bundle) => JsonSerializer.Serialize(bundle, BundleJson.Default.Bundle) + "\n";

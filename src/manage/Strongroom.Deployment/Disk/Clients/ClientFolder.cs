@@ -26,7 +26,7 @@ internal sealed class ClientFolder(Layout layout)
 
     public void Create() => Directory.CreateDirectory(layout.Client);
 
-    public string? FindAuthority() => File.Exists(Authority) ? File.ReadAllText(Authority) : null;
+    public string? FindAuthority() => IfPresent.ReadText(Authority);
 
     /// <summary>Whether a file has a newer CA than <see cref="Authority"/>. An operator may have added it there already, beside the former one.</summary>
     public bool Lacks(string authorityFile) =>

@@ -13,6 +13,8 @@ namespace Strongroom.Deployment.Disk.Clients;
 /// </summary>
 public static class EndpointEnvironment
 {
+    private const UnixFileMode Executable = PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
     // As in the names of the variables AWS_ENDPOINT_URL_….
     private static readonly string[] Services = ["STS", "CLOUDHSM_V2", "KMS"];
 
@@ -73,26 +75,15 @@ public static class EndpointEnvironment
     internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, string[]? only = null)
     {
         var files = new EndpointFiles(layout);
-        WriteChanged(
-            layout,
-            files.Environment,
-            string.Join(
-                '\n',
-                [
-                    "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
-                    .. Credentials(key),
-                    .. only is null ? Address(url, region) : OwnAddresses(url, region, only),
-                    "",
-                ]
-            ),
-            PrivateFile.OwnerOnly
-        );
-        WriteChanged(
-            layout,
-            Path.Combine(layout.Programs, "aws"),
-            only is null ? Wrapper : WrapperFor(only),
-            PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
-        );
+        string[] lines =
+        [
+            "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
+            .. Credentials(key),
+            .. only is null ? Address(url, region) : OwnAddresses(url, region, only),
+        ];
+        ApplicationFile.WriteIfChanged(layout, files.Environment, string.Join('\n', lines) + "\n", PrivateFile.OwnerOnly);
+        var wrapper = only is null ? Wrapper : WrapperFor(only);
+        ApplicationFile.WriteIfChanged(layout, Path.Combine(layout.Programs, "aws"), wrapper, Executable);
         ShellEnvironment.IncludeEndpoint(layout);
     }
 
@@ -144,14 +135,13 @@ public static class EndpointEnvironment
         var files = new EndpointFiles(layout);
         var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
         var identities = files.Identities;
-        var isForHere =
-            shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id
-            && (
-                shell("AWS_ENDPOINT_URL") == endpoint.Url
-                || shell("AWS_ENDPOINT_URL_KMS") == endpoint.Url
-                || identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == id))
-            );
-        return KmsAccess.Read(isForHere || AdministratorKey(files) is null ? OfShell : Variables(layout).GetValueOrDefault);
+        var isForDeployment = shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id && (NamesEndpoint() || IsOwnKey(id));
+        var usesShell = isForDeployment || AdministratorKey(files) is null;
+        return KmsAccess.Read(usesShell ? OfShell : Variables(layout).GetValueOrDefault);
+
+        bool NamesEndpoint() => shell("AWS_ENDPOINT_URL") == endpoint.Url || shell("AWS_ENDPOINT_URL_KMS") == endpoint.Url;
+
+        bool IsOwnKey(string keyId) => identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == keyId));
 
         string? OfShell(string name) =>
             name switch
@@ -188,12 +178,4 @@ public static class EndpointEnvironment
 
     private static AccessKey? AdministratorKey(EndpointFiles files) =>
         files.Records.Read().UserOfFirstAccount(EndpointFiles.Administrator)?.Keys.FirstOrDefault();
-
-    private static void WriteChanged(Layout layout, string file, string text, UnixFileMode mode)
-    {
-        if (!File.Exists(file) || File.ReadAllText(file) != text)
-        {
-            ApplicationFile.Write(layout, file, text, mode);
-        }
-    }
 }

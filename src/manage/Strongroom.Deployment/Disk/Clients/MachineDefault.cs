@@ -25,10 +25,11 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
         var former = Files
             .Select(file => new FileInfo(file).LinkTarget)
             .FirstOrDefault(target => target is not null && target != ClientConfiguration.PathIn(layout));
-        if (Files.Where(file => new FileInfo(file) is { Exists: true, LinkTarget: null }).ToArray() is [_, ..] written)
+        var regularFiles = Files.Where(file => new FileInfo(file) is { Exists: true, LinkTarget: null }).ToArray();
+        if (regularFiles is not [])
         {
             throw new RefusalException(
-                $"This machine already has a default configuration: {string.Join(", ", written)}.",
+                $"This machine already has a default configuration: {string.Join(", ", regularFiles)}.",
                 "Move these files away, and repeat the command."
             );
         }

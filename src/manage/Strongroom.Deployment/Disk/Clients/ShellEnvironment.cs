@@ -25,6 +25,11 @@ public static class ShellEnvironment
                 unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_REGION AWS_DEFAULT_REGION AWS_CA_BUNDLE AWS_IGNORE_CONFIGURED_ENDPOINT_URLS
                 unset AWS_ENDPOINT_URL AWS_ENDPOINT_URL_STS AWS_ENDPOINT_URL_CLOUDHSM_V2 AWS_ENDPOINT_URL_KMS
             fi
+            # `strongroom dev --endpoints` sets only the endpoints of some services, and no CA.
+            if [ -n "${AWS_ENDPOINT_URL_KMS:-}" ] && grep -qsF "$AWS_ENDPOINT_URL_KMS" "$STRONGROOM_EARLIER/endpoint/env"; then
+                [ "${AWS_ENDPOINT_URL_IAM:-}" != "$AWS_ENDPOINT_URL_KMS" ] || unset AWS_ENDPOINT_URL_IAM AWS_ENDPOINT_URL_STS AWS_ENDPOINT_URL_CLOUDHSM_V2
+                unset AWS_ENDPOINT_URL_KMS
+            fi
             case ":$PATH:" in *":$STRONGROOM_EARLIER/bin:"*)
                 PATH=":$PATH:"
                 PATH="${PATH%%":$STRONGROOM_EARLIER/bin:"*}:${PATH#*":$STRONGROOM_EARLIER/bin:"}"
@@ -44,11 +49,7 @@ public static class ShellEnvironment
         string[] login = pin is null
             ? []
             : [$"export STRONGROOM_PIN={ShellWord.Quote(pin)}", "export CLOUDHSM_PIN=\"$STRONGROOM_PIN\"", "export CLOUDHSM_ROLE=crypto-user"];
-        ApplicationFile.Write(
-            layout,
-            layout.EnvironmentFile,
-            string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, .. endpoint ?? [], EndpointLine(layout), ""])
-        );
+        WriteLines(layout, [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, .. endpoint ?? [], EndpointLine(layout)]);
         ApplicationEnvironment.Write(layout);
     }
 
@@ -61,11 +62,7 @@ public static class ShellEnvironment
         string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
         if (!lines.Contains(EndpointLine(layout)))
         {
-            ApplicationFile.Write(
-                layout,
-                layout.EnvironmentFile,
-                string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""])
-            );
+            WriteLines(layout, [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout)]);
         }
 
         ApplicationEnvironment.Write(layout);
@@ -74,23 +71,19 @@ public static class ShellEnvironment
     /// <summary>Makes DIR/env stop sourcing a file that the servers' user will be able to write.</summary>
     internal static void LeaveSharedFolder(Layout layout)
     {
-        var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
+        var lines = IfPresent.ReadLines(layout.EnvironmentFile);
         if (lines.Contains(SharedEndpointLine))
         {
-            ApplicationFile.Write(
-                layout,
-                layout.EnvironmentFile,
-                string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n"
-            );
+            WriteLines(layout, lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line));
         }
     }
 
     /// <summary>Returns the DIR for which DIR/env was written. Null without DIR/env.</summary>
-    internal static string? FindRoot(Layout layout)
-    {
-        var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
-        return Array.Find(lines, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal)) is { } found ? Unquote(found[DirectoryLine.Length..]) : null;
-    }
+    internal static string? FindRoot(Layout layout) => FindValue(IfPresent.ReadLines(layout.EnvironmentFile), DirectoryLine);
+
+    /// <summary>Returns the unquoted rest of the first line with this start, or null.</summary>
+    internal static string? FindValue(string[] lines, string start) =>
+        Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal)) is { } found ? Unquote(found[start.Length..]) : null;
 
     /// <summary>
     /// Writes the present paths of DIR and of the programs into DIR/env and DIR/client/env. It also adds the lines that files of earlier releases lack.
@@ -105,16 +98,16 @@ public static class ShellEnvironment
 
         var lines = File.ReadAllLines(layout.EnvironmentFile);
         var paths = PathLines(layout);
-        string[] current = [.. lines.Select(line => paths.FirstOrDefault(path => line.StartsWith(path.Begins, StringComparison.Ordinal)).Line ?? line)];
-        if (!current.Contains(EarlierLine))
+        string[] updated = [.. lines.Select(line => paths.FirstOrDefault(path => line.StartsWith(path.Begins, StringComparison.Ordinal)).Line ?? line)];
+        if (!updated.Contains(EarlierLine))
         {
-            var at = Array.FindIndex(current, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));
-            current = [.. current[..at], EarlierLine, current[at], .. LeaveEarlier.Split('\n'), .. current[(at + 1)..]];
+            var index = Array.FindIndex(updated, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));
+            updated = [.. updated[..index], EarlierLine, updated[index], .. LeaveEarlier.Split('\n'), .. updated[(index + 1)..]];
         }
 
-        if (!current.SequenceEqual(lines))
+        if (!updated.SequenceEqual(lines))
         {
-            ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', current) + "\n");
+            WriteLines(layout, updated);
         }
 
         ApplicationEnvironment.Write(layout);
@@ -131,6 +124,9 @@ public static class ShellEnvironment
             "export STRONGROOM_CLI_CONFIG=\"$STRONGROOM_PKCS11_CONFIG\"",
             $"export STRONGROOM_TOKEN_LABEL={ShellWord.Quote(tokenLabel)}",
         ];
+
+    private static void WriteLines(Layout layout, IEnumerable<string> lines) =>
+        ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', lines) + "\n");
 
     private static string EndpointLine(Layout layout) => layout.HasServersUser ? OwnEndpointLine : SharedEndpointLine;
 

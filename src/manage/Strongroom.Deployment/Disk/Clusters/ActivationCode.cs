@@ -16,13 +16,18 @@ public sealed class ActivationCode(Layout layout)
     public void Keep(string code) => PrivateFile.Write(PathOfCode, code + "\n");
 
     /// <exception cref="RefusalException">The code was not stored, because another command created the cluster and showed the code to its user.</exception>
-    public byte[] Read(DeployedCluster cluster) =>
-        IsKept
-            ? Encoding.UTF8.GetBytes(File.ReadAllText(PathOfCode).Trim())
-            : throw new RefusalException(
+    public byte[] Read(DeployedCluster cluster)
+    {
+        if (!IsKept)
+        {
+            throw new RefusalException(
                 $"{cluster.Cluster} waits for its activation code, which is not in {PathOfCode}.",
-                $"If you have the code:\n{OwnCommand.In(layout, "cluster activate", "--cluster", cluster.Cluster)}\nIf nobody has it, nobody has used the cluster. Delete it, then repeat this command:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
+                $"If you have the code:\n{OwnCommand.In(layout, "cluster activate", "--cluster", cluster.Cluster)}\nIf nobody has it, nobody has used the cluster. Delete it, then repeat this command:\n{OwnCommand.In(layout, "cluster delete", cluster.Cluster)}"
             );
+        }
+
+        return Encoding.UTF8.GetBytes(File.ReadAllText(PathOfCode).Trim());
+    }
 
     /// <summary>Deletes the code. After the activation it has no use.</summary>
     public void Delete() => File.Delete(PathOfCode);

@@ -11,7 +11,6 @@ public static class ApprovalKeyFile
     private static readonly PbeParameters KeyProtection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
 
     /// <summary>Creates a key on the curve P-256.</summary>
-    /// <param name="path">The new file.</param>
     /// <param name="passphrase">Encrypts the key (PKCS #8, PBKDF2).</param>
     public static void Create(string path, ReadOnlySpan<byte> passphrase)
     {
@@ -20,7 +19,6 @@ public static class ApprovalKeyFile
         PrivateFile.Write(path, key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, KeyProtection) + "\n");
     }
 
-    /// <summary>Reads a private key from a PEM file.</summary>
     /// <param name="passphrases">Functions that return possible passphrases of an encrypted key, in UTF-8. Each function is called only if the earlier
     /// passphrases did not open the key. The returned arrays are cleared.</param>
     public static ApprovalKey Open(string path, params Func<byte[][]>[] passphrases)
@@ -78,10 +76,7 @@ public static class ApprovalKeyFile
         }
         finally
         {
-            foreach (var passphrase in passphrases)
-            {
-                CryptographicOperations.ZeroMemory(passphrase);
-            }
+            Array.ForEach(passphrases, passphrase => CryptographicOperations.ZeroMemory(passphrase));
         }
     }
 

@@ -15,25 +15,25 @@ public static class CertificateDates
     private static readonly ConcurrentDictionary<string, Validity[]> Parsed = new();
 
     /// <summary>A chain is valid until its first certificate expires.</summary>
-    public static DateTimeOffset? OfChain(string file) => Read(file).Min(one => one.End);
+    public static DateTimeOffset? OfChain(string file) => Read(file).Min(validity => validity.End);
 
     /// <summary>Returns from when all certificates of a chain are valid.</summary>
-    public static DateTimeOffset? StartOfChain(string file) => Read(file).Max(one => one.Start);
+    public static DateTimeOffset? StartOfChain(string file) => Read(file).Max(validity => validity.Start);
 
     /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
-    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max(one => one.End);
+    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max(validity => validity.End);
 
     /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
-    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(one => one.End);
+    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(validity => validity.End);
 
     private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
 
-    private static Validity[] Parse(Func<string> pem)
+    private static Validity[] Parse(Func<string> readPem)
     {
-        var all = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         try
         {
-            var text = pem();
+            var text = readPem();
             if (Parsed.Count > MaxParsed)
             {
                 Parsed.Clear();
@@ -41,8 +41,8 @@ public static class CertificateDates
 
             return Parsed.GetOrAdd(Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))), _ =>
             {
-                all.ImportFromPem(text);
-                return [.. all.Select(one => new Validity(one.NotBefore.ToUniversalTime(), EndOf(one)))];
+                certificates.ImportFromPem(text);
+                return [.. certificates.Select(certificate => new Validity(certificate.NotBefore.ToUniversalTime(), EndOf(certificate)))];
             });
         }
         catch (Exception failed) when (IsUnreadable(failed))
@@ -51,7 +51,7 @@ public static class CertificateDates
         }
         finally
         {
-            all.ToList().ForEach(certificate => certificate.Dispose());
+            certificates.ToList().ForEach(certificate => certificate.Dispose());
         }
     }
 

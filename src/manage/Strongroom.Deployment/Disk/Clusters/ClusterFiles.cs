@@ -28,13 +28,13 @@ public static class ClusterFiles
             (ManufacturerHardwareCertificate(folder, cluster), certificates.ManufacturerHardwareCertificate),
             (CustomerHsmCertificate(folder, cluster), certificates.ClusterCertificate),
         ];
-        var there = files.Where(file => file.Pem.Length > 0).ToArray();
-        foreach (var (path, pem) in there)
+        var existing = files.Where(file => file.Pem.Length > 0).ToArray();
+        foreach (var (path, pem) in existing)
         {
             PrivateFile.Write(path, pem.EndsWith('\n') ? pem : pem + "\n", PrivateFile.Everyone);
         }
 
-        return [.. there.Select(file => file.Path)];
+        return [.. existing.Select(file => file.Path)];
     }
 
     public static string ReadCustomerHsmCertificate(string folder, string cluster) => File.ReadAllText(CustomerHsmCertificate(folder, cluster));

@@ -26,13 +26,13 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     /// names, and the file contains the current members. The file is null if <c>up</c> runs the etcd, or if there is none.
     /// </summary>
     public (string Location, string? MembersFile) FollowedKmsLocation =>
-        Foreign is { } foreign ? (OfKms(foreign.Store), MembersFileOf(foreign.Hsm)) : (KmsLocation, null);
+        ForeignSource is { } foreign ? (OfKms(foreign.Store), MembersFileOf(foreign.Hsm)) : (KmsLocation, null);
 
     /// <summary>Whether HSMs on other machines can use the same records.</summary>
     public bool IsEtcd => cluster.Etcd is not null || ForeignEtcd is not null;
 
     /// <summary>The location that hsm.json contains for an etcd that <c>up</c> does not run, with the current members. Null if there is no such etcd.</summary>
-    public string? ForeignEtcd => Foreign is { } foreign ? WithMembersOfToday(foreign.Hsm, foreign.Store) : null;
+    public string? ForeignEtcd => ForeignSource is { } foreign ? WithCurrentMembers(foreign.Hsm, foreign.Store) : null;
 
     /// <summary>The members and certificate files of <see cref="ForeignEtcd"/>.</summary>
     public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
@@ -41,7 +41,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     internal static bool UsesEtcd(string hsm) => ClusterOf(hsm) is not null && StoreOf(hsm)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
 
     // The state directory of an HSM whose hsm.json names such an etcd, and the location in that file.
-    private (string Hsm, string Store)? Foreign
+    private (string Hsm, string Store)? ForeignSource
     {
         get
         {
@@ -85,12 +85,16 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     // The HSM writes this file when members of etcd are replaced.
     private static string MembersFileOf(string hsm) => Path.Combine(hsm, FollowedAddresses.EtcdFileName);
 
-    private static string WithMembersOfToday(string hsm, string store)
+    private static string WithCurrentMembers(string hsmFolder, string store)
     {
-        var end = store.IndexOf('/', EtcdScheme.Length);
-        return end < 0
-            ? store
-            : $"{EtcdScheme}{string.Join(',', FollowedAddresses.Read(MembersFileOf(hsm), store[EtcdScheme.Length..end].Split(',')).Current)}{store[end..]}";
+        var slash = store.IndexOf('/', EtcdScheme.Length);
+        if (slash < 0)
+        {
+            return store;
+        }
+
+        var members = FollowedAddresses.Read(MembersFileOf(hsmFolder), store[EtcdScheme.Length..slash].Split(',')).Current;
+        return $"{EtcdScheme}{string.Join(',', members)}{store[slash..]}";
     }
 
     // The location is etcd://MEMBERS/CLUSTER?OPTIONS, or a path that ends with /clusters/CLUSTER/store.db. The path may be from the time before DIR was moved.
@@ -110,7 +114,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         var file = Path.Combine(hsm, "hsm.json");
         try
         {
-            using var settings = JsonDocument.Parse(File.Exists(file) ? File.ReadAllText(file) : "{}");
+            using var settings = JsonDocument.Parse(IfPresent.ReadText(file) ?? "{}");
             return settings.RootElement.TryGetProperty("store", out var store) ? store.GetString() : null;
         }
         catch (Exception broken) when (broken is IOException or JsonException or InvalidOperationException)

@@ -34,10 +34,7 @@ public sealed class CustomerAuthority(string folder)
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
-        PrivateFile.Write(
-            KeyFile,
-            (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, AuthorityKeyFile.Protection)) + "\n"
-        );
+        PrivateFile.Write(KeyFile, AuthorityKeyFile.Export(key, passphrase));
         PrivateFile.Write(CertificateFile, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
     }
 
@@ -49,8 +46,8 @@ public sealed class CustomerAuthority(string folder)
     /// <exception cref="RefusalException">The CA's key can't be opened.</exception>
     public string SignCluster(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        var asked = CertificateRequest.LoadSigningRequestPem(requestPem, HashAlgorithmName.SHA256);
-        return Issue(new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
+        var csr = CertificateRequest.LoadSigningRequestPem(requestPem, HashAlgorithmName.SHA256);
+        return Issue(new CertificateRequest(csr.SubjectName, csr.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
     }
 
     /// <summary>Extends the CA itself, and signs the name and key of the cluster's present certificate again.</summary>
@@ -84,20 +81,13 @@ public sealed class CustomerAuthority(string folder)
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false)); // serverAuth
-        request.CertificateExtensions.Add(
-            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
-                authority,
-                includeKeyIdentifier: authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension),
-                includeIssuerAndSerial: false
-            )
-        );
-        using var certificate = request.Create(
-            authority.SubjectName,
-            RootRenewal.SignerOf(authority, rsa, ec),
-            now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore,
-            now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter,
-            CertificateSerial.Draw()
-        );
+        var hasKeyId = authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension);
+        var issuerId = X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, hasKeyId, includeIssuerAndSerial: false);
+        request.CertificateExtensions.Add(issuerId);
+        var signer = RootRenewal.SignerOf(authority, rsa, ec);
+        var notBefore = now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore;
+        var notAfter = now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter;
+        using var certificate = request.Create(authority.SubjectName, signer, notBefore, notAfter, CertificateSerial.Draw());
         return certificate.ExportCertificatePem() + "\n";
     }
 
@@ -109,15 +99,7 @@ public sealed class CustomerAuthority(string folder)
             using var rsa = certificate.GetRSAPublicKey();
             using var key = rsa is null ? (AsymmetricAlgorithm)ECDsa.Create() : RSA.Create();
             var pem = File.ReadAllText(KeyFile);
-            if (pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal))
-            {
-                key.ImportFromEncryptedPem(pem, passphrase);
-            }
-            else
-            {
-                key.ImportFromPem(pem);
-            }
-
+            AuthorityKeyFile.Import(key, pem, passphrase);
             return key is RSA ofRsa ? certificate.CopyWithPrivateKey(ofRsa) : certificate.CopyWithPrivateKey((ECDsa)key);
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)

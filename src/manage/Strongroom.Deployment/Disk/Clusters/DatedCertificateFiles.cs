@@ -9,15 +9,20 @@ namespace Strongroom.Deployment.Disk.Clusters;
 /// <summary>Finds the certificate files of clusters, HSMs and clients, and reads their dates.</summary>
 internal sealed class DatedCertificateFiles(Layout layout)
 {
+    private static readonly (CertificateKind Kind, string Name)[] IdentityFiles =
+    [
+        (CertificateKind.HardwareOwner, "owner-hardware.crt"),
+        (CertificateKind.HardwareManufacturer, "manufacturer-hardware.crt"),
+    ];
+
     public IEnumerable<DatedCertificate> OfCluster(DeployedCluster cluster)
     {
         var hsms = Array.FindAll(DeploymentFile.Read(layout).Hsms, hsm => hsm.Cluster == cluster.Cluster);
         string[] folders = [.. hsms.Select(hsm => layout.Hsm(hsm.Id))];
 
         // The ceremony's folder is usually offline, so each HSM's folder has copies of its roots' certificates.
-        string[] ceremonies = folders.Any(folder => File.Exists(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner)))
-            ? folders
-            : [.. hsms.Select(hsm => hsm.Ceremony ?? layout.Ceremony)];
+        var hasCopies = folders.Any(folder => File.Exists(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner)));
+        string[] ceremonies = hasCopies ? folders : [.. hsms.Select(hsm => hsm.Ceremony ?? layout.Ceremony)];
         return
         [
             .. Newest(CertificateKind.Cluster, hsms.Select(hsm => new HsmClusterFiles(layout, hsm.Id).CertificateFile)),
@@ -32,14 +37,10 @@ internal sealed class DatedCertificateFiles(Layout layout)
     }
 
     public IEnumerable<DatedCertificate> OfIdentity(HsmRecord hsm) =>
-        from one in new[]
-        {
-            (Kind: CertificateKind.HardwareOwner, Name: "owner-hardware.crt"),
-            (Kind: CertificateKind.HardwareManufacturer, Name: "manufacturer-hardware.crt"),
-        }
-        let file = Path.Combine(layout.Hsm(hsm.Id), one.Name)
+        from identity in IdentityFiles
+        let file = Path.Combine(layout.Hsm(hsm.Id), identity.Name)
         where File.Exists(file)
-        select Chain(one.Kind, hsm.Hsm, file);
+        select Chain(identity.Kind, hsm.Hsm, file);
 
     public IEnumerable<DatedCertificate> OfReceivers(HsmRecord hsm) =>
         InheritedSettings
@@ -50,14 +51,9 @@ internal sealed class DatedCertificateFiles(Layout layout)
     {
         if (cluster.Etcd is not null)
         {
-            return
-            [
-                .. new OwnEtcdFiles(layout, cluster.Id)
-                    .ListCertificates()
-                    .Select(file => Chain(CertificateKind.OwnEtcd, cluster.Cluster, file))
-                    .OrderBy(one => one.Expires)
-                    .Take(1),
-            ];
+            var files = new OwnEtcdFiles(layout, cluster.Id).ListCertificates();
+            var dated = files.Select(file => Chain(CertificateKind.OwnEtcd, cluster.Cluster, file));
+            return [.. dated.OrderBy(certificate => certificate.Expires).Take(1)];
         }
 
         if (cluster.Member is null && new ClusterStore(layout, cluster).ForeignAccess is { } access)
@@ -68,23 +64,28 @@ internal sealed class DatedCertificateFiles(Layout layout)
         return [];
     }
 
+    public IEnumerable<DatedCertificate> OfClients()
+    {
+        var path = ClientConfiguration.PathIn(layout);
+        var entries = File.Exists(path) ? SavedJson.ReadNode(path)?["clusters"] as JsonArray : null;
+        return (entries ?? []).SelectMany(OfClientEntry);
+    }
+
     // The file has our own form, or CloudHSM's form if a configure tool wrote it.
-    public IEnumerable<DatedCertificate> OfClients() =>
-        from entry in (
-            File.Exists(ClientConfiguration.PathIn(layout)) ? SavedJson.ReadNode(ClientConfiguration.PathIn(layout))?["clusters"] as JsonArray : null
-        ) ?? []
-        let cluster = entry?["cluster"] ?? entry
-        let id = (string?)cluster?["cluster_id"] ?? "clients"
-        from one in (DatedCertificate[])
-            [
-                .. IfSet((string?)(cluster?["ca_file"] ?? cluster?["hsm_ca_file"]), file => Authorities(CertificateKind.ClientTrust, id, file)),
-                .. IfSet((string?)(cluster?["client_cert_hsm_tls_path"] ?? cluster?["client_cert_path"]), file => Chain(CertificateKind.Client, id, file)),
-            ]
-        select one;
+    private static DatedCertificate[] OfClientEntry(JsonNode? entry)
+    {
+        var cluster = entry?["cluster"] ?? entry;
+        var id = (string?)cluster?["cluster_id"] ?? "clients";
+        return
+        [
+            .. IfSet((string?)(cluster?["ca_file"] ?? cluster?["hsm_ca_file"]), file => Authorities(CertificateKind.ClientTrust, id, file)),
+            .. IfSet((string?)(cluster?["client_cert_hsm_tls_path"] ?? cluster?["client_cert_path"]), file => Chain(CertificateKind.Client, id, file)),
+        ];
+    }
 
-    private static DatedCertificate Chain(CertificateKind kind, string of, string file) => DatedCertificate.OfChain(kind, of, file);
+    private static DatedCertificate Chain(CertificateKind kind, string owner, string file) => DatedCertificate.OfChain(kind, owner, file);
 
-    private static DatedCertificate Authorities(CertificateKind kind, string of, string file) => DatedCertificate.OfAuthorities(kind, of, file);
+    private static DatedCertificate Authorities(CertificateKind kind, string owner, string file) => DatedCertificate.OfAuthorities(kind, owner, file);
 
     private static DatedCertificate[] IfSet(string? file, Func<string, DatedCertificate> read) => file is { Length: > 0 } ? [read(file)] : [];
 }

@@ -17,30 +17,36 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
     /// <summary>Whether <see cref="WriteStrangers"/> was called since the HSM's start.</summary>
     public bool AreStrangersCurrent => File.GetLastWriteTimeUtc(StrangersFile) >= LastStart;
 
+    /// <summary>Whether the servers have read the whole list of backups since the sealed HSM's start.</summary>
+    public bool HasReadRepository => AreStrangersCurrent && ReadBackupWarning() is null or "";
+
+    /// <summary>Whether a restore that is not a drill has created the HSM.</summary>
+    public bool ReplacesLostSite => File.Exists(ReplacementFile);
+
+    private string ReplacementFile => PathOf("backup-due");
+
     private string StrangersFile => PathOf("backup-strangers");
+
+    private string ReachedEpochFile => PathOf("backup-epoch");
 
     private string BackupWarningFile => PathOf(ForkFiles.BackupCheckName);
 
-    public string? ReadCertificate() => Read(CertificateFile);
+    public void NoteReplacesLostSite() => PrivateFile.Write(ReplacementFile, "");
+
+    public string? ReadCertificate() => IfPresent.ReadText(CertificateFile);
 
     /// <summary>Returns the certificate of the HSM's identity from the owner's CA.</summary>
-    public string? ReadIdentity() => Read(PathOf("owner-hardware.crt"));
+    public string? ReadIdentity() => IfPresent.ReadText(PathOf("owner-hardware.crt"));
 
-    public string? ReadTrustAnchor() => Read(TrustAnchorFile);
+    public string? ReadTrustAnchor() => IfPresent.ReadText(TrustAnchorFile);
 
     /// <summary>Returns the request for the cluster's certificate. Null until the HSM has the cluster's key.</summary>
-    public string? ReadRequest() => Read(PathOf("cluster.csr"));
+    public string? ReadRequest() => IfPresent.ReadText(PathOf("cluster.csr"));
 
     /// <summary>Returns why the store may be older than the repository's newest backup. Null or empty if there is no such doubt.</summary>
-    public string? ReadBackupWarning() => Read(BackupWarningFile);
+    public string? ReadBackupWarning() => IfPresent.ReadText(BackupWarningFile);
 
-    public void WriteBackupWarning(string text)
-    {
-        if (ReadBackupWarning() != text)
-        {
-            PrivateFile.Write(BackupWarningFile, text);
-        }
-    }
+    public void WriteBackupWarning(string text) => PrivateFile.WriteIfChanged(BackupWarningFile, text);
 
     public void DeleteBackupWarning()
     {
@@ -49,14 +55,17 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
     }
 
     /// <summary>Returns a backup in the repository that unknown HSMs have made, followed by those HSMs. Empty if there is none.</summary>
-    public string[] ReadStrangers() => Read(StrangersFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+    public string[] ReadStrangers() => IfPresent.ReadText(StrangersFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     public void WriteStrangers(string[] words) => PrivateFile.Write(StrangersFile, string.Join(' ', words));
 
+    /// <summary>Returns the store's epoch when the repository last had no later one. Null if that is unknown.</summary>
+    public ulong? ReadReachedEpoch() => ulong.TryParse(IfPresent.ReadText(ReachedEpochFile), out var epoch) ? epoch : null;
+
+    public void WriteReachedEpoch(ulong epoch) => PrivateFile.Write(ReachedEpochFile, $"{epoch}");
+
     /// <summary>Deletes the members of etcd that the HSM has learned, so that it uses those in its hsm.json.</summary>
     public void ForgetEtcdMembers() => File.Delete(PathOf(FollowedAddresses.EtcdFileName));
-
-    private static string? Read(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
 
     private string PathOf(string name) => Path.Combine(layout.Hsm(hsm), name);
 }

@@ -19,7 +19,7 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
 
     public override string? PendingCheck => File.GetLastWriteTimeUtc(_socket) < File.GetLastWriteTimeUtc(FileName) ? Restart : null;
 
-    private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm);
+    private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
 
     /// <summary>An HSM that has not joined yet is left out. It gets the <see cref="InheritedSettings"/> when it joins.</summary>
     public static IEnumerable<SharedSetting> All(Layout layout, string cluster) =>
@@ -39,7 +39,7 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         }
 
         ReplaceAuthorities(audit, SettingFile.ReadAuthorities);
-        var chosen = new JsonObject(audit.Where(InheritedSettings.IsChosen).Select(one => KeyValuePair.Create(one.Key, one.Value?.DeepClone())));
+        var chosen = new JsonObject(audit.Where(InheritedSettings.IsChosen).Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
         return chosen.Count > 0 ? chosen : null;
     }
 
@@ -47,9 +47,9 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
     {
         if (member == InheritedSettings.Audit)
         {
-            string[] own = [.. InheritedSettings.AuthorityFiles(SavedJson.ReadNode(FileName))];
+            string[] localFiles = [.. InheritedSettings.AuthorityFiles(SavedJson.ReadNode(FileName))];
             value ??= new JsonObject();
-            ReplaceAuthorities(value, pem => SettingFile.WriteAuthorities(pem, own, Path.GetDirectoryName(FileName)!));
+            ReplaceAuthorities(value, pem => SettingFile.WriteAuthorities(pem, localFiles, Path.GetDirectoryName(FileName)!));
         }
 
         SettingFile.WriteMember(FileName, member, value);

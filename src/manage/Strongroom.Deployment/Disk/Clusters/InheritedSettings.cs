@@ -42,8 +42,8 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     /// <summary>Writes the settings into the hsm.json of an HSM that has not joined yet. Members that somebody has already set there are kept.</summary>
     public void GiveTo(Layout layout, HsmId hsm)
     {
-        var given = JsonNode.Parse(Json)!.AsObject();
-        foreach (var (receiver, index) in Receivers(given).Select((receiver, index) => (receiver, index)))
+        var inherited = JsonNode.Parse(Json)!.AsObject();
+        foreach (var (index, receiver) in Receivers(inherited).Index())
         {
             if ((string?)receiver["ca"] is { } path && ReceiverAuthorities.TryGetValue(path, out var pem) && !StaysAvailable(layout, path, pem))
             {
@@ -53,10 +53,10 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
             }
         }
 
-        var own = Read(layout.HsmSettings(hsm));
-        if (AddChosen(own, given))
+        var settings = Read(layout.HsmSettings(hsm));
+        if (AddChosen(settings, inherited))
         {
-            PrivateFile.Write(layout.HsmSettings(hsm), own.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
+            PrivateFile.Write(layout.HsmSettings(hsm), settings.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
         }
     }
 

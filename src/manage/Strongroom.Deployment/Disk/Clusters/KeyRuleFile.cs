@@ -25,13 +25,13 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     {
         try
         {
-            var file = Members(SavedJson.ReadNode(path), "the file", ["format", "clusters", "accounts"]);
+            var file = RequireObject(SavedJson.ReadNode(path), "the file", ["format", "clusters", "accounts"]);
             if (file.TryGetPropertyValue("format", out var format) && Value<int>(format) != 1)
             {
                 throw new JsonException("this version reads only format 1");
             }
 
-            return new KeyRuleFile(Rules(file, "clusters", ClusterName()), Rules(file, "accounts", AccountName()));
+            return new KeyRuleFile(ReadRules(file, "clusters", ClusterName()), ReadRules(file, "accounts", AccountName()));
         }
         catch (Exception error) when (error is JsonException or ArgumentException) // ArgumentException: an object has a name twice
         {
@@ -43,60 +43,68 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
 
     public KeyRule? OfAccount(string account) => Accounts.GetValueOrDefault(account) ?? Accounts.GetValueOrDefault(Others);
 
-    private static Dictionary<string, KeyRule> Rules(JsonObject file, string kind, Regex names) =>
-        (file.TryGetPropertyValue(kind, out var rules) ? Members(rules, kind, null) : []).ToDictionary(
-            one => one.Key == Others || names.IsMatch(one.Key) ? one.Key : throw new JsonException($"\"{one.Key}\" in {kind} is not a valid id or \"*\""),
-            one => Rule(one.Value, $"{kind}.{one.Key}", isOfCluster: kind == "clusters")
-        );
+    private static Dictionary<string, KeyRule> ReadRules(JsonObject file, string kind, Regex names)
+    {
+        var rules = new Dictionary<string, KeyRule>();
+        var entries = file.TryGetPropertyValue(kind, out var node) ? RequireObject(node, kind, knownNames: null) : [];
+        foreach (var (id, rule) in entries)
+        {
+            if (id != Others && !names.IsMatch(id))
+            {
+                throw new JsonException($"\"{id}\" in {kind} is not a valid id or \"*\"");
+            }
 
-    private static KeyRule Rule(JsonNode? node, string place, bool isOfCluster)
+            rules.Add(id, ReadRule(rule, $"{kind}.{id}", isOfCluster: kind == "clusters"));
+        }
+
+        return rules;
+    }
+
+    private static KeyRule ReadRule(JsonNode? node, string place, bool isOfCluster)
     {
         var rule = new KeyRule();
-        foreach (var (name, value) in Members(node, place, [KeyRule.RotationName, KeyRule.NonExtractableName, KeyRule.SecondApproverName, "except"]))
+        foreach (var (name, value) in RequireObject(node, place, [KeyRule.RotationName, KeyRule.NonExtractableName, KeyRule.SecondApproverName, "except"]))
         {
             rule = name switch
             {
-                KeyRule.RotationName => rule with
-                {
-                    RotateWithinDays = Value<int>(value) is int days and >= 1 and <= MaxRotation
-                        ? days
-                        : throw new JsonException($"{place}.{name} must be a whole number from 1 to {MaxRotation}"),
-                },
-                KeyRule.NonExtractableName => rule with { NonExtractable = Flag(value, $"{place}.{name}") },
-                KeyRule.SecondApproverName when isOfCluster => rule with { SecondApprover = Flag(value, $"{place}.{name}") },
+                KeyRule.RotationName => rule with { RotateWithinDays = ReadDays(value, $"{place}.{name}") },
+                KeyRule.NonExtractableName => rule with { NonExtractable = ReadFlag(value, $"{place}.{name}") },
+                KeyRule.SecondApproverName when isOfCluster => rule with { SecondApprover = ReadFlag(value, $"{place}.{name}") },
                 KeyRule.SecondApproverName => throw new JsonException($"{place}.{name}: KMS keys have no approvers. Set this rule for a cluster"),
-                _ => rule with { Except = Keys(value, $"{place}.{name}", isOfCluster) },
+                _ => rule with { Except = ReadKeys(value, $"{place}.{name}", isOfCluster) },
             };
         }
 
         return rule;
     }
 
-    private static string[] Keys(JsonNode? node, string place, bool isOfCluster)
+    private static string[] ReadKeys(JsonNode? node, string place, bool isOfCluster)
     {
-        var wrong = $"{place} must be a list of {(isOfCluster ? "key references such as \"0x0000000000000001\"" : "KMS key ids")}";
-        return
-        [
-            .. (node as JsonArray ?? throw new JsonException(wrong)).Select(item =>
-                item is JsonValue value && value.TryGetValue(out string? key) && (isOfCluster ? KeyReference() : KmsKeyId()).IsMatch(key)
-                    ? key.ToLowerInvariant()
-                    : throw new JsonException(wrong)
-            ),
-        ];
+        var message = $"{place} must be a list of {(isOfCluster ? "key references such as \"0x0000000000000001\"" : "KMS key ids")}";
+        var pattern = isOfCluster ? KeyReference() : KmsKeyId();
+        if (node is not JsonArray items || !items.All(item => item is JsonValue value && value.TryGetValue(out string? key) && pattern.IsMatch(key)))
+        {
+            throw new JsonException(message);
+        }
+
+        return [.. items.Select(item => item!.GetValue<string>().ToLowerInvariant())];
     }
 
-    private static JsonObject Members(JsonNode? node, string place, string[]? known)
+    private static int ReadDays(JsonNode? node, string place) =>
+        Value<int>(node) is int days and >= 1 and <= MaxRotation ? days : throw new JsonException($"{place} must be a whole number from 1 to {MaxRotation}");
+
+    private static JsonObject RequireObject(JsonNode? node, string place, string[]? knownNames)
     {
         var members = node as JsonObject ?? throw new JsonException($"{place} must be a JSON object");
-        if (members.Select(member => member.Key).FirstOrDefault(name => known?.Contains(name) == false) is { } unknown)
+        if (members.Select(member => member.Key).FirstOrDefault(name => knownNames?.Contains(name) == false) is { } unknown)
         {
-            throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", known!)}");
+            throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", knownNames!)}");
         }
 
         return members;
     }
 
-    private static bool Flag(JsonNode? node, string place) => Value<bool>(node) ?? throw new JsonException($"{place} must be true or false");
+    private static bool ReadFlag(JsonNode? node, string place) => Value<bool>(node) ?? throw new JsonException($"{place} must be true or false");
 
     private static T? Value<T>(JsonNode? node)
         where T : struct => node is JsonValue value && value.TryGetValue(out T read) ? read : null;

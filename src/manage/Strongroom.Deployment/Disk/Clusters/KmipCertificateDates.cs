@@ -45,22 +45,22 @@ public sealed class KmipCertificateDates(Layout layout)
         Row[] rows =
         [
             .. from client in clients
-            from one in client.Certificates
-            let isReplaced = one != client.Certificates[^1]
-            where
-                !isReplaced
-                || one.NotAfter >= now
-                || !client.Certificates.Any(other => other.NotAfter >= now && other.LastUsed > one.LastUsed.GetValueOrDefault())
-            select new Row(client.Name, one.Fingerprint, one.NotAfter, isReplaced),
+            from certificate in client.Certificates
+            let isReplaced = certificate != client.Certificates[^1]
+            where !isReplaced || certificate.NotAfter >= now || !HasUsedValidOneSince(client, certificate.LastUsed.GetValueOrDefault())
+            select new Row(client.Name, certificate.Fingerprint, certificate.NotAfter, isReplaced),
         ];
-        if (File.Exists(_file) ? _written?.SequenceEqual(rows) != true : rows.Length > 0)
+        var isOutdated = File.Exists(_file) ? _written?.SequenceEqual(rows) != true : rows.Length > 0;
+        if (isOutdated)
         {
-            PrivateFile.Write(_file, JsonSerializer.Serialize(rows, KmipDatesJson.Default.RowArray));
+            PrivateFile.Write(_file, JsonSerializer.Serialize(rows, DeploymentJson.Default.RowArray));
             _written = rows;
         }
+
+        bool HasUsedValidOneSince(KmipClient client, DateTimeOffset since) => client.Certificates.Any(other => other.NotAfter >= now && other.LastUsed > since);
     }
 
     internal IEnumerable<DatedCertificate> Read() =>
-        from row in (File.Exists(_file) ? SavedJson.Read(_file, KmipDatesJson.Default.RowArray) : null) ?? []
+        from row in (File.Exists(_file) ? SavedJson.Read(_file, DeploymentJson.Default.RowArray) : null) ?? []
         select new DatedCertificate(row.IsReplaced ? CertificateKind.OldKmipClient : CertificateKind.KmipClient, row.Client, row.Fingerprint, row.Expires);
 }

@@ -56,7 +56,9 @@ public sealed class KmsSetting : SharedSetting
     {
         if (NamesAuthorities && value is not null)
         {
-            value = SettingFile.WriteAuthorities((string)value!, (string?)ReadMember() is { } own ? [own] : [], _files.Folder);
+            var pem = (string)value!;
+            var localFile = (string?)ReadMember();
+            value = SettingFile.WriteAuthorities(pem, localFile is null ? [] : [localFile], _files.Folder);
         }
 
         SettingFile.WriteMember(FileName, _member, value);

@@ -29,6 +29,10 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     /// <summary>A restore moves the common values aside together with the machine's copy of the records.</summary>
     public static MergeFiles OfKms(Layout layout, DeploymentRecords records) => new(layout, records.Folder, layout.Root);
 
+    /// <summary>Whether the settings of a restored cluster, or of a restored KMS, are not in use yet.</summary>
+    public static bool IsAnyRestored(Layout layout, string cluster) =>
+        OfCluster(layout, cluster).IsRestored || new MergeFiles(layout, layout.Root, layout.Root).IsRestored;
+
     /// <summary>Lets this machine's files win against the records that a restore brings.</summary>
     /// <param name="isTrial">Whether to remove the stores for backups and the audit settings from these records, unless this machine has its own.</param>
     public void BeginRestore(bool isTrial)
@@ -72,7 +76,7 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     private string RefusalKeyOf(SharedSetting setting) => $"unapproved {KeyOf(setting)}";
 
     private void WriteCommon(Dictionary<string, CommonValue> common) =>
-        PrivateFile.Write(CommonFile, JsonSerializer.Serialize(common, SharingJson.Default.DictionaryStringCommonValue) + "\n");
+        PrivateFile.WriteJson(CommonFile, common, SharingJson.Default.DictionaryStringCommonValue);
 
     private string KeyOf(SharedSetting setting) => $"{setting.Name} {Path.GetRelativePath(layout.Root, setting.FileName)}";
 

@@ -14,7 +14,12 @@ public sealed class NewAdminFiles
     public NewAdminFiles(string name)
     {
         var isValid = name.Length is > 0 and <= MaxNameLength && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
-        Name = isValid ? name.ToLowerInvariant() : throw new RefusalException($"An admin's name has up to {MaxNameLength} letters, digits and underscores.");
+        if (!isValid)
+        {
+            throw new RefusalException($"An admin's name has up to {MaxNameLength} letters, digits and underscores.");
+        }
+
+        Name = name.ToLowerInvariant();
     }
 
     public string Name { get; }
@@ -49,14 +54,7 @@ public sealed class NewAdminFiles
                 ApprovalKeyFile.Create(path, password);
             }
 
-            using var key = ApprovalKeyFile.Open(
-                path,
-                () =>
-                    [
-                        [.. password],
-                    ],
-                askPassphrase
-            );
+            using var key = ApprovalKeyFile.Open(path, () => [password.ToArray()], askPassphrase);
             var result = await use(key);
             if (isNew)
             {

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Clusters.Usage;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 
-/// <summary>The prices for <c>strongroom usage</c>. Anything without a price is free.</summary>
+/// <summary>The prices for <c>strongroom usage show</c>. Anything without a price is free.</summary>
 /// <param name="Currency">For example USD.</param>
 /// <param name="HsmHour">The price of one HSM for one hour.</param>
 /// <param name="MillionOperations">The price of a million operations with keys.</param>
@@ -21,14 +21,16 @@ public sealed record PriceList(string Currency, decimal HsmHour, decimal Million
     {
         try
         {
-            return
-                SavedJson.Read(path, PriceJson.Default.PriceList)
-                    is { Currency.Length: > 0, HsmHour: >= 0, MillionOperations: >= 0, BackupGibMonth: >= 0 } prices
-                ? prices
-                : throw new RefusalException(
+            var prices = SavedJson.Read(path, PriceJson.Default.PriceList);
+            if (prices is not { Currency.Length: > 0, HsmHour: >= 0, MillionOperations: >= 0, BackupGibMonth: >= 0 })
+            {
+                throw new RefusalException(
                     $"{path} is not a price list: it needs \"currency\", and prices that are not negative.",
                     """{"currency": "EUR", "hsm_hour": 1.50}"""
                 );
+            }
+
+            return prices;
         }
         catch (JsonException error)
         {
@@ -39,13 +41,13 @@ public sealed record PriceList(string Currency, decimal HsmHour, decimal Million
     /// <summary>Reads the deployment's own price list. Null if it has none.</summary>
     public static PriceList? ReadOwn(Layout layout) => File.Exists(FileOf(layout)) ? Read(FileOf(layout)) : null;
 
-    internal void Write(Layout layout) => PrivateFile.Write(FileOf(layout), JsonSerializer.Serialize(this, PriceJson.Default.PriceList) + "\n");
+    internal void Write(Layout layout) => PrivateFile.WriteJson(FileOf(layout), this, PriceJson.Default.PriceList);
 
-    public decimal CostOf(UsageMonth used) =>
-        decimal.Round(
-            ((decimal)used.HsmHours * HsmHour)
-                + (used.Operations / Million * MillionOperations)
-                + ((decimal)used.BackupGibHours / HoursOfMonth * BackupGibMonth),
-            2
-        );
+    public decimal CostOf(UsageMonth used)
+    {
+        var ofHsms = (decimal)used.HsmHours * HsmHour;
+        var ofOperations = used.Operations / Million * MillionOperations;
+        var ofBackups = (decimal)used.BackupGibHours / HoursOfMonth * BackupGibMonth;
+        return decimal.Round(ofHsms + ofOperations + ofBackups, 2);
+    }
 }

@@ -16,25 +16,25 @@ internal static class SettingFile
     {
         var text = SavedText.ToUtf8(File.ReadAllBytes(file));
         var json = value?.ToJsonString() ?? "null";
-        var (start, end, isThere) = Find(text, name);
-        var middle = isThere ? json : $"\n  \"{name}\": {json},";
-        PrivateFile.Write(file, Encoding.UTF8.GetString(text.AsSpan(0, start)) + middle + Encoding.UTF8.GetString(text.AsSpan(end)));
+        var (start, end) = FindValue(text, name);
+        var inserted = start < end ? json : $"\n  \"{name}\": {json},";
+        PrivateFile.Write(file, Encoding.UTF8.GetString(text.AsSpan(0, start)) + inserted + Encoding.UTF8.GetString(text.AsSpan(end)));
     }
 
     /// <summary>Returns the certificates of a PEM file, and nothing else of it. Other machines get them instead of the file's path.</summary>
     /// <exception cref="RefusalException">The file has no certificate.</exception>
     public static string ReadAuthorities(string file)
     {
-        var found = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         try
         {
-            found.ImportFromPem(SavedText.ReadPemFile(file));
-            if (found.Count == 0)
+            certificates.ImportFromPem(SavedText.ReadPemFile(file));
+            if (certificates.Count == 0)
             {
                 throw new RefusalException($"{file} contains no certificate.");
             }
 
-            return found.ExportCertificatePems() + "\n";
+            return certificates.ExportCertificatePems() + "\n";
         }
         catch (CryptographicException broken)
         {
@@ -42,7 +42,7 @@ internal static class SettingFile
         }
         finally
         {
-            foreach (var certificate in found)
+            foreach (var certificate in certificates)
             {
                 certificate.Dispose();
             }
@@ -68,24 +68,23 @@ internal static class SettingFile
     /// <summary>When this machine's copy of the KMS's records was last written, UTC.</summary>
     public static DateTime LastChangeOf(DeploymentRecords records) => File.GetLastWriteTimeUtc(Path.Combine(records.Folder, DeploymentRecords.FileName));
 
-    // The start and end of the member's value. Without such a member, both are the place after the opening brace.
-    private static (int Start, int End, bool IsThere) Find(ReadOnlySpan<byte> text, string name)
+    /// <summary>The start and end of a member's value, including its quotation marks. If it is missing, both are the place after the first brace.</summary>
+    public static (int Start, int End) FindValue(ReadOnlySpan<byte> text, string name)
     {
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         reader.Read();
-        var first = (int)reader.BytesConsumed;
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        var afterBrace = (int)reader.BytesConsumed;
+        while (reader.Read())
         {
-            var isMeant = reader.ValueTextEquals(name);
-            reader.Read();
-            var start = (int)reader.TokenStartIndex;
-            reader.Skip();
-            if (isMeant)
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals(name))
             {
-                return (start, (int)reader.BytesConsumed, true);
+                reader.Read();
+                var start = (int)reader.TokenStartIndex;
+                reader.Skip();
+                return (start, (int)reader.BytesConsumed);
             }
         }
 
-        return (first, first, false);
+        return (afterBrace, afterBrace);
     }
 }

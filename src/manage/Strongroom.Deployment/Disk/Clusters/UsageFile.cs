@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Strongroom.Deployment.Clusters.Usage;
 
 namespace Strongroom.Deployment.Disk.Clusters;
@@ -24,26 +23,16 @@ public static class UsageFile
             return UsageRecord.Empty;
         }
 
-        try
+        var record = VersionedFile.Read(path, UsageJson.Default.UsageRecord);
+        if (record is not { Months: not null, Format: UsageRecord.CurrentFormat })
         {
-            return SavedJson.Read(path, UsageJson.Default.UsageRecord) switch
-            {
-                { Months: not null, Format: UsageRecord.CurrentFormat } record => record,
-                { Format: > UsageRecord.CurrentFormat } newer => throw new RefusalException(
-                    $"{path} has format {newer.Format}; this version knows {UsageRecord.CurrentFormat}.",
-                    Problem.NewerFormat
-                ),
-                _ => throw new RefusalException($"{path} is incomplete."),
-            };
+            throw VersionedFile.Unusable(path, record?.Format, UsageRecord.CurrentFormat);
         }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
-        }
+
+        return record;
     }
 
-    public static void Write(Layout layout, UsageRecord record) =>
-        PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(record, UsageJson.Default.UsageRecord) + "\n");
+    public static void Write(Layout layout, UsageRecord record) => PrivateFile.WriteJson(PathIn(layout), record, UsageJson.Default.UsageRecord);
 
     /// <summary>Adds the use since the last measurement to the record, and returns the new record.</summary>
     /// <param name="now">The current moment, without operations.</param>
@@ -52,45 +41,45 @@ public static class UsageFile
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(now);
         var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
-        var hours = before.Last is { } last ? Seconds(last, now) / SecondsOfHour : 0;
+        var hours = before.Last is { } last ? SecondsBetween(last, now) / SecondsOfHour : 0;
         var months = before.Months.ToList();
         var operations = new Dictionary<string, ulong>();
         foreach (var cluster in clusters)
         {
-            var done = 0UL;
+            var newOperations = 0UL;
             foreach (var (hsm, count) in cluster.Hsms)
             {
                 // An HSM that was started again counts from 0. An HSM that does not answer is asked again later.
-                var known = before.Last?.Operations.GetValueOrDefault(hsm) ?? 0;
+                var lastCount = before.Last?.Operations.GetValueOrDefault(hsm) ?? 0;
                 if (count is { } counted)
                 {
-                    done += counted >= known ? counted - known : counted;
+                    newOperations += counted >= lastCount ? counted - lastCount : counted;
                 }
 
-                operations[hsm] = count ?? known;
+                operations[hsm] = count ?? lastCount;
             }
 
-            var at = months.FindIndex(one => one.Month == month && one.Cluster == cluster.Cluster);
-            var old = at < 0 ? new UsageMonth(month, cluster.Cluster, cluster.Account, 0, 0, 0) : months[at];
-            var grown = old with
+            var index = months.FindIndex(entry => entry.Month == month && entry.Cluster == cluster.Cluster);
+            var soFar = index < 0 ? new UsageMonth(month, cluster.Cluster, cluster.Account, 0, 0, 0) : months[index];
+            var updated = soFar with
             {
-                HsmHours = old.HsmHours + (hours * cluster.Hsms.Count),
-                Operations = old.Operations + done,
-                BackupGibHours = old.BackupGibHours + (hours * cluster.BackupBytes / BytesOfGib),
+                HsmHours = soFar.HsmHours + (hours * cluster.Hsms.Count),
+                Operations = soFar.Operations + newOperations,
+                BackupGibHours = soFar.BackupGibHours + (hours * cluster.BackupBytes / BytesOfGib),
             };
-            if (at < 0)
+            if (index < 0)
             {
-                months.Add(grown);
+                months.Add(updated);
             }
             else
             {
-                months[at] = grown;
+                months[index] = updated;
             }
         }
 
         return new UsageRecord(UsageRecord.CurrentFormat, now with { Operations = operations }, [.. months]);
     }
 
-    private static double Seconds(UsageMark before, UsageMark now) =>
+    private static double SecondsBetween(UsageMark before, UsageMark now) =>
         before.Boot == now.Boot ? Math.Max(0, now.Uptime - before.Uptime) : Math.Clamp((now.Time - before.Time).TotalSeconds, 0, MaxDowntime.TotalSeconds);
 }

@@ -73,15 +73,12 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
     /// <param name="remedy">Null if the HSM can get another module.</param>
     internal static HsmRecord Require(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
     {
-        var present = Of(layout, hsm.Id)?.Options ?? [];
-        var differs = options
-            .Zip(options.Skip(1), (name, value) =>
-                (Name: name, Value: name is "--fips-module" or "--fips-config" && value is not "" ? Path.GetFullPath(value) : value)
-            )
-            .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal))
-            .Except(present.Zip(present.Skip(1)))
-            .Any();
-        if (!differs)
+        var existing = Of(layout, hsm.Id)?.Options ?? [];
+        var wanted = options
+            .Zip(options.Skip(1), (name, value) => (Name: name, Value: WithFullPath(name, value)))
+            .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal));
+        var existingPairs = existing.Zip(existing.Skip(1));
+        if (!wanted.Except(existingPairs).Any())
         {
             return hsm;
         }
@@ -90,6 +87,9 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
             $"{hsm.Hsm} already exists without this FIPS provider. {(remedy is null ? "Name the provider, restart the HSM" : "Delete it")}, and repeat the command.",
             remedy ?? HowToName(layout)
         );
+
+        static string WithFullPath(string name, string value) =>
+            name is "--fips-module" or "--fips-config" && value is not "" ? Path.GetFullPath(value) : value;
     }
 
     public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Disk.Hsms;
 
@@ -28,7 +29,9 @@ internal static class HsmSettings
         const long DefaultMiB = 8192;
         var capacity = ((long?)SavedJson.ReadNode(layout.HsmSettings(hsm))?["audit"]?["capacityMiB"] ?? DefaultMiB) << 20;
         var log = new DirectoryInfo(Path.Combine(layout.Hsm(hsm), "audit"));
-        return new DriveInfo(layout.Hsm(hsm)).AvailableFreeSpace + (log.Exists ? log.EnumerateFiles().Sum(file => file.Length) : 0) >= capacity;
+        var free = new DriveInfo(layout.Hsm(hsm)).AvailableFreeSpace;
+        var used = log.Exists ? log.EnumerateFiles().Sum(file => file.Length) : 0;
+        return free + used >= capacity;
     }
 
     /// <summary>Adds or replaces the FIPS provider, in the same way as <see cref="WriteAddress"/>.</summary>
@@ -53,7 +56,7 @@ internal static class HsmSettings
         try
         {
             var text = SavedText.ToUtf8(File.ReadAllBytes(file));
-            var (start, end) = Find(text, field);
+            var (start, end) = SettingFile.FindValue(text, field);
             var isPresent = start < end;
             if (!isPresent && !mayAdd)
             {
@@ -67,25 +70,5 @@ internal static class HsmSettings
         {
             throw new RefusalException($"{file} can't be changed: {broken.Message}", inner: broken);
         }
-    }
-
-    // The start and end of the value, including its quotation marks. If the field is missing, both are the place after the first brace.
-    private static (int Start, int End) Find(ReadOnlySpan<byte> text, string field)
-    {
-        var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
-        reader.Read();
-        var first = (int)reader.BytesConsumed;
-        while (reader.Read())
-        {
-            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals(field))
-            {
-                reader.Read();
-                var start = (int)reader.TokenStartIndex;
-                reader.Skip();
-                return (start, (int)reader.BytesConsumed);
-            }
-        }
-
-        return (first, first);
     }
 }

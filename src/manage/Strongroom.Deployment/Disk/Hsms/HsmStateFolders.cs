@@ -4,7 +4,7 @@ namespace Strongroom.Deployment.Disk.Hsms;
 public sealed class HsmStateFolders(Layout layout)
 {
     /// <summary>Returns the state directories that have an hsm.json.</summary>
-    public IEnumerable<string> ListConfigured() => Directory.Exists(layout.Hsms) ? List().Where(folder => File.Exists(Path.Combine(folder, "hsm.json"))) : [];
+    public IEnumerable<string> ListConfigured() => IfPresent.ListFolders(layout.Hsms).Where(folder => File.Exists(Path.Combine(folder, "hsm.json")));
 
     public string[] List() => Directory.GetDirectories(layout.Hsms);
 
@@ -53,18 +53,8 @@ public sealed class HsmStateFolders(Layout layout)
     private static string MarkIn(string folder) => Path.Combine(folder, "unfinished");
 
     /// <summary>Deletes what an interrupted creation has left. Call this only for an HSM that strongroom.json does not list.</summary>
-    public void DeleteUnfinished(HsmId hsm)
-    {
-        if (Directory.Exists(layout.Hsm(hsm)))
-        {
-            Directory.Delete(layout.Hsm(hsm), recursive: true);
-        }
-    }
+    public void DeleteUnfinished(HsmId hsm) => IfPresent.DeleteFolder(layout.Hsm(hsm));
 
     /// <summary>Returns the certificate of the audit log's key in PEM. Returns null if the HSM has none yet.</summary>
-    internal string? ReadAuditCertificate(HsmId hsm)
-    {
-        var file = Path.Combine(layout.Hsm(hsm), "audit", "hsm.crt");
-        return File.Exists(file) ? File.ReadAllText(file) : null;
-    }
+    internal string? ReadAuditCertificate(HsmId hsm) => IfPresent.ReadText(Path.Combine(layout.Hsm(hsm), "audit", "hsm.crt"));
 }

@@ -36,11 +36,13 @@ internal static class KeptAuditLogs
     /// <summary>Returns the folder for the id of each removed HSM. If several HSMs had the same id, it takes the last one.</summary>
     public static Dictionary<string, string> ListFolders(Layout layout, string cluster)
     {
-        var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;
+        var all = IfPresent.ListFolders(layout.LostAudits);
         Dictionary<string, string> folders = [];
-        foreach (var folder in (Directory.Exists(kept) ? Directory.GetDirectories(kept) : []).OrderDescending(StringComparer.Ordinal))
+
+        // The names are ID, ID.2, … ID.10.
+        foreach (var folder in all.OrderByDescending(name => name.Length).ThenByDescending(name => name, StringComparer.Ordinal))
         {
-            var opening = SegmentsIn(folder).Select(ReadOpening).FirstOrDefault(one => one is not null);
+            var opening = SegmentsIn(folder).Select(ReadOpening).FirstOrDefault(record => record is not null);
             if (opening?.Cluster == cluster)
             {
                 folders.TryAdd(opening.Hsm, folder);

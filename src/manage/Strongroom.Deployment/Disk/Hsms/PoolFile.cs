@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Hsms.Pool;
 
 namespace Strongroom.Deployment.Disk.Hsms;
@@ -11,31 +10,19 @@ internal sealed class PoolFile(Layout layout)
     /// <exception cref="RefusalException">hosts.json can't be read.</exception>
     public PoolRecord Read()
     {
-        try
+        var record = File.Exists(RecordFile) ? VersionedFile.Read(RecordFile, PoolJson.Default.PoolRecord) : PoolRecord.Empty;
+        if (record is not { Format: PoolRecord.CurrentFormat, Hosts: not null, Hsms: not null })
         {
-            return !File.Exists(RecordFile)
-                ? PoolRecord.Empty
-                : SavedJson.Read(RecordFile, PoolJson.Default.PoolRecord) switch
-                {
-                    { Format: PoolRecord.CurrentFormat, Hosts: not null, Hsms: not null } record => record,
-                    { Format: > PoolRecord.CurrentFormat } record => throw new RefusalException(
-                        $"{RecordFile} has format {record.Format}; this version knows {PoolRecord.CurrentFormat}.",
-                        Problem.NewerFormat
-                    ),
-                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
-                };
+            throw VersionedFile.Unusable(RecordFile, record?.Format, PoolRecord.CurrentFormat);
         }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
-        }
+
+        return record;
     }
 
     public void Change(Func<PoolRecord, PoolRecord> change)
     {
         layout.Create();
-        using var alone = FileLock.Take(RecordFile + ".lock");
-        var changed = change(Read());
-        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(changed, PoolJson.Default.PoolRecord) + "\n");
+        using var heldLock = FileLock.Take(RecordFile + ".lock");
+        PrivateFile.WriteJson(RecordFile, change(Read()), PoolJson.Default.PoolRecord);
     }
 }

@@ -66,9 +66,7 @@ public static class RootOfTrustFiles
 
     /// <summary>Whether a TPM may still have a key or counter of the HSM.</summary>
     internal static bool OccupiesTpm(string stateDirectory) =>
-        Read(stateDirectory, file => file["tpm"]?["device"]) is not null
-        || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json"))
-        || HasTpmLeftovers(stateDirectory);
+        TpmOf(stateDirectory) is not null || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json")) || HasTpmLeftovers(stateDirectory);
 
     internal static string? TpmOf(string stateDirectory) => Read(stateDirectory, file => file["tpm"]?["device"]);
 
@@ -82,11 +80,16 @@ public static class RootOfTrustFiles
 
     /// <summary>Returns the text and the id of a share-set.json. The path can also name its folder.</summary>
     /// <exception cref="RefusalException">The file is not a set of shares.</exception>
-    internal static (string Json, string Id) ReadSet(string path) =>
-        ReadFile(SetFileAt(path), file => file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString()) is { } json
-        && ReadSetId(path) is { } id
-            ? (json, id)
-            : throw new RefusalException($"{SetFileAt(path)} can't be read, or is not the share-set.json that `strongroom ceremony shares` wrote.");
+    internal static (string Json, string Id) ReadSet(string path)
+    {
+        var json = ReadFile(SetFileAt(path), file => file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString());
+        if (json is null || ReadSetId(path) is not { } id)
+        {
+            throw new RefusalException($"{SetFileAt(path)} can't be read, or is not the share-set.json that `strongroom shares create` wrote.");
+        }
+
+        return (json, id);
+    }
 
     /// <summary>Writes a public set into DIR for <c>strongroom-hsm</c>, and returns the file's path.</summary>
     internal static string WriteNextSet(Layout layout, string json)

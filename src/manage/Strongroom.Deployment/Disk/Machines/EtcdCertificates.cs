@@ -20,18 +20,22 @@ internal static class EtcdCertificates
     public static void Create(string folder, IEnumerable<(string Name, IPAddress Address)> owners, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN=etcd CA of {Path.GetFileName(Path.GetDirectoryName(folder))}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(
-            new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true)
-        );
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
-        using var authority = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
+        var cluster = Path.GetFileName(Path.GetDirectoryName(folder));
+        using var authority = CreateAuthority($"CN=etcd CA of {cluster}", key, now, Years);
         foreach (var (name, address) in owners)
         {
             Sign(authority, folder, name, address);
         }
 
         PrivateFile.Write(Path.Combine(folder, "ca.crt"), authority.ExportCertificatePem() + "\n");
+    }
+
+    public static X509Certificate2 CreateAuthority(string subject, ECDsa key, DateTimeOffset now, int years)
+    {
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
+        return request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(years));
     }
 
     public static string ReadAuthority(EtcdAccess access) => File.ReadAllText(access.Ca);

@@ -8,11 +8,5 @@ internal static class ExportFolders
 
     public static void Create(string folder) => Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
 
-    public static void Delete(string folder)
-    {
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-    }
+    public static void Delete(string folder) => IfPresent.DeleteFolder(folder);
 }

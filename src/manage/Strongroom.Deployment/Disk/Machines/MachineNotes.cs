@@ -28,14 +28,8 @@ internal sealed class MachineNotes(MemberFiles files)
         }
     }
 
-    public void WriteMachines(Machine[] machines)
-    {
-        var text = JsonSerializer.Serialize(machines, MachineJson.Default.MachineArray);
-        if (!File.Exists(MachinesFile) || File.ReadAllText(MachinesFile) != text)
-        {
-            PrivateFile.Write(MachinesFile, text);
-        }
-    }
+    public void WriteMachines(Machine[] machines) =>
+        PrivateFile.WriteIfChanged(MachinesFile, JsonSerializer.Serialize(machines, MachineJson.Default.MachineArray));
 
     public ForkReport? ReadFork()
     {
@@ -63,14 +57,14 @@ internal sealed class MachineNotes(MemberFiles files)
 
     /// <summary>Records a position. If the position has not changed, only the file's date is updated.</summary>
     /// <param name="reached">The new <see cref="ContactTime"/>. Null keeps the earlier one.</param>
-    public void WriteContact(BackupPosition seen, bool hasChanged, DateTimeOffset? reached)
+    public void WriteContact(BackupPosition position, bool hasChanged, DateTimeOffset? reached)
     {
         var date = (reached ?? ContactTime ?? DateTimeOffset.UnixEpoch).UtcDateTime;
         if (hasChanged || !File.Exists(ContactFile))
         {
             // The file gets its date before its name, so that a crash can't leave the time of this write.
             var next = ContactFile + ".next";
-            seen.Write(next);
+            position.Write(next);
             File.SetLastWriteTimeUtc(next, date);
             File.Move(next, ContactFile, overwrite: true);
             return;

@@ -36,7 +36,7 @@ internal sealed class MemberData(MemberFiles files, string store)
     /// <summary>The member must not run. An earlier copy stays.</summary>
     public async Task CopyAtStartAsync(CancellationToken cancel)
     {
-        if (File.Exists(DatabaseAtStart) || !File.Exists(Database))
+        if (HasCopyAtStart || !HasDatabase)
         {
             return;
         }
@@ -46,7 +46,8 @@ internal sealed class MemberData(MemberFiles files, string store)
         {
             try
             {
-                if (new DriveInfo(_folder).AvailableFreeSpace > (2 * new FileInfo(Database).Length) + ReserveBytes)
+                var hasRoom = new DriveInfo(_folder).AvailableFreeSpace > (2 * new FileInfo(Database).Length) + ReserveBytes;
+                if (hasRoom)
                 {
                     await DurableCopy.WriteAsync(Database, draft, cancel);
                     DurableFile.Rename(draft, DatabaseAtStart);
@@ -86,7 +87,7 @@ internal sealed class MemberData(MemberFiles files, string store)
     /// <returns>The new name; null if there is nothing to keep.</returns>
     public string? SetAside(DateTimeOffset now)
     {
-        if (!File.Exists(Database) && !File.Exists(DatabaseAtStart) && !IsSuspended)
+        if (!HasDatabase && !HasCopyAtStart && !IsSuspended)
         {
             return null;
         }

@@ -25,7 +25,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     public string Log => Path.Combine(Folder, "etcd.log");
 
     /// <summary>Identifies the certificates with which the member has last started. etcd reads them only then.</summary>
-    public string LoadedTrust => File.Exists(LoadedFile) ? File.ReadAllText(LoadedFile) : "";
+    public string LoadedTrust => IfPresent.ReadText(LoadedFile) ?? "";
 
     public bool IsTrustLoaded => LoadedTrust == HashOf(File.ReadAllText(Trusted));
 
@@ -43,11 +43,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     /// <summary>
     /// Only a learner may start without data. A voter would forget what it has acknowledged, and could elect a leader that lacks those writes.
     /// </summary>
-    public bool CanStart(string store)
-    {
-        var log = Path.Combine(DataOf(store), "member", "wal");
-        return File.Exists(LearnerFile) || (Directory.Exists(log) && Directory.GetFiles(log, "*.wal") is not []);
-    }
+    public bool CanStart(string store) => File.Exists(LearnerFile) || IfPresent.ListFiles(Path.Combine(DataOf(store), "member", "wal"), "*.wal") is not [];
 
     public void NoteLearner(bool isLearner)
     {
@@ -63,7 +59,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     }
 
     /// <summary>The folders with the data of this and of earlier etcds.</summary>
-    public string[] ListData() => Directory.Exists(Folder) ? Directory.GetDirectories(Folder, "data-*") : [];
+    public string[] ListData() => IfPresent.ListFolders(Folder, "data-*");
 
     /// <summary>Creates a new identity, which trusts only itself. The member must not run.</summary>
     public void CreateIdentity(string name, IPAddress address)
@@ -105,34 +101,22 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         return (key.ExportPkcs8PrivateKeyPem() + "\n", certificate.ExportCertificatePem() + "\n");
     }
 
-    public void Trust(string certificates)
-    {
-        if (!File.Exists(Trusted) || File.ReadAllText(Trusted) != certificates)
-        {
-            PrivateFile.Write(Trusted, certificates);
-        }
-    }
+    public void Trust(string certificates) => PrivateFile.WriteIfChanged(Trusted, certificates);
 
     public void NoteLoaded(string certificates) => PrivateFile.Write(LoadedFile, HashOf(certificates));
 
     internal static IEnumerable<MemberFiles> In(Layout layout) =>
-        from folder in Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters) : []
+        from folder in IfPresent.ListFolders(layout.Clusters)
         where ResourceName.IsOf(Path.GetFileName(folder), "cluster-") && Directory.Exists(Path.Combine(folder, FolderName))
         select new MemberFiles(layout, ClusterId.Parse(Path.GetFileName(folder)));
 
     /// <returns>Null if the file is missing or damaged. The running member's version then replaces it.</returns>
     internal MemberVersion? ReadVersion()
     {
-        try
-        {
-            return File.ReadAllText(VersionFile).Trim().Split(' ') is [var store, var number, var state] && Version.TryParse(number, out var version)
-                ? new(store, version, IsRefused: state == "refused")
-                : null;
-        }
-        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        var words = IfPresent.ReadTextIfReadable(VersionFile)?.Trim().Split(' ');
+        return words is [var store, var number, var state] && Version.TryParse(number, out var version)
+            ? new(store, version, IsRefused: state == "refused")
+            : null;
     }
 
     internal void WriteVersion(MemberVersion noted) =>

@@ -41,5 +41,5 @@ internal sealed class NextIdentity(MemberFiles files)
         DiskSync.Directory(files.Folder);
     }
 
-    private string? ReadText() => File.Exists(IdentityFile) ? File.ReadAllText(IdentityFile) : null;
+    private string? ReadText() => IfPresent.ReadText(IdentityFile);
 }

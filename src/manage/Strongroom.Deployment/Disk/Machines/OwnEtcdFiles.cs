@@ -15,7 +15,7 @@ internal sealed class OwnEtcdFiles(Layout layout, ClusterId cluster)
 
     /// <summary>Returns the members with these names that have data in DIR, each with the folder of its etcd.</summary>
     public static IEnumerable<(string Folder, string Name)> FindMembers(Layout layout, string[] names) =>
-        from ofCluster in Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters) : []
+        from ofCluster in IfPresent.ListFolders(layout.Clusters)
         from name in names
         let folder = Path.Combine(ofCluster, "etcd")
         where Directory.Exists(Path.Combine(folder, name))

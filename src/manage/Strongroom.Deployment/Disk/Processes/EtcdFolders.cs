@@ -46,7 +46,8 @@ internal sealed class EtcdFolders(Layout layout, uint user)
 
         try
         {
-            return depth == 0 ? null : folder.GetDirectories().Select(inner => FindObstacle(inner, depth - 1)).FirstOrDefault(found => found is not null);
+            var subfolders = depth == 0 ? [] : folder.GetDirectories();
+            return subfolders.Select(inner => FindObstacle(inner, depth - 1)).FirstOrDefault(obstacle => obstacle is not null);
         }
         catch (Exception away) when (away is IOException or UnauthorizedAccessException)
         {

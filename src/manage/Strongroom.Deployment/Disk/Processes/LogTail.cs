@@ -34,41 +34,42 @@ public static class LogTail
     {
         var path = newest();
         var position = File.Exists(path) ? new FileInfo(path).Length : 0;
-        var rest = "";
+        var partialLine = "";
         var decoder = Encoding.UTF8.GetDecoder(); // keeps the first bytes of a character until the rest is read
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromMilliseconds(200) };
-        for (var isLast = false; !isLast; )
+        var isLast = false;
+        while (!isLast)
         {
             // One more read follows the cancellation, for the last lines of a program that has ended.
             isLast = cancel.IsCancellationRequested;
 
             // Get the newest file before reading. So all lines that were appended before the next file began are read.
-            var next = newest();
-            var read = 0;
+            var nextPath = newest();
+            var length = 0;
             if (File.Exists(path))
             {
                 using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
                 position = stream.Length < position ? 0 : position;
                 stream.Seek(position, SeekOrigin.Begin);
                 var buffer = new byte[64 * 1024];
-                read = await stream.ReadAsync(buffer, CancellationToken.None);
-                position += read;
-                var text = new char[decoder.GetCharCount(buffer, 0, read)];
-                var pieces = (rest + new string(text, 0, decoder.GetChars(buffer, 0, read, text, 0))).Split('\n');
+                length = await stream.ReadAsync(buffer, CancellationToken.None);
+                position += length;
+                var text = new char[decoder.GetCharCount(buffer, 0, length)];
+                var pieces = (partialLine + new string(text, 0, decoder.GetChars(buffer, 0, length, text, 0))).Split('\n');
                 foreach (var piece in pieces[..^1])
                 {
                     line(piece);
                 }
 
-                rest = pieces[^1];
+                partialLine = pieces[^1];
             }
 
-            if (read == 0 && next != path)
+            if (length == 0 && nextPath != path)
             {
-                path = next;
+                path = nextPath;
                 position = 0;
             }
-            else if (read == 0)
+            else if (length == 0)
             {
                 await poll.PauseAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

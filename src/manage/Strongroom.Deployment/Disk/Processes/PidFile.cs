@@ -26,12 +26,12 @@ internal sealed class PidFile : IDisposable
     public static PidFile? TryTake(Layout layout, TimeProvider time, Func<bool>? isServed = null)
     {
         // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
-        var probe = new PollTimer(ProbeWithin, time);
+        var untilProbeEnds = new PollTimer(ProbeWithin, time);
         var poll = new PollTimer(DyingWithin, time) { Interval = TimeSpan.FromMilliseconds(20) };
         FileStream? held;
         while ((held = TryLock(layout, FileShare.None)) is null)
         {
-            if (poll.IsOver || (probe.IsOver && isServed?.Invoke() == true))
+            if (poll.IsOver || (untilProbeEnds.IsOver && isServed?.Invoke() == true))
             {
                 return null;
             }

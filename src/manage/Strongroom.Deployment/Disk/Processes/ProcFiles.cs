@@ -23,6 +23,9 @@ internal static class ProcFiles
     /// <summary>Returns the path of the process's program.</summary>
     public static string? FindProgram(int pid) => new FileInfo($"/proc/{pid}/exe").LinkTarget;
 
+    /// <summary>Whether the process was started with an absolute path, at which there is no file any more.</summary>
+    public static bool IsProgramGone(int pid) => ReadCommandLine(pid).Split('\0')[0] is ['/', ..] path && !File.Exists(path);
+
     /// <summary>Returns the time of the process's start, in clock ticks. Null if it has ended.</summary>
     public static string? ReadStart(int pid)
     {
@@ -62,15 +65,5 @@ internal static class ProcFiles
         return text[(text.LastIndexOf(')') + 1)..].TrimStart().Split(' ');
     }
 
-    private static string Read(int pid, string file)
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{pid}/{file}");
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    private static string Read(int pid, string file) => IfPresent.ReadTextIfReadable($"/proc/{pid}/{file}") ?? "";
 }

@@ -24,31 +24,31 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     /// <summary>Call this before the servers start. The first call moves a deployment that had only one user.</summary>
     public void Prepare()
     {
-        _lent.Begin(() =>
-            layout.HasServersUser ? [] : new[] { OfKms, OfXks, ofConsole }.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0)
-        );
+        Func<string?[]>[] readers = [ListKmsFiles, ListXksFiles, ofConsole];
+        _lent.Begin(() => layout.HasServersUser ? [] : readers.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0));
         TakeBackEtcdKeys();
         Share(_lent.Folder, canWrite: false);
-        Create(layout.Servers);
+        CreateIfMissing(layout.Servers);
         DiskSync.Directory(layout.Root);
         _lent.Refresh();
 
-        Move(Path.Combine(layout.Root, "kms-anchor"), new KmsFiles(layout).AnchorCopy);
+        MoveIfPresent(Path.Combine(layout.Root, "kms-anchor"), new KmsFiles(layout).AnchorCopy);
         if (!SharedFolder.IsShared(_endpoint.Folder) && !File.Exists(_endpoint.Environment))
         {
-            Move(Path.Combine(_endpoint.Folder, "env"), _endpoint.Environment);
+            MoveIfPresent(Path.Combine(_endpoint.Folder, "env"), _endpoint.Environment);
         }
 
         ShellEnvironment.LeaveSharedFolder(layout);
-        Share(Create(_trail.Prepare()), canWrite: true);
+        Share(CreateIfMissing(_trail.Prepare()), canWrite: true);
         Follow();
     }
 
     /// <summary>Shares what commands have created or restored since the last call.</summary>
     public void Follow()
     {
-        Create(_trail.Commands);
-        foreach (var folder in Of(layout).Where(Directory.Exists).Where(folder => folder != _trail.Present && (folder != _endpoint.Folder || HasRecords())))
+        CreateIfMissing(_trail.Commands);
+        var existing = ListSharedFolders(layout).Where(Directory.Exists);
+        foreach (var folder in existing.Where(folder => folder != _trail.Present && (folder != _endpoint.Folder || TryPrepareRecords())))
         {
             Share(folder, canWrite: true);
         }
@@ -56,7 +56,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         // The log has many files, and only the servers add some.
         if (!SharedFolder.IsShared(_trail.Present))
         {
-            Share(Create(_trail.Present), canWrite: true);
+            Share(CreateIfMissing(_trail.Present), canWrite: true);
         }
     }
 
@@ -66,10 +66,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         TakeBackEtcdKeys();
         try
         {
-            _lent.KeepOnly(
-                OfKms().Concat(OfXks()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile)).OfType<string>().ToArray(),
-                DateTime.UtcNow.AddMinutes(-5)
-            );
+            var named = ListKmsFiles().Concat(ListXksFiles()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile));
+            _lent.KeepOnly([.. named.OfType<string>()], DateTime.UtcNow.AddMinutes(-5));
         }
         catch (Exception invalid) when (invalid is RefusalException or IdentityException)
         {
@@ -80,12 +78,12 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     /// <summary>Returns why the folders can't be shared, or null. Call this only before the first move, because the servers can change the answer afterwards.</summary>
     internal static string? FindObstacle(Layout layout)
     {
-        var usual = Path.Combine(new KmsFiles(layout).Folder, "trail");
-        var inside = Of(layout).Where(Directory.Exists).Select(folder => new DirectoryInfo(folder)).SelectMany(Walk).Prepend(new DirectoryInfo(layout.Root));
-        foreach (var entry in inside)
+        var trailLink = Path.Combine(new KmsFiles(layout).Folder, "trail");
+        var folders = ListSharedFolders(layout).Where(Directory.Exists).Select(folder => new DirectoryInfo(folder));
+        foreach (var entry in folders.SelectMany(Walk).Prepend(new DirectoryInfo(layout.Root)))
         {
             var target = entry.FullName == layout.Root ? null : entry.LinkTarget;
-            if (target is not null && (entry.FullName, target) != (usual, "../trail"))
+            if (target is not null && (entry.FullName != trailLink || target != "../trail"))
             {
                 return $"{entry.FullName} is a link. Replace it by a copy or a bind mount";
             }
@@ -106,7 +104,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     internal static bool HasServers(Layout layout) => new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
 
     // The endpoint is served as soon as it can be read, so its folder comes after the KMS's.
-    private static string[] Of(Layout layout) =>
+    private static string[] ListSharedFolders(Layout layout) =>
         [
             new TrailFolders(layout).Present,
             new TrailFolders(layout).Commands,
@@ -117,7 +115,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             layout.Servers,
         ];
 
-    private static string Create(string folder)
+    private static string CreateIfMissing(string folder)
     {
         // This must not bring back a DIR that was just removed.
         if (!Path.Exists(folder) && Directory.Exists(Path.GetDirectoryName(folder)))
@@ -128,7 +126,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         return folder;
     }
 
-    private static void Move(string from, string to)
+    private static void MoveIfPresent(string from, string to)
     {
         if (File.Exists(from))
         {
@@ -151,7 +149,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     }
 
     // The files of release 0.1 include some that the servers can't read, so the owner turns them into records first. If that fails, the status says why.
-    private bool HasRecords()
+    private bool TryPrepareRecords()
     {
         try
         {
@@ -171,7 +169,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
 
     private void Share(string folder, bool canWrite) => SharedFolder.Share(folder, UnixUser.Own, user, canWrite);
 
-    private string?[] OfKms() =>
+    private string?[] ListKmsFiles() =>
         new KmsFiles(layout).Read() is { } kms
             ?
             [
@@ -196,5 +194,5 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
     }
 
-    private string?[] OfXks() => XksSetup.FileOf(layout).Read() is { } xks ? [xks.Certificate, xks.CertificateKey, xks.ClientAuthority] : [];
+    private string?[] ListXksFiles() => XksSetup.FileOf(layout).Read() is { } xks ? [xks.Certificate, xks.CertificateKey, xks.ClientAuthority] : [];
 }

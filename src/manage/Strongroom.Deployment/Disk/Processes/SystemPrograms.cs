@@ -5,8 +5,8 @@ namespace Strongroom.Deployment.Disk.Processes;
 /// <summary>Finds the programs of other packages on this machine.</summary>
 internal static class SystemPrograms
 {
-    /// <summary>The folders in which programs are searched.</summary>
-    public const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    /// <summary>The folders in which programs are searched. Only tests change it, to replace etcd.</summary>
+    public static string SearchPath { get; set; } = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// <summary>Returns the path of a program, or null if it is not installed.</summary>
     public static string? Find(string name) => SearchPath.Split(':').Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);

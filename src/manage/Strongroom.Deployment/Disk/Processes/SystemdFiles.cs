@@ -47,17 +47,7 @@ internal static class SystemdFiles
     }
 
     /// <summary>Returns null if the file is missing, or if this user can't read it.</summary>
-    public static string? ReadText(string file)
-    {
-        try
-        {
-            return File.ReadAllText(file);
-        }
-        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static string? ReadText(string file) => IfPresent.ReadTextIfReadable(file);
 
     /// <summary>Whether standard output is the socket with this inode.</summary>
     public static bool IsOutput(string inode) => new FileInfo("/proc/self/fd/1").LinkTarget == $"socket:[{inode}]";

@@ -10,8 +10,7 @@ internal sealed class UnitOverrides(string service, string etc = "/etc")
     public string? Credential => new[] { Path.Combine(etc, $"{service.Replace('@', '-')}.cred") }.FirstOrDefault(File.Exists);
 
     /// <summary>The units that are files of their own, so that an update does not change them.</summary>
-    public string[] Copies =>
-        Directory.Exists(_units) ? [.. Directory.GetFiles(_units, "strongroom*.service").Where(file => new FileInfo(file).LinkTarget is null)] : [];
+    public string[] Copies => [.. IfPresent.ListFiles(_units, "strongroom*.service").Where(file => new FileInfo(file).LinkTarget is null)];
 
     /// <summary>Returns the settings in the service's drop-ins.</summary>
     public (string File, string Name, string Value)[] ReadDropIns()
@@ -19,7 +18,7 @@ internal sealed class UnitOverrides(string service, string etc = "/etc")
         var folder = Path.Combine(_units, $"{service}.service.d");
         return
         [
-            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.conf") : []
+            .. from file in IfPresent.ListFiles(folder, "*.conf")
             from line in (SystemdFiles.ReadText(file) ?? "").Split('\n')
             let parts = line.Split('=', 2, StringSplitOptions.TrimEntries)
             where parts.Length == 2

@@ -10,14 +10,7 @@ internal sealed class AuditReceiptFile(Layout layout, HsmRecord hsm)
     private string Receipt => Path.Combine(_folder, StoredReceipt.FileName);
 
     /// <param name="isReadBack">Whether the segment with this path was read back from the present repository.</param>
-    public void Write(Func<string, bool> isReadBack)
-    {
-        var text = StoredReceipt.Describe(_folder, isReadBack);
-        if (!File.Exists(Receipt) || File.ReadAllText(Receipt) != text)
-        {
-            PrivateFile.Write(Receipt, text);
-        }
-    }
+    public void Write(Func<string, bool> isReadBack) => PrivateFile.WriteIfChanged(Receipt, StoredReceipt.Describe(_folder, isReadBack));
 
     /// <summary>Tells the HSM that there is no repository to wait for.</summary>
     public void Delete()

@@ -57,7 +57,7 @@ public sealed class CommandEvents(Layout layout)
     /// <summary>Returns the events of commands that have ended, oldest first.</summary>
     public IEnumerable<(string File, JsonObject Event)> Read()
     {
-        foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Ending).Order(StringComparer.Ordinal).ToArray() : [])
+        foreach (var file in IfPresent.ListFiles(_folder, "*" + Ending).Order(StringComparer.Ordinal))
         {
             if (ReadEnded(file) is { } logged)
             {
@@ -70,15 +70,16 @@ public sealed class CommandEvents(Layout layout)
     /// <param name="since">When the servers last looked. The commands have ended after that, whatever their own clocks say.</param>
     public void MoveTo(CallLog log, DateTimeOffset since, DateTimeOffset now)
     {
-        if (Read().ToArray() is [_, ..] ended)
+        var ended = Read().ToArray();
+        if (ended is not [])
         {
-            Array.ForEach(ended, one => log.Append(Dated(one.Event, since, now)));
+            Array.ForEach(ended, command => log.Append(ClampTime(command.Event, since, now)));
             log.Open().Sync();
-            Array.ForEach(ended, one => File.Delete(one.File));
+            Array.ForEach(ended, command => File.Delete(command.File));
         }
     }
 
-    private static JsonObject Dated(JsonObject logged, DateTimeOffset since, DateTimeOffset now)
+    private static JsonObject ClampTime(JsonObject logged, DateTimeOffset since, DateTimeOffset now)
     {
         var claimed = DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var parsed) ? parsed : now;
         var notTooEarly = claimed < since ? since : claimed;
@@ -90,13 +91,14 @@ public sealed class CommandEvents(Layout layout)
     {
         try
         {
-            return
-                new FileInfo(file).Length <= MaxBytes
-                && File.ReadAllText(file).Split('\n') is [.., var last, _]
-                && JsonNode.Parse(last) is JsonObject logged
-                && logged["eventTime"] is not null
-                ? logged
-                : throw new JsonException();
+            var lines = new FileInfo(file).Length <= MaxBytes ? File.ReadAllText(file).Split('\n') : [];
+            var logged = lines is [.., var lastComplete, _] ? JsonNode.Parse(lastComplete) as JsonObject : null;
+            if (logged?["eventTime"] is null)
+            {
+                throw new JsonException();
+            }
+
+            return logged;
         }
         catch (IOException)
         {

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clients;
@@ -36,7 +35,6 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>endpoint.json is written last. So if it exists, all other files exist too.</summary>
     internal string RecordFile => Path.Combine(Folder, "endpoint.json");
 
-    /// <summary>The endpoint's certificate.</summary>
     public string Certificate => Path.Combine(Folder, "server.crt");
 
     public string Key => Path.Combine(Folder, "server.key");
@@ -80,22 +78,13 @@ public sealed class EndpointFiles(Layout layout)
             return null;
         }
 
-        try
+        var record = VersionedFile.Read(RecordFile, Parsed);
+        if (record is not { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null })
         {
-            return Parsed.Read(new(RecordFile)) switch
-            {
-                { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
-                { Format: > EndpointRecord.CurrentFormat } record => throw new RefusalException(
-                    $"{RecordFile} has format {record.Format}; this version knows {EndpointRecord.CurrentFormat}.",
-                    Problem.NewerFormat
-                ),
-                _ => throw new RefusalException($"{RecordFile} is incomplete."),
-            };
+            throw VersionedFile.Unusable(RecordFile, record?.Format, EndpointRecord.CurrentFormat);
         }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
-        }
+
+        return record;
     }
 
     /// <summary>Returns where this machine serves a service with the endpoint's certificate. Null if the service is off.</summary>
@@ -120,7 +109,7 @@ public sealed class EndpointFiles(Layout layout)
 
     internal void Write(EndpointRecord record)
     {
-        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, EndpointJson.Default.EndpointRecord) + "\n");
+        PrivateFile.WriteJson(RecordFile, record, EndpointJson.Default.EndpointRecord);
         File.Delete(RemovedFile);
     }
 

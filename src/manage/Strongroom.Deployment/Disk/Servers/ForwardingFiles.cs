@@ -25,19 +25,19 @@ internal sealed class ForwardingFiles(string folder, string name)
                 continue;
             }
 
-            var read = new ForwardSettings
+            var settings = new ForwardSettings
             {
                 Name = $"{receiver["name"]}",
                 Kind = Enum.Parse<ForwardKind>($"{receiver["kind"] ?? "syslog"}", ignoreCase: true),
                 To = $"{receiver["to"]}",
                 Ca = (string?)receiver["ca"],
             };
-            if (read.Check() is { } fault)
+            if (settings.Check() is { } fault)
             {
                 throw new RefusalException($"{file}: {fault}");
             }
 
-            receivers.Add(read);
+            receivers.Add(settings);
         }
 
         return receivers;
@@ -46,8 +46,13 @@ internal sealed class ForwardingFiles(string folder, string name)
     /// <summary>Returns the name of a part, how many of its bytes the receiver has, and their ending. Without a valid file, the name is empty.</summary>
     public (string Part, long Bytes, string Ending) ReadPosition()
     {
-        var words = File.Exists(_position) ? File.ReadAllText(_position).Split(' ') : [];
-        return words.Length >= 2 && long.TryParse(words[1], out var bytes) ? (words[0], bytes, words.ElementAtOrDefault(2) ?? "") : ("", 0, "");
+        var words = IfPresent.ReadText(_position)?.Split(' ') ?? [];
+        if (words.Length < 2 || !long.TryParse(words[1], out var bytes))
+        {
+            return ("", 0, "");
+        }
+
+        return (words[0], bytes, words.ElementAtOrDefault(2) ?? "");
     }
 
     public void WritePosition(string part, long bytes, string ending) =>

@@ -67,9 +67,9 @@ internal sealed class KmipClientFolder(string path)
     {
         if (!File.Exists(Both))
         {
-            if (Array.Find([Key, Certificate], Path.Exists) is { } other)
+            if (Array.Find([Key, Certificate], Path.Exists) is { } existing)
             {
-                throw new RefusalException($"{other} already exists, and is not overwritten.", "Name another folder with --out.");
+                throw new RefusalException($"{existing} already exists, and is not overwritten.", "Name another folder with --out.");
             }
 
             PrivateFile.Write(PendingFile, "");
@@ -80,9 +80,9 @@ internal sealed class KmipClientFolder(string path)
         if (IsPending)
         {
             var text = File.ReadAllText(Both);
-            var end = PemEncoding.Find(text).Location.End;
-            PrivateFile.Write(Certificate, text[..end] + "\n", PrivateFile.Everyone);
-            PrivateFile.Write(Key, text[end..].TrimStart());
+            var endOfCertificate = PemEncoding.Find(text).Location.End;
+            PrivateFile.Write(Certificate, text[..endOfCertificate] + "\n", PrivateFile.Everyone);
+            PrivateFile.Write(Key, text[endOfCertificate..].TrimStart());
         }
 
         return Read(Both);

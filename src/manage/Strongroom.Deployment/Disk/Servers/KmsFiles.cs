@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -73,35 +72,25 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
             return null;
         }
 
-        try
+        var record = VersionedFile.Read(RecordFile, Parsed);
+        if (record is not { Format: KmsRecord.CurrentFormat })
         {
-            return Parsed.Read(new(RecordFile)) switch
-            {
-                { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new RefusalException(
-                    $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
-                ),
-                { Format: KmsRecord.CurrentFormat, TrailGigabytes: < 1 } record => throw new RefusalException(
-                    $"{RecordFile}: trail_gigabytes must be at least 1, not {record.TrailGigabytes}."
-                ),
-                { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new RefusalException(
-                    $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
-                ),
-                { Format: KmsRecord.CurrentFormat, Cluster: { } cluster, Server: { } server } record => (cluster + server).All(letter =>
-                    letter is > ' ' and <= '~'
-                )
-                    ? record
-                    : throw new RefusalException($"{RecordFile}: cluster and server must be names without spaces."),
-                { Format: > KmsRecord.CurrentFormat } record => throw new RefusalException(
-                    $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
-                    Problem.NewerFormat
-                ),
-                _ => throw new RefusalException($"{RecordFile} is incomplete."),
-            };
+            throw VersionedFile.Unusable(RecordFile, record?.Format, KmsRecord.CurrentFormat);
         }
-        catch (JsonException error)
+
+        return record switch
         {
-            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
-        }
+            { ProxyTimeoutMs: < 1 or > MaxProxyTimeout } => throw Invalid(
+                $"proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
+            ),
+            { TrailGigabytes: < 1 } => throw Invalid($"trail_gigabytes must be at least 1, not {record.TrailGigabytes}."),
+            { TrailDays: < 1 or > 36500 } => throw Invalid($"trail_days must be between 1 and 36500, not {record.TrailDays}."),
+            { Cluster: null } or { Server: null } => throw VersionedFile.Unusable(RecordFile, record.Format, KmsRecord.CurrentFormat),
+            _ when (record.Cluster + record.Server).All(letter => letter is > ' ' and <= '~') => record,
+            _ => throw Invalid("cluster and server must be names without spaces."),
+        };
+
+        RefusalException Invalid(string rule) => new($"{RecordFile}: {rule}");
     }
 
     /// <summary>Creates the identity of a server that will join others, unless it exists. Returns its name and its public key.</summary>
@@ -112,10 +101,10 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     }
 
     /// <summary>Creates the server's identity, unless it exists. Returns its public key.</summary>
-    internal byte[] PrepareIdentity() => MakeIdentity(IdentityFile);
+    internal byte[] PrepareIdentity() => EnsureIdentity(IdentityFile);
 
     /// <summary>Creates the identity that will replace the present one, unless it exists. Returns its public key.</summary>
-    internal byte[] PrepareNextIdentity() => MakeIdentity(NextIdentityFile);
+    internal byte[] PrepareNextIdentity() => EnsureIdentity(NextIdentityFile);
 
     /// <summary>Puts the prepared server into use, after admins have enrolled it.</summary>
     internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, Prepare(hsm).Name) { IsShared = true });
@@ -123,7 +112,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>Creates a server for restored records that came without one. It serves after admins have enrolled it, as a withdrawn server does.</summary>
     internal void CreateUnenrolled(string cluster)
     {
-        var publicKey = MakeIdentity(IdentityFile);
+        var publicKey = EnsureIdentity(IdentityFile);
         if (File.Exists(Store))
         {
             var key = InstanceKey();
@@ -214,7 +203,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>Opens the identity and the anchor as the server's start does, and throws the same errors.</summary>
     internal void TryStart(string cluster)
     {
-        PublicKeyIn(IdentityFile);
+        PublicKeyIn(IdentityFile); // throws if the file is damaged
         var key = KeyIn(File.Exists(FirstIdentityFile) ? FirstIdentityFile : IdentityFile);
         try
         {
@@ -257,25 +246,28 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     private byte[] KeyIn(string file)
     {
         using var root = ServerRoot.Open(RootFile);
-        return root.Open(Purpose, File.ReadAllBytes(file)) is { Length: KeySize } key
-            ? key
-            : throw new RefusalException($"{file} was changed, or was not encrypted with the root.key beside it.");
+        if (root.Open(Purpose, File.ReadAllBytes(file)) is not { Length: KeySize } key)
+        {
+            throw new RefusalException($"{file} was changed, or was not encrypted with the root.key beside it.");
+        }
+
+        return key;
     }
 
     // Creates the identity if there is none, and returns its public key.
-    private byte[] MakeIdentity(string file)
+    private byte[] EnsureIdentity(string file)
     {
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         if (!File.Exists(file))
         {
             using var root = ServerRoot.OpenOrCreate(RootFile);
-            var drawn = RandomNumberGenerator.GetBytes(KeySize);
-            DurableFile.Replace(file, root.Seal(Purpose, drawn), PrivateFile.OwnerOnly);
-            CryptographicOperations.ZeroMemory(drawn);
+            var newKey = RandomNumberGenerator.GetBytes(KeySize);
+            DurableFile.Replace(file, root.Seal(Purpose, newKey), PrivateFile.OwnerOnly);
+            CryptographicOperations.ZeroMemory(newKey);
         }
 
         return PublicKeyIn(file);
     }
 
-    internal void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, KmsJson.Default.KmsRecord) + "\n");
+    internal void Write(KmsRecord record) => PrivateFile.WriteJson(RecordFile, record, KmsJson.Default.KmsRecord);
 }

@@ -17,9 +17,9 @@ internal static class LocalLogs
         foreach (var part in marked)
         {
             // This length is read first, so that it includes no mark of lines that are not sent.
-            var marks = MarkFile.FinalLength(part);
+            var marksLength = MarkFile.FinalLength(part);
             files.AddRange(ListContent(part));
-            files.Add((part.Marks, part == marked[^1] ? marks : null));
+            files.Add((part.Marks, part == marked[^1] ? marksLength : null));
         }
 
         return files;
@@ -60,13 +60,15 @@ internal static class LocalLogs
         await using var file = OpenAt(path, decompresses ? 0 : piece.Offset);
         await using Stream content = decompresses ? new GZipStream(file, CompressionMode.Decompress) : file;
         var buffer = new byte[Math.Max(piece.Length, 1 << 16)];
-        for (var left = decompresses ? piece.Offset : 0; left > 0; )
+        var toSkip = decompresses ? piece.Offset : 0;
+        while (toSkip > 0)
         {
-            var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancel);
-            left = skipped == 0 ? 0 : left - skipped;
+            var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(toSkip, buffer.Length)), cancel);
+            toSkip = skipped == 0 ? 0 : toSkip - skipped;
         }
 
-        return buffer[..await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel)];
+        var length = await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel);
+        return buffer[..length];
     }
 
     public static string AuditFolder(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "audit");

@@ -15,7 +15,7 @@ internal sealed class LogCopy(string folder)
     /// <summary>Deletes the parts of the copied logs of calls whose retention has ended. Deletions in the store never reach a copy.</summary>
     public static void Expire(string copies, Func<DateTimeOffset, bool> isExpired)
     {
-        foreach (var folder in Directory.Exists(copies) ? Directory.GetDirectories(copies) : [])
+        foreach (var folder in IfPresent.ListFolders(copies))
         {
             using var heldLock = FileLock.Take(folder + ".lock");
             TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(MarkFile.TryReadLast(part)?.Signature?.Head.Time ?? part.EndOfDay))];
@@ -45,7 +45,7 @@ internal sealed class LogCopy(string folder)
     {
         var parts = TrailPart.In(folder);
         var size = parts.Sum(SizeOf);
-        foreach (var part in parts.SkipLast(1).TakeWhile(_ => size > maxBytes).Where(part => IsIn(archive, part)))
+        foreach (var part in parts.SkipLast(1).TakeWhile(_ => size > maxBytes).Where(part => IsArchived(archive, part)))
         {
             using var heldLock = TakeLock();
             size -= SizeOf(part);
@@ -68,7 +68,8 @@ internal sealed class LogCopy(string folder)
     public async Task AppendAsync(string name, IEnumerable<LogPiece> pieces, Func<LogPiece, Task<byte[]>> download, CancellationToken cancel)
     {
         var path = PathOf(name);
-        if (LogPiece.From(LengthOf(name), pieces).ToArray() is not [_, ..] missing)
+        var missing = LogPiece.From(LengthOf(name), pieces).ToArray();
+        if (missing is [])
         {
             return;
         }
@@ -83,8 +84,9 @@ internal sealed class LogCopy(string folder)
         await using var file = new FileStream(path, options);
         foreach (var piece in missing)
         {
-            var known = (int)(RandomAccess.GetLength(file.SafeFileHandle) - piece.Offset);
-            await RandomAccess.WriteAsync(file.SafeFileHandle, (await download(piece)).AsMemory(known), piece.Offset + known, cancel);
+            var alreadyWritten = (int)(RandomAccess.GetLength(file.SafeFileHandle) - piece.Offset);
+            var content = await download(piece);
+            await RandomAccess.WriteAsync(file.SafeFileHandle, content.AsMemory(alreadyWritten), piece.Offset + alreadyWritten, cancel);
         }
 
         DiskSync.File(file.SafeFileHandle, path);
@@ -95,14 +97,16 @@ internal sealed class LogCopy(string folder)
     {
         foreach (var file in Directory.GetFiles(folder).Where(file => File.Exists($"{file}.gz")))
         {
-            File.Delete(TrailPart.Parse($"{file}.gz") is { } part && !TrailVerifier.IsWhole(part) ? part.File : file);
+            var compressed = TrailPart.Parse($"{file}.gz");
+            var isDamaged = compressed is not null && !TrailVerifier.IsWhole(compressed);
+            File.Delete(isDamaged ? compressed!.File : file);
         }
     }
 
     private static string[] FilesOf(TrailPart part) =>
         [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(form => new[] { form.Index, form.File })];
 
-    private static bool IsIn(ITrailArchive archive, TrailPart part)
+    private static bool IsArchived(ITrailArchive archive, TrailPart part)
     {
         var stored = part with { Folder = archive.Location, Archive = archive, Form = PartForm.Compressed };
 

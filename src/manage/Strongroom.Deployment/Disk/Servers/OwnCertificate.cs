@@ -17,11 +17,11 @@ internal sealed class OwnCertificate
             Chain = CertificatesIn(certificate);
             Key = File.ReadAllText(key);
             Authority = CertificatesIn(authority);
-            using var own = X509Certificate2.CreateFromPem(Chain, Key);
+            using var leaf = X509Certificate2.CreateFromPem(Chain, Key);
             using var chain = new X509Chain { ChainPolicy = PrivateCa.Policy(Authority, offline: true) };
             chain.ChainPolicy.ExtraStore.ImportFromPem(Chain);
             chain.ChainPolicy.VerificationTime = now.LocalDateTime;
-            if (!chain.Build(own))
+            if (!chain.Build(leaf))
             {
                 throw new RefusalException(
                     $"{certificate} is not valid under the CA in {authority}: {chain.ChainStatus.FirstOrDefault().StatusInformation?.Trim()}.",
@@ -29,10 +29,8 @@ internal sealed class OwnCertificate
                 );
             }
 
-            if (
-                endpoint.AllNames.Prepend(endpoint.Address).FirstOrDefault(name => !own.MatchesHostname(name.Replace('*', 'x'), allowCommonName: false)) is
-                { } lacking
-            )
+            var names = endpoint.AllNames.Prepend(endpoint.Address);
+            if (names.FirstOrDefault(name => !leaf.MatchesHostname(name.Replace('*', 'x'), allowCommonName: false)) is { } lacking)
             {
                 throw new RefusalException(
                     $"{certificate} lacks the alternative name {lacking}, with which clients connect.",

@@ -5,7 +5,7 @@ internal static class SeededKeysFile
 {
     public static string PathIn(Layout layout) => Path.Combine(layout.Root, "seeded-hsm-keys");
 
-    public static string[] Read(Layout layout) => File.Exists(PathIn(layout)) ? Array.FindAll(File.ReadAllLines(PathIn(layout)), line => line is not "") : [];
+    public static string[] Read(Layout layout) => Array.FindAll(IfPresent.ReadLines(PathIn(layout)), line => line is not "");
 
     public static void Add(Layout layout, IEnumerable<string> labels) =>
         PrivateFile.Write(PathIn(layout), string.Concat(Read(layout).Union(labels).Select(label => label + "\n")));

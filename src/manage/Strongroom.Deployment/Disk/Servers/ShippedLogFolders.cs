@@ -18,12 +18,5 @@ internal sealed class ShippedLogFolders(string repository, string cluster)
     }
 
     /// <summary>Deletes the folder for the pieces of a growing file.</summary>
-    public void DeleteGrowing(string source, string growing)
-    {
-        var folder = Path.Combine(repository, "logs", cluster, source, growing);
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-    }
+    public void DeleteGrowing(string source, string growing) => IfPresent.DeleteFolder(Path.Combine(repository, "logs", cluster, source, growing));
 }

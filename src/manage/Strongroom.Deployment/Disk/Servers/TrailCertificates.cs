@@ -19,10 +19,10 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
             PrivateFile.Write(copy, File.ReadAllText(CertificateOf(hsm)));
         }
 
-        var shared = CeremonyRoots.RootCertificateFile(folder, RootKind.Owner);
-        if (!File.Exists(shared) && FindRoot() is { } root)
+        var rootCopy = CeremonyRoots.RootCertificateFile(folder, RootKind.Owner);
+        if (!File.Exists(rootCopy) && FindRoot() is { } root)
         {
-            PrivateFile.Write(shared, root);
+            PrivateFile.Write(rootCopy, root);
         }
     }
 
@@ -30,13 +30,9 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
     public X509Certificate2Collection ReadTrusted()
     {
         var trusted = new X509Certificate2Collection();
-        foreach (
-            var file in DeploymentFile
-                .Read(layout)
-                .Hsms.Select(CertificateOf)
-                .Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner))
-                .Where(File.Exists)
-        )
+        var ofHsms = DeploymentFile.Read(layout).Hsms.Select(CertificateOf);
+        var ownerRoot = CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner);
+        foreach (var file in ofHsms.Append(ownerRoot).Where(File.Exists))
         {
             trusted.ImportFromPemFile(file);
         }
@@ -49,8 +45,7 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
     private string? FindRoot()
     {
         var folders = new TrailFolders(layout);
-        var copies = hsms is not [] && Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : [];
-        string[] logs = hsms is [] ? [] : [folders.Own, .. copies];
+        string[] logs = hsms is [] ? [] : [folders.Own, .. IfPresent.ListFolders(folders.Copies)];
         string[] places = [.. hsms.Select(hsm => layout.Hsm(hsm.Id)), layout.Ceremony, layout.Customer, .. logs];
         return places.Select(folder => ReadIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))).FirstOrDefault(root => root is not null);
     }
@@ -60,7 +55,8 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
         try
         {
             using var root = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(file));
-            return hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))) ? root.ExportCertificatePem() + "\n" : null;
+            var isAccepted = hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm)));
+            return isAccepted ? root.ExportCertificatePem() + "\n" : null;
         }
         catch (Exception unusable) when (unusable is IOException or CryptographicException)
         {

@@ -38,7 +38,7 @@ public sealed class TrailFolders(Layout layout)
     /// <summary>Returns the folders of all logs of calls. This machine's log is first.</summary>
     internal string[] ListLogs()
     {
-        var copies = Directory.Exists(Copies) ? Directory.GetDirectories(Copies, TrailLink.IdPrefix + "*") : [];
+        var copies = IfPresent.ListFolders(Copies, TrailLink.IdPrefix + "*");
         string[] ofConsole = Directory.Exists(OfConsole) ? [OfConsole] : [];
         return [Own, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
     }
@@ -50,7 +50,12 @@ public sealed class TrailFolders(Layout layout)
         {
             try
             {
-                Directory.Move(_ofKms, new DirectoryInfo(_ofKms).LinkTarget is null ? Present : throw new IOException("It is on another disk."));
+                if (new DirectoryInfo(_ofKms).LinkTarget is not null)
+                {
+                    throw new IOException("It is on another disk.");
+                }
+
+                Directory.Move(_ofKms, Present);
             }
             catch (IOException)
             {

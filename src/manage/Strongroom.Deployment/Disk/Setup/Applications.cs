@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.Deployment.Disk.Setup;
 
@@ -29,7 +30,7 @@ public sealed class Applications(Layout layout)
         var bundle = deployment with { Pin = Value(PinLine), AccessKeyId = Value(KeyLine), SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY=") };
         bundle.Write(BundleOf(name));
 
-        string? Value(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..].Trim('\'');
+        string? Value(string start) => ShellEnvironment.FindValue(lines, start);
     }
 
     /// <summary>

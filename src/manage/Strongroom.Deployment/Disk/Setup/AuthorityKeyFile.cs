@@ -11,6 +11,24 @@ internal sealed class AuthorityKeyFile(string path)
 
     public string Path => path;
 
+    /// <summary>Returns a private key in PEM. It is not encrypted if the passphrase is empty.</summary>
+    public static string Export(ECDsa key, ReadOnlySpan<byte> passphrase) =>
+        (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, Protection)) + "\n";
+
+    public static bool IsEncrypted(string pem) => pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
+
+    public static void Import(AsymmetricAlgorithm key, string pem, ReadOnlySpan<byte> passphrase)
+    {
+        if (IsEncrypted(pem))
+        {
+            key.ImportFromEncryptedPem(pem, passphrase);
+        }
+        else
+        {
+            key.ImportFromPem(pem);
+        }
+    }
+
     /// <summary>Returns the key encrypted under the new passphrase, in PEM. Null if the file already has that passphrase. Changes nothing.</summary>
     /// <exception cref="RefusalException">Neither passphrase opens the file.</exception>
     public string? EncryptAgain(byte[][] presentForms, byte[] next)

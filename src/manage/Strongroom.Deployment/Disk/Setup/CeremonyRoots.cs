@@ -21,12 +21,11 @@ public sealed class CeremonyRoots(string folder)
     internal string KeyFile(RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.key");
 
     /// <exception cref="RefusalException">This user has no access to the folder.</exception>
-    public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => IsThere(CertificateFile(kind)) && IsThere(KeyFile(kind)));
+    public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => HasFile(CertificateFile(kind)) && HasFile(KeyFile(kind)));
 
     /// <summary>Whether their keys can be opened only with a passphrase.</summary>
-    public bool AreEncrypted => Enum.GetValues<RootKind>().Any(kind => File.Exists(KeyFile(kind)) && IsEncrypted(ReadKey(kind)));
+    public bool AreEncrypted => Enum.GetValues<RootKind>().Any(kind => File.Exists(KeyFile(kind)) && AuthorityKeyFile.IsEncrypted(ReadKey(kind)));
 
-    /// <summary>Checks that a passphrase opens both roots.</summary>
     /// <exception cref="RefusalException">The passphrase does not open both roots.</exception>
     public void Check(ReadOnlySpan<byte> passphrase)
     {
@@ -45,12 +44,10 @@ public sealed class CeremonyRoots(string folder)
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
         var kinds = Enum.GetValues<RootKind>();
         RefuseToReplace();
-        using var making = UnfinishedRoots.Begin(
-            folder,
-            [.. kinds.SelectMany(kind => (string[])[Path.GetFileName(CertificateFile(kind)), Path.GetFileName(KeyFile(kind))])]
-        );
+        string[] files = [.. kinds.SelectMany(kind => new[] { CertificateFile(kind), KeyFile(kind) })];
+        using var unfinished = UnfinishedRoots.Begin(folder, [.. files.Select(file => Path.GetFileName(file))]);
         RefuseToReplace(); // another command may have created them meanwhile
-        making.Mark();
+        unfinished.Mark();
         foreach (var kind in kinds)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
@@ -60,14 +57,11 @@ public sealed class CeremonyRoots(string folder)
             var request = new CertificateRequest(name.Build(), key, HashAlgorithmName.SHA384);
             AddAuthority(request, pathLength: 1);
             using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(RootYears));
-            PrivateFile.Write(
-                KeyFile(kind),
-                (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, AuthorityKeyFile.Protection)) + "\n"
-            );
+            PrivateFile.Write(KeyFile(kind), AuthorityKeyFile.Export(key, passphrase));
             PrivateFile.Write(CertificateFile(kind), certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
         }
 
-        making.Finish();
+        unfinished.Finish();
     }
 
     /// <summary>Extends both roots. Their keys and names stay the same, so the certificates that they have signed stay valid.</summary>
@@ -107,7 +101,7 @@ public sealed class CeremonyRoots(string folder)
         }
     }
 
-    private bool IsThere(string file)
+    private bool HasFile(string file)
     {
         try
         {
@@ -149,16 +143,14 @@ public sealed class CeremonyRoots(string folder)
     /// <param name="now">The start of the validity.</param>
     /// <exception cref="RefusalException">The request is malformed, is not signed by its own key, or has another kind of key. Or the roots can't be
     /// opened.</exception>
-    public IdentityCertificates Certify(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
-    {
-        return Certify(ReadRequest(requestPem), passphrase, now);
-    }
+    public IdentityCertificates Certify(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now) =>
+        Certify(ReadRequest(requestPem), passphrase, now);
 
     /// <summary>Like <see cref="Certify(string, ReadOnlySpan{byte}, DateTimeOffset)"/>, for the name and key of a certificate that the caller has checked.</summary>
     internal IdentityCertificates CertifyAgain(string certificatePem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        using var present = X509Certificate2.CreateFromPem(certificatePem);
-        return Certify(new CertificateRequest(present.SubjectName, present.PublicKey, HashAlgorithmName.SHA384), passphrase, now);
+        using var certificate = X509Certificate2.CreateFromPem(certificatePem);
+        return Certify(new CertificateRequest(certificate.SubjectName, certificate.PublicKey, HashAlgorithmName.SHA384), passphrase, now);
     }
 
     /// <summary>Extends the roots if they would end before a new identity.</summary>
@@ -192,7 +184,7 @@ public sealed class CeremonyRoots(string folder)
         }
     }
 
-    private string Issue(RootKind kind, CertificateRequest asked, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    private string Issue(RootKind kind, CertificateRequest csr, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         using var root = OpenRoot(kind, passphrase);
         if (root.NotAfter <= now)
@@ -202,7 +194,7 @@ public sealed class CeremonyRoots(string folder)
             );
         }
 
-        var request = new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA384);
+        var request = new CertificateRequest(csr.SubjectName, csr.PublicKey, HashAlgorithmName.SHA384);
         AddAuthority(request, pathLength: 0);
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false)
@@ -214,7 +206,7 @@ public sealed class CeremonyRoots(string folder)
 
     private X509Certificate2 OpenRoot(RootKind kind, ReadOnlySpan<byte> passphrase)
     {
-        if (UnfinishedRoots.AreIn(folder) || !IsThere(CertificateFile(kind)) || !IsThere(KeyFile(kind)))
+        if (UnfinishedRoots.AreIn(folder) || !HasFile(CertificateFile(kind)) || !HasFile(KeyFile(kind)))
         {
             throw new RefusalException($"There is no {Name(kind)} identity CA in {folder}.", Problem.NoRoots, folder);
         }
@@ -224,15 +216,7 @@ public sealed class CeremonyRoots(string folder)
         {
             using var certificate = X509CertificateLoader.LoadCertificateFromFile(CertificateFile(kind));
             using var ec = ECDsa.Create();
-            if (IsEncrypted(key))
-            {
-                ec.ImportFromEncryptedPem(key, passphrase);
-            }
-            else
-            {
-                ec.ImportFromPem(key);
-            }
-
+            AuthorityKeyFile.Import(ec, key, passphrase);
             return certificate.CopyWithPrivateKey(ec);
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
@@ -255,11 +239,14 @@ public sealed class CeremonyRoots(string folder)
         }
 
         using var key = request.PublicKey.GetECDsaPublicKey();
-        return key?.KeySize is 256 or 384
-            ? request
-            : throw new RefusalException(
+        if (key?.KeySize is not (256 or 384))
+        {
+            throw new RefusalException(
                 $"The identity request has a key that is not on P-256 or P-384 (algorithm {request.PublicKey.Oid.Value}, {key?.KeySize ?? 0} bits)."
             );
+        }
+
+        return request;
     }
 
     private static void AddAuthority(CertificateRequest request, int pathLength)
@@ -272,8 +259,6 @@ public sealed class CeremonyRoots(string folder)
     }
 
     private static DateTimeOffset Earlier(DateTimeOffset one, DateTime other) => one < other ? one : other;
-
-    private static bool IsEncrypted(string key) => key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
 
     private static string Name(RootKind kind) => kind == RootKind.Owner ? "owner" : "manufacturer";
 }

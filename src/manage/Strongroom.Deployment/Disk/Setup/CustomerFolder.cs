@@ -35,7 +35,7 @@ public sealed class CustomerFolder(Layout layout)
     internal (string Certificate, string Authority)? ReadSignedCertificate() =>
         File.Exists(SignedFile) && File.Exists(AuthorityFile) ? (SavedText.ReadPemFile(SignedFile), SavedText.ReadPemFile(AuthorityFile)) : null;
 
-    internal bool IsUnfinished(DeployedCluster cluster) => File.Exists(UnfinishedFile) && File.ReadAllText(UnfinishedFile) == cluster.Cluster;
+    internal bool IsUnfinished(DeployedCluster cluster) => IfPresent.ReadText(UnfinishedFile) == cluster.Cluster;
 
     internal void MarkUnfinished(DeployedCluster cluster) => PrivateFile.Write(UnfinishedFile, cluster.Cluster);
 

@@ -42,7 +42,10 @@ public sealed class DevelopmentFolder : IDisposable
         }
 
         var layout = new Layout(directory ?? Path.Combine(Path.GetTempPath(), "strongroom-dev-" + ResourceName.Draw()));
-        if (DevelopmentRecord.Exists(layout) ? !DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster)) : !IsEmpty(layout))
+        var isOwnFolder = DevelopmentRecord.Exists(layout)
+            ? DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster))
+            : IsEmpty(layout);
+        if (!isOwnFolder)
         {
             throw new RefusalException(
                 $"{layout.Root} has files that `strongroom dev` did not create. The mode of a deployment can't be changed.",
@@ -53,22 +56,7 @@ public sealed class DevelopmentFolder : IDisposable
         var folder = new DevelopmentFolder(layout, isTemporary: directory is null);
         try
         {
-            if (reset || !DevelopmentRecord.Exists(layout) || DevelopmentRecord.Read(layout) is not { IsComplete: true } stored)
-            {
-                folder.Clear(choose(DevelopmentRecord.Default));
-            }
-            else if (choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints, SetsOnlyKmsEndpoint = stored.SetsOnlyKmsEndpoint } != stored)
-            {
-                throw new RefusalException(
-                    $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region}, its label and its PIN.",
-                    "Leave these options out. Or add --reset, which deletes its keys."
-                );
-            }
-            else
-            {
-                choose(stored).Write(layout);
-            }
-
+            folder.Prepare(reset, choose);
             return folder;
         }
         catch
@@ -84,11 +72,7 @@ public sealed class DevelopmentFolder : IDisposable
         (values with { IsComplete = false, ClockAhead = TimeSpan.Zero, ClockUndone = TimeSpan.Zero }).Write(Layout);
         foreach (var path in OwnNames.Select(name => Path.Combine(Layout.Root, name)))
         {
-            if (Directory.Exists(path))
-            {
-                Directory.Delete(path, recursive: true);
-            }
-
+            IfPresent.DeleteFolder(path);
             File.Delete(path);
         }
     }
@@ -96,10 +80,31 @@ public sealed class DevelopmentFolder : IDisposable
     public void Dispose()
     {
         _lock.Dispose();
-        if (_isTemporary && Directory.Exists(Layout.Root))
+        if (_isTemporary)
         {
-            Directory.Delete(Layout.Root, recursive: true);
+            IfPresent.DeleteFolder(Layout.Root);
         }
+    }
+
+    private void Prepare(bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
+    {
+        var stored = !reset && DevelopmentRecord.Exists(Layout) ? DevelopmentRecord.Read(Layout) : null;
+        if (stored is not { IsComplete: true })
+        {
+            Clear(choose(DevelopmentRecord.Default));
+            return;
+        }
+
+        var fixedValues = choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints, SetsOnlyKmsEndpoint = stored.SetsOnlyKmsEndpoint };
+        if (fixedValues != stored)
+        {
+            throw new RefusalException(
+                $"{Layout.Root} keeps its account {stored.Account}, its region {stored.Region}, its label and its PIN.",
+                "Leave these options out. Or add --reset, which deletes its keys."
+            );
+        }
+
+        choose(stored).Write(Layout);
     }
 
     private static bool IsEmpty(Layout layout) =>

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.SigV4;
-using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Disk.Setup;
 
@@ -44,18 +43,14 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
 
     public static DevelopmentRecord Read(Layout layout)
     {
-        try
+        var file = layout.DevelopmentFile;
+        var record = VersionedFile.Read(file, DeploymentJson.Default.DevelopmentRecord);
+        if (record is not { Format: 1, Account: not null, Region: not null, Pin: not null })
         {
-            return
-                SavedJson.Read(layout.DevelopmentFile, DevelopmentJson.Default.DevelopmentRecord)
-                    is { Format: 1, Account: not null, Region: not null, Pin: not null } record
-                ? record
-                : throw new JsonException("it is incomplete, or has a newer format");
+            throw VersionedFile.Unreadable(file, new JsonException("it is incomplete, or has a newer format"));
         }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{layout.DevelopmentFile} can't be read: {error.Message}", inner: error);
-        }
+
+        return record;
     }
 
     public string? FindFault()
@@ -83,6 +78,5 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
         return null;
     }
 
-    public void Write(Layout layout) =>
-        PrivateFile.Write(layout.DevelopmentFile, JsonSerializer.Serialize(this, DevelopmentJson.Default.DevelopmentRecord) + "\n");
+    public void Write(Layout layout) => PrivateFile.WriteJson(layout.DevelopmentFile, this, DeploymentJson.Default.DevelopmentRecord);
 }

@@ -109,14 +109,13 @@ public sealed record InitAnswers
     /// <summary>The DNS name or IP address of a load balancer for the KMS. Null if there is none.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Reads a file with answers.</summary>
     /// <exception cref="RefusalException">The file is not valid. The message says where.</exception>
     public static InitAnswers Read(string path)
     {
         try
         {
             var answers = SavedJson.Read(path, InitJson.Default.InitAnswers) ?? throw new RefusalException($"{path} has no answers.");
-            return answers.In(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            return answers.WithFullPaths(Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
         catch (JsonException error)
         {
@@ -153,30 +152,31 @@ public sealed record InitAnswers
         return [.. earlier.Admins ?? [], .. earlier.Applications ?? []];
     }
 
-    public void Write(string path) => PrivateFile.Write(path, JsonSerializer.Serialize(this, InitJson.Default.InitAnswers) + "\n");
+    public void Write(string path) => PrivateFile.WriteJson(path, this, InitJson.Default.InitAnswers);
 
-    // Makes the paths absolute. In the file, they are relative to the file's folder.
-    private InitAnswers In(string folder)
+    // In the file, the paths are relative to the file's folder.
+    private InitAnswers WithFullPaths(string folder)
     {
+        var areBackupsInFolder = Backups is not (null or None) && !Backups.Contains("://", StringComparison.Ordinal);
         return this with
         {
-            Ceremony = Absolute(Ceremony),
-            CeremonyPassphraseFile = Absolute(CeremonyPassphraseFile),
-            Ca = Ca == Elsewhere ? Ca : Absolute(Ca),
-            FipsModule = FipsModule == None ? None : Absolute(FipsModule),
-            FipsConfig = Absolute(FipsConfig),
-            ExternalKeyEnv = ExternalKeyEnv == None ? None : Absolute(ExternalKeyEnv),
-            ShareSet = Absolute(ShareSet),
-            HsmPassphraseFile = Absolute(HsmPassphraseFile),
-            AdminKeys = Absolute(AdminKeys),
+            Ceremony = FullPath(Ceremony),
+            CeremonyPassphraseFile = FullPath(CeremonyPassphraseFile),
+            Ca = Ca == Elsewhere ? Ca : FullPath(Ca),
+            FipsModule = FipsModule == None ? None : FullPath(FipsModule),
+            FipsConfig = FullPath(FipsConfig),
+            ExternalKeyEnv = ExternalKeyEnv == None ? None : FullPath(ExternalKeyEnv),
+            ShareSet = FullPath(ShareSet),
+            HsmPassphraseFile = FullPath(HsmPassphraseFile),
+            AdminKeys = FullPath(AdminKeys),
             PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),
-            Backups = Backups is null or None || Backups.Contains("://", StringComparison.Ordinal) ? Backups : Absolute(Backups),
-            S3Credentials = Absolute(S3Credentials),
-            S3Ca = Absolute(S3Ca),
-            Etcd = Etcd is null ? null : EtcdAccess.Check(Etcd.Endpoints, Absolute(Etcd.Ca)!, Absolute(Etcd.Certificate)!, Absolute(Etcd.Key)!),
+            Backups = areBackupsInFolder ? FullPath(Backups) : Backups,
+            S3Credentials = FullPath(S3Credentials),
+            S3Ca = FullPath(S3Ca),
+            Etcd = Etcd is null ? null : EtcdAccess.Check(Etcd.Endpoints, FullPath(Etcd.Ca)!, FullPath(Etcd.Certificate)!, FullPath(Etcd.Key)!),
         };
 
-        string? Absolute(string? path) => path is null ? null : Path.GetFullPath(path, folder);
+        string? FullPath(string? path) => path is null ? null : Path.GetFullPath(path, folder);
     }
 }
 

@@ -23,14 +23,15 @@ internal sealed class UnfinishedRoots : IDisposable
     /// <exception cref="RefusalException">Another command is creating roots there.</exception>
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
     {
-        var making = new UnfinishedRoots(MarkOf(folder), Hold(folder, "creating"));
-        if (making._held.Length > 0)
+        var roots = new UnfinishedRoots(MarkOf(folder), Hold(folder, "creating"));
+        if (roots._held.Length > 0)
         {
             // Also deletes the temporary files of a killed process.
-            Array.ForEach([.. files.SelectMany(file => Directory.GetFiles(folder, file).Concat(Directory.GetFiles(folder, $"{file}.*.new")))], File.Delete);
+            var leftOvers = files.SelectMany(file => Directory.GetFiles(folder, file).Concat(Directory.GetFiles(folder, $"{file}.*.new")));
+            Array.ForEach([.. leftOvers], File.Delete);
         }
 
-        return making;
+        return roots;
     }
 
     /// <summary>Marks all roots in the folder as incomplete from now on. The caller must have checked that there are no roots.</summary>

@@ -19,7 +19,7 @@ public sealed record WantedDeployment
     /// <summary>Other machines on which the CloudHSM API can create HSMs.</summary>
     public WantedHost[] Hosts { get; set; } = [];
 
-    /// <summary>Prices for <c>strongroom usage</c>.</summary>
+    /// <summary>Prices for <c>strongroom usage show</c>.</summary>
     public PriceList? Prices { get; init; }
 
     /// <exception cref="RefusalException">The file is not valid. The message says where.</exception>
@@ -89,7 +89,7 @@ public sealed record WantedHsm
     public string? RootOfTrust { get; init; }
 }
 
-/// <summary>Another machine, with the same settings as in <c>strongroom hsm host add</c>.</summary>
+/// <summary>Another machine, with the same settings as in <c>strongroom hsm host create</c>.</summary>
 public sealed record WantedHost
 {
     public required string Address { get; init; }
@@ -108,7 +108,7 @@ public sealed record WantedHost
     public string EtcdKey { get; set; } = "/etc/etcd/hsm-host.key";
 }
 
-/// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom backup region store</c>. Paths are relative to the file.</summary>
+/// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom backup region set</c>. Paths are relative to the file.</summary>
 public sealed record WantedRegion
 {
     public required string Store { get; init; }

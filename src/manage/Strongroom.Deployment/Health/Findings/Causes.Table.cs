@@ -32,7 +32,7 @@ internal static class Causes
         (
             [CommandUnfinished],
             Scope.Machine,
-            [ProcedureUnfinished, MachineKeyDamaged, OtherHsmFailing, OtherHsmSealed, HsmUnaccepted, NoMajority, .. OfProcesses]
+            [ProcedureUnfinished, HsmNeedsRestart, MachineKeyDamaged, OtherHsmFailing, OtherHsmSealed, HsmUnaccepted, NoMajority, .. OfProcesses]
         ),
         ([NotRunning, NoSupervisor], Scope.Machine, [HsmDown, ServersDown, EtcdMemberDown]),
         ([NotRunning], Scope.Machine, [OtherHsmFailing, NoMajority, .. OfProcesses]),

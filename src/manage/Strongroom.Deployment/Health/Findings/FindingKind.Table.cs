@@ -288,7 +288,7 @@ public sealed partial record FindingKind
         Warning(
             "kms-server-lagging",
             "A KMS server delays the destruction of deleted keys.",
-            "Start it. If it is lost, run `strongroom kms withdraw`.",
+            "Start it. If it is lost, run `strongroom kms server delete`.",
             "KmsServerLagging",
             isShared: true
         );
@@ -296,7 +296,7 @@ public sealed partial record FindingKind
         Warning(
             "kms-server-without-machine",
             "A KMS server is enrolled, but its machine is not in the cluster.",
-            "If it is lost, run `strongroom kms withdraw`.",
+            "If it is lost, run `strongroom kms server delete`.",
             isShared: true
         );
     public static FindingKind SettingPending { get; } =
@@ -321,7 +321,8 @@ public sealed partial record FindingKind
         Fault("store-forked", "The store lacks acknowledged changes.", "Keep all disks, and follow the steps that `strongroom status` prints.", isShared: true);
     public static FindingKind StoreMayBeOld { get; } =
         Warning("store-may-be-old", "The store may be older than a backup.", "If a disk or a snapshot was put back, see docs/operate/old-disks.md.");
-    public static FindingKind CommandUnfinished { get; } = Fault("command-unfinished", "A change of the store has not finished.", "Repeat the command.");
+    public static FindingKind CommandUnfinished { get; } =
+        Fault("command-unfinished", "A change of address, or a move or recovery of the store, has not finished.", "Repeat the command.");
     public static FindingKind NoMajority { get; } =
         Fault(
             "no-majority",
@@ -353,7 +354,7 @@ public sealed partial record FindingKind
         Fault(
             "machine-unreachable",
             "A machine can't be reached.",
-            "Repair it or its network. If it is lost for good, run `strongroom machine remove`.",
+            "Repair it or its network. If it is lost for good, run `strongroom machine delete`.",
             "ServersNotReached"
         );
     public static FindingKind LinkCut { get; } =
@@ -408,7 +409,7 @@ public sealed partial record FindingKind
     public static FindingKind MachineJoining { get; } =
         Fault("machine-joining", "A machine is joining.", "Wait. A join that does not finish is undone after three minutes.");
     public static FindingKind MachineLeaving { get; } =
-        Fault("machine-leaving", "The removal of a machine is not finished.", "Repeat `strongroom machine remove` on another machine.");
+        Fault("machine-leaving", "The removal of a machine is not finished.", "Repeat `strongroom machine delete` on another machine.");
     public static FindingKind MachineRemoved { get; } =
         Fault("machine-removed", "The machine was removed from the cluster.", "Run `strongroom stop`, and move the deployment's folder away.");
     public static FindingKind MemberSilent { get; } =
@@ -419,7 +420,7 @@ public sealed partial record FindingKind
         Fault(
             "member-damaged",
             "A machine's member of etcd has an old or damaged database.",
-            "Wait. The member copies the store again when the machine's HSM and KMS serve.",
+            "Wait. The member fetches a new copy of the store once this machine's HSM and KMS work.",
             "EtcdMemberDown"
         );
     public static FindingKind EtcdMemberDown { get; } =
@@ -492,7 +493,7 @@ public sealed partial record FindingKind
         Fault(
             "backup-incomplete",
             "There is no recent backup with all keys.",
-            "Run `strongroom backup --region REGION`. It makes one, or says what is wrong.",
+            "Run `strongroom backup create --region REGION`. It makes one, or says what is wrong.",
             "BackupFailing",
             isShared: true
         );
@@ -515,7 +516,7 @@ public sealed partial record FindingKind
         Warning(
             "backup-due",
             "A complete backup is due.",
-            "Wait for the servers to make it, or run `strongroom backup --region REGION`.",
+            "Wait for the servers to make it, or run `strongroom backup create --region REGION`.",
             "HsmBackupMissed",
             isShared: true
         );

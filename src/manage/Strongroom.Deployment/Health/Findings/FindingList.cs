@@ -10,33 +10,45 @@ public sealed class FindingList
     {
         _withSymptoms =
         [
-            .. findings.Distinct().OrderByDescending(one => one.Kind.Severity).ThenBy(one => one.Machine is not null).ThenBy(one => one.Kind.IsShared),
+            .. findings
+                .Distinct()
+                .OrderByDescending(finding => finding.Kind.Severity)
+                .ThenBy(finding => finding.Machine is not null)
+                .ThenBy(finding => finding.Kind.IsShared),
         ];
-        var firstOfKind = _withSymptoms.DistinctBy(one => one.Kind).ToHashSet();
-        var explaining = _withSymptoms.Where(one => Causes.CanExplain(one.Kind)).ToArray();
-        var unexplained = Array.FindAll(_withSymptoms, one => !IsRepeated(one) && !explaining.Any(cause => Causes.Explains(cause, one)));
-        _causes = Array.FindAll(unexplained, one => one.Origin is null || unexplained.First(first => first.Origin == one.Origin).Kind == one.Kind);
+        var firstOfKind = _withSymptoms.DistinctBy(finding => finding.Kind).ToHashSet();
+        var possibleCauses = _withSymptoms.Where(finding => Causes.CanExplain(finding.Kind)).ToArray();
+        var unexplained = Array.FindAll(_withSymptoms, finding => !IsRepeated(finding) && !IsExplained(finding));
+        _causes = Array.FindAll(unexplained, IsMostSevereOfOrigin);
 
-        bool IsRepeated(Finding one) => one is { Kind.IsShared: true, Machine: not null } && !firstOfKind.Contains(one);
+        bool IsRepeated(Finding finding) => finding is { Kind.IsShared: true, Machine: not null } && !firstOfKind.Contains(finding);
+
+        bool IsExplained(Finding finding) => possibleCauses.Any(cause => Causes.Explains(cause, finding));
+
+        bool IsMostSevereOfOrigin(Finding finding) => finding.Origin is null || unexplained.First(other => other.Origin == finding.Origin).Kind == finding.Kind;
     }
 
     /// <summary>Whether <c>status</c> and <c>doctor</c> exit with 1.</summary>
-    public bool HasFault => _causes.Any(one => one.IsFault);
+    public bool HasFault => _causes.Any(finding => finding.IsFault);
 
     /// <summary>Returns the findings of at least this severity. Faults come first, and this machine comes before the others.</summary>
-    public IEnumerable<Finding> AtLeast(Severity severity) => _causes.Where(one => one.Kind.Severity >= severity);
+    public IEnumerable<Finding> AtLeast(Severity severity) => _causes.Where(cause => cause.Kind.Severity >= severity);
 
     /// <summary>Returns this machine's findings of these kinds, even if others explain them.</summary>
-    public IEnumerable<Finding> Of(params FindingKind[] kinds) => _withSymptoms.Where(one => one.Machine is null && kinds.Contains(one.Kind));
+    public IEnumerable<Finding> Of(params FindingKind[] kinds) => _withSymptoms.Where(finding => finding.Machine is null && kinds.Contains(finding.Kind));
 
     /// <summary>Whether a part of this machine fails only because of another finding.</summary>
-    public bool IsSymptom(string subject) => _withSymptoms.Except(_causes).Any(one => one is { Machine: null, IsFault: true } && one.Subject == subject);
+    public bool IsSymptom(string subject) =>
+        _withSymptoms.Except(_causes).Any(finding => finding is { Machine: null, IsFault: true } && finding.Subject == subject);
+
+    /// <summary>Returns the list as it would be without the findings of one kind.</summary>
+    internal FindingList Without(FindingKind kind) => new(_withSymptoms.Where(finding => finding.Kind != kind));
 
     /// <summary>Returns the first cause for which any of these calls fail on this machine. Null if they work.</summary>
     public Finding? FindObstacle(Calls calls)
     {
-        var obstacle = _causes.Concat(_withSymptoms).FirstOrDefault(one => one.Machine is null && (one.Stops & calls) != Calls.None);
-        while (obstacle is not null && Array.Find(_withSymptoms, one => Causes.Explains(one, obstacle)) is { } cause)
+        var obstacle = _causes.Concat(_withSymptoms).FirstOrDefault(finding => finding.Machine is null && (finding.Stops & calls) != Calls.None);
+        while (obstacle is not null && Array.Find(_withSymptoms, next => Causes.Explains(next, obstacle)) is { } cause)
         {
             obstacle = cause;
         }

@@ -11,18 +11,18 @@ internal static class ApprovalRules
         foreach (var hsms in status.Hsms.GroupBy(hsm => hsm.Cluster))
         {
             var approvals = hsms.Select(hsm => hsm.Report.Module.Approvals).ToArray();
-            string[] users = [.. approvals.SelectMany(one => one.SharingUsers).Distinct().Order(StringComparer.Ordinal)];
-            if (users is not [])
+            string[] sharingUsers = [.. approvals.SelectMany(approval => approval.SharingUsers).Distinct().Order(StringComparer.Ordinal)];
+            if (sharingUsers is not [])
             {
                 yield return new(
                     FindingKind.SharedApprovalKey,
                     hsms.Key,
-                    $"these users of {hsms.Key} have an approval key that another user has too: {string.Join(", ", users)}"
+                    $"these users of {hsms.Key} have an approval key that another user has too: {string.Join(", ", sharingUsers)}"
                 );
             }
 
             // HSMs that don't know the setting don't report it.
-            if (approvals.Any(one => one is { Needed: > 1, AreNamed: false }))
+            if (approvals.Any(approval => approval is { Needed: > 1, AreNamed: false }))
             {
                 yield return new(
                     FindingKind.UnnamedApprovals,

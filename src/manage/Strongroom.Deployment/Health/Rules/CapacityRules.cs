@@ -13,9 +13,9 @@ internal static class CapacityRules
     private const ulong MinSpareUsers = 20;
 
     public static IEnumerable<Finding> Find(DeploymentStatus status) =>
-        [.. OfLimits(status), .. status.Hsms.SelectMany(OfLog), .. status.Hsms.SelectMany(OfUsers)];
+        [.. CheckLimits(status), .. status.Hsms.SelectMany(CheckAuditLog), .. status.Hsms.SelectMany(CheckUsers)];
 
-    private static IEnumerable<Finding> OfLimits(DeploymentStatus status) =>
+    private static IEnumerable<Finding> CheckLimits(DeploymentStatus status) =>
         from limit in LimitStatus.All(status)
         where limit.Used >= limit.Max * NearLimit
         select new Finding(
@@ -24,7 +24,7 @@ internal static class CapacityRules
             $"{limit.Of}: {limit.Used} of {limit.Max} {limit.Name} are in use. Since the start, {limit.Evicted} idle ones were dropped and {limit.Refused} new ones were refused"
         );
 
-    private static IEnumerable<Finding> OfLog(HsmStatus hsm)
+    private static IEnumerable<Finding> CheckAuditLog(HsmStatus hsm)
     {
         if (hsm.HasFullLog)
         {
@@ -47,7 +47,7 @@ internal static class CapacityRules
         }
     }
 
-    private static IEnumerable<Finding> OfUsers(HsmStatus hsm)
+    private static IEnumerable<Finding> CheckUsers(HsmStatus hsm)
     {
         var users = hsm.Report.Module.Users;
         var max = hsm.Report.Module.MaxUsers;

@@ -10,9 +10,12 @@ public static class CertificateRules
     [FindingKind.EndpointCertificateInvalid, FindingKind.XksCertificateInvalid, FindingKind.CertificateInvalid, FindingKind.CertificateExpiring];
 
     public static IEnumerable<Finding> Find(Layout layout, IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
-        from one in certificates
-        where one.NeedsAttention(now)
-        select new Finding(KindOf(one, now), one.Of, one.Describe(now), one.Renewal(layout, now)) { Summary = one.Summarize(now) };
+        from certificate in certificates
+        where certificate.NeedsAttention(now)
+        select new Finding(KindOf(certificate, now), certificate.Of, certificate.Describe(now), certificate.Renewal(layout, now))
+        {
+            Summary = certificate.Summarize(now),
+        };
 
     private static FindingKind KindOf(DatedCertificate certificate, DateTimeOffset now)
     {

@@ -14,7 +14,7 @@ public static class ContainerHealth
 {
     private const ulong StartSeconds = 60;
 
-    private static readonly FindingKind[] OfServers = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
+    private static readonly FindingKind[] ServerFaults = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
 
     /// <summary>Returns the deployment that runs in this container.</summary>
     public static Layout FindDeployment(Layout named) => DeploymentFile.Exists(named) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
@@ -28,14 +28,16 @@ public static class ContainerHealth
         }
 
         // Silent servers may only be overloaded. So they count only while the container starts.
-        var starting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds) ? findings.Of(FindingKind.ServersSilent).FirstOrDefault() : null;
-        return starting ?? findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws) && OfServers.Contains(finding.Kind));
+        var isStarting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds);
+        var silence = isStarting ? findings.Of(FindingKind.ServersSilent).FirstOrDefault() : null;
+        return silence ?? findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws) && ServerFaults.Contains(finding.Kind));
     }
 
     // `strongroom dev` may use a temporary folder.
     private static Layout? FindDevelopment()
     {
         using var hsm = ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);
-        return hsm?.CommandLine.SkipWhile(word => word != "--state").ElementAtOrDefault(1) is { } state ? new Layout(Path.Combine(state, "..", "..")) : null;
+        var stateFolder = hsm?.CommandLine.SkipWhile(word => word != "--state").ElementAtOrDefault(1);
+        return stateFolder is null ? null : new Layout(Path.Combine(stateFolder, "..", ".."));
     }
 }

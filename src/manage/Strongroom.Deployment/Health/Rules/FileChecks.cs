@@ -7,6 +7,7 @@ using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Forks;
@@ -28,40 +29,45 @@ internal static class FileChecks
     /// <summary>Runs the quick checks, which all outputs include.</summary>
     public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
         [
-            .. Try(() => OfLeftovers(layout)),
-            .. Try(() => OfJournal(layout)),
+            .. Try(() => FindLeftovers(layout)),
+            .. Try(() => FindInterrupted(layout)),
             .. FindLostFiles(layout, status),
-            .. Try(() => RepositoryCheck.FindWarnings(layout, status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id))),
+            .. Try(() => RepositoryCheck.FindWarnings(layout, ListServingOrSealed(status))),
             .. Try(() => RestoredElsewhere.Find(layout)),
-            .. Try(() => OfJobs(layout, status)),
+            .. Try(() => FindOpenJobs(layout, status)),
             .. Try(() => ServiceFolders.Check(layout)),
             .. Try(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),
-            .. Try(() => status.Endpoint is { IsServing: true } ? OfReplacedKeys(layout, time) : []),
+            .. Try(() => status.Endpoint is { IsServing: true } ? FindReplacedKeysInUse(layout, time) : []),
         ];
 
     /// <summary>Runs the checks of <c>doctor</c>, which read all policies and the newest backups. The servers read those backups by themselves too.</summary>
     public static async Task<Finding[]> RunSlowAsync(Layout layout, DeploymentStatus status, DateTimeOffset now, CancellationToken cancel)
     {
-        var servers = status.AreServersSilent ? null : await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
+        var kmsReport = status.AreServersSilent ? null : await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
         var isRepositoryAway = status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.NotStored);
+        var isOwnMemberRunning = status.Machines?.Observed.Any(observed => observed.IsOwn && observed.IsMemberRunning) == true;
+        var usesEtcd = status.Machines is not null || status.Etcd is not [];
         return
         [
             .. isRepositoryAway ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
             .. UnexpiringBackups.Find(layout, now),
-            .. Try(() => PolicyChecks.Find(layout, servers)),
+            .. Try(() => PolicyChecks.Find(layout, kmsReport)),
             .. Try(() => PolicyChecks.FindInBackups(layout)),
-            .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers)),
+            .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, kmsReport)),
             .. Try(() => ServerPart.FindOmitted(layout)),
             .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
-            .. Try(() => LaunchedEtcd.Check(layout, status.Machines?.Observed.Any(seen => seen.IsOwn && seen.IsMemberRunning) == true)),
-            .. status.Machines is not null || status.Etcd is not [] ? OfEtcd(layout, await EtcdVersion.FindAsync(cancel)) : [],
-            .. await OfDistanceAsync(status, cancel),
+            .. Try(() => LaunchedEtcd.Check(layout, isOwnMemberRunning)),
+            .. usesEtcd ? OfEtcd(layout, await EtcdVersion.FindAsync(cancel)) : [],
+            .. await CheckDistanceAsync(status, cancel),
         ];
     }
 
     public static Finding[] FindLostFiles(Layout layout, DeploymentStatus status) => Try(() => NeededFiles.Check(layout, status));
 
     public static bool IsUnreadable(Exception failed) => failed is RefusalException or IdentityException or IOException or UnauthorizedAccessException;
+
+    private static IEnumerable<HsmId> ListServingOrSealed(DeploymentStatus status) =>
+        status.Hsms.Where(hsm => hsm.IsServing || hsm.State == HsmRunState.Sealed).Select(hsm => hsm.Id);
 
     private static Finding[] Try(Func<IEnumerable<Finding>> check)
     {
@@ -71,28 +77,21 @@ internal static class FileChecks
         }
         catch (Exception failed) when (IsUnreadable(failed))
         {
-            return
-            [
-                new(
-                    FindingKind.CheckFailed,
-                    "files",
-                    $"a check could not run: {failed.Message}",
-                    (failed as RefusalException)?.Remedy ?? "Put back a good copy of the file, or correct its permissions."
-                )
-                {
-                    Origin = failed.Message,
-                },
-            ];
+            var remedy = (failed as RefusalException)?.Remedy ?? "Put back a good copy of the file, or correct its permissions.";
+            return [new(FindingKind.CheckFailed, "files", $"a check could not run: {failed.Message}", remedy) { Origin = failed.Message }];
         }
     }
 
-    private static async Task<Finding[]> OfDistanceAsync(DeploymentStatus status, CancellationToken cancel) =>
-        await RoundTrip.DescribeAsync(status.Machines?.Observed.Where(seen => !seen.IsOwn).Select(seen => seen.Machine) ?? [], cancel) switch
+    private static async Task<Finding[]> CheckDistanceAsync(DeploymentStatus status, CancellationToken cancel)
+    {
+        var others = status.Machines?.Observed.Where(observed => !observed.IsOwn).Select(observed => observed.Machine);
+        return await RoundTrip.DescribeAsync(others ?? [], cancel) switch
         {
             null => [],
             (var text, IsTooFar: false) => [Finding.Passed(text)],
             var (text, _) => [new(FindingKind.HostAdvice, "distance", text, RoundTrip.WhenTooFar)],
         };
+    }
 
     internal static Finding[] OfEtcd(Layout layout, Version? version)
     {
@@ -106,7 +105,7 @@ internal static class FileChecks
         );
     }
 
-    private static IEnumerable<Finding> OfReplacedKeys(Layout layout, TimeProvider time) =>
+    private static IEnumerable<Finding> FindReplacedKeysInUse(Layout layout, TimeProvider time) =>
         from use in new ReplacedKeys(layout, time).ListUsedSince(time.GetUtcNow() - RecentUse)
         select new Finding(
             FindingKind.ReplacedKeyInUse,
@@ -114,18 +113,19 @@ internal static class FileChecks
             $"a program has used the replaced access key {use.Key} of {use.User} at {use.Used:u}, and will fail when the overlap ends"
         );
 
-    private static IEnumerable<Finding> OfJobs(Layout layout, DeploymentStatus status) =>
+    private static IEnumerable<Finding> FindOpenJobs(Layout layout, DeploymentStatus status) =>
         DeploymentFile
             .Read(layout)
             .Clusters.Where(cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.IsServing))
             .SelectMany(cluster => JobView.Find(layout, cluster));
 
-    private static IEnumerable<Finding> OfJournal(Layout layout) =>
+    private static IEnumerable<Finding> FindInterrupted(Layout layout) =>
         from entry in new Journal(layout).Read()
         where entry.IsInterrupted
-        select ProcedureRules.Unfinished(entry.Command, entry.Step, entry.CommandToContinue(layout));
+        from finding in ProcedureRules.OfBegunMove(layout, entry).Append(ProcedureRules.Unfinished(entry.Command, entry.Step, entry.CommandToContinue(layout)))
+        select finding;
 
-    private static IEnumerable<Finding> OfLeftovers(Layout layout)
+    private static IEnumerable<Finding> FindLeftovers(Layout layout)
     {
         if (InstalledPrograms.FindLostTarget(layout) is { } program)
         {

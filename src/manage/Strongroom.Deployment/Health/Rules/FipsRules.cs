@@ -7,9 +7,9 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class FipsRules
 {
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
-        [.. facts.Status.Hsms.Select(hsm => OfModule(hsm, facts)).OfType<Finding>(), .. facts.Status.Hsms.SelectMany(OfSettings)];
+        [.. facts.Status.Hsms.Select(hsm => CheckModule(hsm, facts)).OfType<Finding>(), .. facts.Status.Hsms.SelectMany(CheckSettings)];
 
-    private static Finding? OfModule(HsmStatus hsm, HealthFacts facts)
+    private static Finding? CheckModule(HsmStatus hsm, HealthFacts facts)
     {
         return facts.Trials.GetValueOrDefault(hsm.Hsm) switch
         {
@@ -28,7 +28,7 @@ internal static class FipsRules
         Finding NeedsRestart(string text) => new(FindingKind.HsmNeedsRestart, hsm.Hsm, $"{hsm.Hsm} {text}", facts.CommandFor(hsm, "hsm restart"));
     }
 
-    private static IEnumerable<Finding> OfSettings(HsmStatus hsm)
+    private static IEnumerable<Finding> CheckSettings(HsmStatus hsm)
     {
         if (hsm.Report.Module.Fips is { IsStrict: false })
         {

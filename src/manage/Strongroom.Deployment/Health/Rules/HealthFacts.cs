@@ -56,5 +56,5 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
 
     /// <summary>Returns a command for one of this machine's HSMs.</summary>
     internal string CommandFor(HsmStatus hsm, string command, params string[] options) =>
-        OwnCommand.In(Layout, command, ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. options]);
+        OwnCommand.In(Layout, command, ["--cluster", hsm.Cluster, hsm.Hsm, .. options]);
 }

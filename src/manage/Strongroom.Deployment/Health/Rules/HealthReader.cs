@@ -14,7 +14,6 @@ namespace Strongroom.Deployment.Health.Rules;
 
 /// <summary>Observes a deployment. It decides nothing: <see cref="HealthFacts.Diagnose"/> does.</summary>
 /// <param name="consoleCertificates">Reads the certificates of the web console, which belongs to a higher layer.</param>
-/// <param name="consoleSettings">The console's shared settings.</param>
 public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumerable<DatedCertificate>> consoleCertificates, SharedSetting consoleSettings)
 {
     private static readonly TimeSpan CertificatesWithin = TimeSpan.FromSeconds(3);
@@ -27,7 +26,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     private readonly StatusReader _status = new(layout, time) { MoreSettings = [consoleSettings] };
     private readonly CertificateTable _certificates = new(layout, consoleCertificates);
 
-    private delegate Task<IReadOnlyDictionary<string, StartTrial>> Trials(HsmStatus[] hsms, CancellationToken cancel);
+    private delegate Task<IReadOnlyDictionary<string, StartTrial>> StartTrialRunner(HsmStatus[] hsms, CancellationToken cancel);
 
     /// <summary>Asks all machines, and tries what this machine's HSMs need at their next start.</summary>
     public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(TryStarts(isUnattended: true), TimeBudget.Unlimited, cancel);
@@ -36,14 +35,14 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     public async Task<HealthFacts> ReadQuicklyAsync(CancellationToken cancel)
     {
         using var deadline = new AnswerDeadline(QuickWithin, CancellationToken.None);
-        using var leftOver = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var unfinishedChecks = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            return await ReadAsync(TryStarts(isUnattended: true), new(deadline.Token), leftOver.Token);
+            return await ReadAsync(TryStarts(isUnattended: true), new(deadline.Token), unfinishedChecks.Token);
         }
         finally
         {
-            await leftOver.CancelAsync();
+            await unfinishedChecks.CancelAsync();
         }
     }
 
@@ -84,24 +83,24 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     internal HealthFacts AddOwnFiles(DeploymentStatus status) =>
         new(status, time.GetUtcNow()) { Host = HostFacts.Read(layout, status), Certificates = _certificates.ReadFiles(status.Hsms) };
 
-    private Trials TryStarts(bool isUnattended) => (hsms, cancel) => StartTrial.RunAsync(layout, hsms, isUnattended, cancel);
+    private StartTrialRunner TryStarts(bool isUnattended) => (hsms, cancel) => StartTrial.RunAsync(layout, hsms, isUnattended, cancel);
 
-    private async Task<HealthFacts> ReadAsync(Trials tryStarts, TimeBudget budget, CancellationToken cancel)
+    private async Task<HealthFacts> ReadAsync(StartTrialRunner tryStarts, TimeBudget budget, CancellationToken cancel)
     {
-        var hsms = _status.ReadHsmsAsync(cancel);
-        var whole = _status.ReadAsync(hsms, budget, cancel);
+        var hsmsTask = _status.ReadHsmsAsync(cancel);
+        var statusTask = _status.ReadAsync(hsmsTask, budget, cancel);
         var outdated = budget.OrAsync(new OutdatedProcesses(layout, time).FindAsync(cancel), [], "the versions of the processes");
-        var members = budget.OrAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
-        var own = await hsms;
-        var probes = budget.OrAsync(ProbeAsync(own, cancel), [], "the use of a key");
-        var trials = budget.OrAsync(tryStarts(own.Hsms, cancel), NoTrials, "external keys and FIPS modules");
-        var status = await whole;
+        var etcdCertificates = budget.OrAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
+        var ownStatus = await hsmsTask;
+        var probes = budget.OrAsync(ProbeAsync(ownStatus, cancel), [], "the use of a key");
+        var trials = budget.OrAsync(tryStarts(ownStatus.Hsms, cancel), NoTrials, "external keys and FIPS modules");
+        var status = await statusTask;
         var facts = await budget.OrAsync(Task.Run(() => AddFiles(status), cancel), null!, "the files and the jobs") ?? AddOwnFiles(status);
         facts = facts with
         {
             Probes = await probes,
             Trials = await trials,
-            Certificates = [.. facts.Certificates, .. await members],
+            Certificates = [.. facts.Certificates, .. await etcdCertificates],
             Outdated = await outdated,
             MissingStart = MissingStart.Read(layout),
         };
@@ -110,8 +109,9 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
 
     private async Task<Dictionary<string, HsmProbe?>> ProbeAsync(DeploymentStatus status, CancellationToken cancel)
     {
-        var serving = status.Hsms.Where(hsm => hsm is { IsServing: true, HasFullLog: false }).DistinctBy(hsm => hsm.Hsm).GroupBy(hsm => hsm.Cluster);
-        return (await Task.WhenAll(serving.Select(cluster => ProbeAsync(cluster, cancel)))).SelectMany(probes => probes).ToDictionary();
+        var servingByCluster = status.Hsms.Where(hsm => hsm is { IsServing: true, HasFullLog: false }).DistinctBy(hsm => hsm.Hsm).GroupBy(hsm => hsm.Cluster);
+        var probesByCluster = await Task.WhenAll(servingByCluster.Select(cluster => ProbeAsync(cluster, cancel)));
+        return probesByCluster.SelectMany(probes => probes).ToDictionary();
     }
 
     private async Task<(string Hsm, HsmProbe? Probe)[]> ProbeAsync(IGrouping<string, HsmStatus> cluster, CancellationToken cancel)
@@ -125,15 +125,13 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
                 cluster.Select(async hsm => (hsm.Hsm, await hsms.ProbeAsync(new(IPAddress.Parse(hsm.Address), HsmAddress.Port), cancel)))
             );
         }
-        catch (Exception failed)
-            when ((
-                    failed is HsmRefusedException or HsmUnreachableException or OperationCanceledException or CryptographicException
-                    || FileChecks.IsUnreadable(failed)
-                ) && !cancel.IsCancellationRequested
-            )
+        catch (Exception failed) when (PreventsProbe(failed) && !cancel.IsCancellationRequested)
         {
             // Without the certificates, this machine can't act as a client. That says nothing about the HSMs.
             return [.. cluster.Select(hsm => (hsm.Hsm, (HsmProbe?)null))];
         }
     }
+
+    private static bool PreventsProbe(Exception failed) =>
+        failed is HsmRefusedException or HsmUnreachableException or OperationCanceledException or CryptographicException || FileChecks.IsUnreadable(failed);
 }

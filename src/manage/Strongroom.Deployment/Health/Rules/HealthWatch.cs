@@ -24,18 +24,18 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(2);
 
     private readonly PeerWatch _peers = new(layout);
-    private readonly SemaphoreSlim _wanted = new(0);
+    private readonly SemaphoreSlim _requests = new(0);
 
     // Each of these is replaced as a whole.
     private volatile IReadOnlyDictionary<string, StartTrial> _trials = new Dictionary<string, StartTrial>();
-    private volatile Look _last = new(new([]), Time.GetTimestamp());
-    private volatile Look? _certificates;
-    private volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile CheckResult _lastCheck = new(new([]), Time.GetTimestamp());
+    private volatile CheckResult? _certificates;
+    private volatile TaskCompletionSource _nextCheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>. A device that hangs delays only the trials.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
-            ("checking the health", stop => Background.RepeatAsync(MinPause, Time, LookWhenDueAsync, stop)),
+            ("checking the health", stop => Background.RepeatAsync(MinPause, Time, CheckWhenDueAsync, stop)),
             ("trying external keys and FIPS modules", stop => Background.RepeatAfterPauseAsync(Interval, Time, TryStartsAsync, stop)),
             ("asking the other machines", _peers.RunAsync),
             .. speed.Loops,
@@ -49,13 +49,13 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     /// <summary>Returns the findings that make calls fail although the servers work. It does not wait for any process.</summary>
     public IEnumerable<Finding> ListOutages()
     {
-        if (_certificates is not { } known || Time.GetElapsedTime(known.Ended) > CertificatesEvery)
+        if (_certificates is not { } cached || Time.GetElapsedTime(cached.Ended) > CertificatesEvery)
         {
-            known = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
-            _certificates = known;
+            cached = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
+            _certificates = cached;
         }
 
-        var findings = new FindingList([.. OfPeers, .. known.Findings.AtLeast(Severity.Fault)]);
+        var findings = new FindingList([.. OfPeers, .. cached.Findings.AtLeast(Severity.Fault)]);
         return findings.AtLeast(Severity.Fault).Union(findings.Of(FindingKind.TooSlow));
     }
 
@@ -69,43 +69,43 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     /// <summary>Asks for a new list. Returns the last one if that takes long, as it does while a machine is away.</summary>
     public async Task<FindingList> ReadRecentAsync(CancellationToken cancel)
     {
-        var next = _next.Task;
-        if (!next.IsCompleted && _wanted.CurrentCount == 0)
+        var next = _nextCheck.Task;
+        if (!next.IsCompleted && _requests.CurrentCount == 0)
         {
-            _wanted.Release();
+            _requests.Release();
         }
 
         await next.WaitAsync(MaxWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return Time.GetElapsedTime(_last.Ended) < MaxAge ? _last.Findings : Unknown("the checks have not finished for five minutes");
+        return Time.GetElapsedTime(_lastCheck.Ended) < MaxAge ? _lastCheck.Findings : FailedCheck("the checks have not finished for five minutes");
     }
 
-    public void Dispose() => _wanted.Dispose();
+    public void Dispose() => _requests.Dispose();
 
-    private static FindingList Unknown(string cause) => new([new(FindingKind.CheckFailed, "health", cause)]);
+    private static FindingList FailedCheck(string cause) => new([new(FindingKind.CheckFailed, "health", cause)]);
 
     private static (string Code, string Subject) NameOf(Finding finding) => (finding.Kind.Code, finding.Subject);
 
-    private async Task LookWhenDueAsync(CancellationToken cancel)
+    internal async Task CheckWhenDueAsync(CancellationToken cancel)
     {
-        _next = _next.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _next;
-        await _wanted.WaitAsync(Interval, cancel);
-        var before = _last.Findings.AtLeast(Severity.Warning);
-        var now = await LookAsync(cancel);
-        foreach (var finding in now.AtLeast(Severity.Warning).ExceptBy(before.Select(NameOf), NameOf))
+        _nextCheck = _nextCheck.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _nextCheck;
+        await _requests.WaitAsync(Interval, cancel);
+        var earlierFindings = _lastCheck.Findings.AtLeast(Severity.Warning);
+        var current = await CheckAsync(cancel);
+        foreach (var finding in current.AtLeast(Severity.Warning).ExceptBy(earlierFindings.Select(NameOf), NameOf))
         {
             log.FindingBegan(finding.IsFault ? LogLevel.Error : LogLevel.Warning, finding.Kind.Code, finding.Text);
         }
 
-        foreach (var finding in before.ExceptBy(now.AtLeast(Severity.Warning).Select(NameOf), NameOf))
+        foreach (var finding in earlierFindings.ExceptBy(current.AtLeast(Severity.Warning).Select(NameOf), NameOf))
         {
             log.FindingEnded(finding.Kind.Code, finding.Subject);
         }
 
-        _last = new(now, Time.GetTimestamp());
-        _next.SetResult();
+        _lastCheck = new(current, Time.GetTimestamp());
+        _nextCheck.SetResult();
     }
 
-    private async Task<FindingList> LookAsync(CancellationToken cancel)
+    private async Task<FindingList> CheckAsync(CancellationToken cancel)
     {
         try
         {
@@ -115,7 +115,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         catch (Exception failed) when (!cancel.IsCancellationRequested)
 #pragma warning restore CA1031
         {
-            return Unknown(failed.Message);
+            return FailedCheck(failed.Message);
         }
     }
 
@@ -131,5 +131,5 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         }
     }
 
-    private sealed record Look(FindingList Findings, long Ended);
+    private sealed record CheckResult(FindingList Findings, long Ended);
 }

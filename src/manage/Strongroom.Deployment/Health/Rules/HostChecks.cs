@@ -24,8 +24,8 @@ internal static unsafe partial class HostChecks
         return
         [
             Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit),
-            Addresses(layout, unfit),
-            Clock(),
+            CheckPorts(layout, unfit),
+            CheckClock(),
             .. Programs
                 .Where(_ => !ThisHost.IsImage)
                 .Select(program =>
@@ -40,18 +40,21 @@ internal static unsafe partial class HostChecks
     internal static Finding Memory(string[] limits, FindingKind unfit)
     {
         var row = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal));
-        var hard = row[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
-        return hard == "unlimited" || long.Parse(hard, CultureInfo.InvariantCulture) >= LockedMemory
-            ? Finding.Passed($"an HSM may lock its keys in memory (limit: {hard} bytes)")
-            : new Finding(
-                unfit,
-                "memory",
-                $"only {hard} bytes of memory may be locked; an HSM needs {LockedMemory}",
-                "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit, or --ulimit memlock=-1 for a container"
-            );
+        var hardLimit = row[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+        if (hardLimit == "unlimited" || long.Parse(hardLimit, CultureInfo.InvariantCulture) >= LockedMemory)
+        {
+            return Finding.Passed($"an HSM may lock its keys in memory (limit: {hardLimit} bytes)");
+        }
+
+        return new Finding(
+            unfit,
+            "memory",
+            $"only {hardLimit} bytes of memory may be locked; an HSM needs {LockedMemory}",
+            "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit, or --ulimit memlock=-1 for a container"
+        );
     }
 
-    private static Finding Addresses(Layout layout, FindingKind unfit)
+    private static Finding CheckPorts(Layout layout, FindingKind unfit)
     {
         try
         {
@@ -65,7 +68,7 @@ internal static unsafe partial class HostChecks
     }
 
     // The clock decides when tokens, tickets and signatures of requests expire.
-    private static Finding Clock()
+    private static Finding CheckClock()
     {
         var state = stackalloc long[64]; // struct timex has 208 bytes; with zeros, adjtimex only returns the state
         new Span<long>(state, 64).Clear();

@@ -14,7 +14,7 @@ internal static class HostRules
     private const long MinFreeBytes = 1L << 30;
 
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
-        [.. OfMachine(facts.Status, facts.Host), .. OfDisks(facts.Status, facts.Host), .. OfSupervisor(facts.Status), .. OfBoot(facts)];
+        [.. CheckModeAndAddress(facts.Status, facts.Host), .. OfDisks(facts.Status, facts.Host), .. CheckSupervisor(facts.Status), .. CheckStartAtBoot(facts)];
 
     /// <summary>Returns advice to wait, or else to kill the process. Use it only where killing the process is harmless.</summary>
     public static string WaitOrKill(int pid) =>
@@ -22,15 +22,15 @@ internal static class HostRules
 
     public static IEnumerable<Finding> OfDisks(DeploymentStatus status, HostFacts host)
     {
-        string[] ofHsms = [.. from hsm in status.Hsms from disk in hsm.Report.FullDisks select $"{hsm.Hsm}: the disk of its {disk} is full"];
+        string[] fullHsmDisks = [.. from hsm in status.Hsms from disk in hsm.Report.FullDisks select $"{hsm.Hsm}: the disk of its {disk} is full"];
         var free = $"{host.FreeBytes >> 20} MiB are free on the disk of {status.Directory}";
         if (host.IsDiskFull)
         {
             yield return new(FindingKind.DiskFull, status.Directory, $"this machine's disk is full, so {status.Directory} can't get new files");
         }
-        else if (ofHsms is not [])
+        else if (fullHsmDisks is not [])
         {
-            yield return new(FindingKind.DiskFull, status.Directory, string.Join(". ", ofHsms));
+            yield return new(FindingKind.DiskFull, status.Directory, string.Join(". ", fullHsmDisks));
         }
         else
         {
@@ -43,7 +43,7 @@ internal static class HostRules
         }
     }
 
-    private static IEnumerable<Finding> OfMachine(DeploymentStatus status, HostFacts host)
+    private static IEnumerable<Finding> CheckModeAndAddress(DeploymentStatus status, HostFacts host)
     {
         if (status.IsDevelopment)
         {
@@ -52,19 +52,19 @@ internal static class HostRules
 
         if (host.LostAddress is { } address)
         {
-            var otherwise = !host.IsMember
+            var howToKeepNew = !host.IsMember
                 ? "If it must keep the new one, move each HSM there with `strongroom hsm set-address`."
                 : $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} --address IP";
             yield return new(
                 FindingKind.AddressChanged,
                 address,
                 $"this machine's address has changed: it no longer has {address}",
-                $"Give it that address again.\n{otherwise}"
+                $"Give it that address again.\n{howToKeepNew}"
             );
         }
     }
 
-    private static IEnumerable<Finding> OfBoot(HealthFacts facts)
+    private static IEnumerable<Finding> CheckStartAtBoot(HealthFacts facts)
     {
         var folder = facts.Status.Directory;
         var isProduction = facts.Status.Machines is not null || facts.Status.Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
@@ -82,7 +82,7 @@ internal static class HostRules
         };
     }
 
-    private static IEnumerable<Finding> OfSupervisor(DeploymentStatus status)
+    private static IEnumerable<Finding> CheckSupervisor(DeploymentStatus status)
     {
         if (status.Hsms is [])
         {

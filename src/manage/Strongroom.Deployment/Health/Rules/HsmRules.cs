@@ -11,30 +11,31 @@ internal static class HsmRules
 {
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
         [
-            .. facts.Status.Hsms.Select(hsm =>
-                (hsm.IsServing ? OfProbe(hsm, facts) : OfState(hsm, facts.Status)) with
-                {
-                    IsIsolated = HasKmsAnother(hsm, facts.Status),
-                }
-            ),
-            .. OfMachinesProbes(facts),
-            .. facts.Status.Hsms.SelectMany(hsm => OfUnfinishedWork(hsm, facts)),
-            .. facts.Status.OtherHsms.Select(hsm => OfOther(hsm, facts.Status.Directory)),
+            .. facts.Status.Hsms.Select(hsm => CheckOwnHsm(hsm, facts)),
+            .. CheckProbesOfOtherMachines(facts),
+            .. facts.Status.Hsms.SelectMany(hsm => FindUnfinishedWork(hsm, facts)),
+            .. facts.Status.OtherHsms.Select(hsm => CheckRemoteHsm(hsm, facts.Status.Directory)),
         ];
 
-    private static bool HasKmsAnother(HsmStatus hsm, DeploymentStatus status) =>
+    private static Finding CheckOwnHsm(HsmStatus hsm, HealthFacts facts)
+    {
+        var finding = hsm.IsServing ? CheckProbe(hsm, facts) : DescribeOutage(hsm, facts.Status);
+        return finding with { IsIsolated = KmsHasOtherHsm(hsm, facts.Status) };
+    }
+
+    private static bool KmsHasOtherHsm(HsmStatus hsm, DeploymentStatus status) =>
         status.Hsms.Any(other => other != hsm && other.Cluster == status.Kms?.Cluster && other is { IsServing: true, HasFullLog: false });
 
     // A machine can believe that it serves while clients fail there. This machine is such a client if its own probe works.
-    private static IEnumerable<Finding> OfMachinesProbes(HealthFacts facts) =>
-        from seen in facts.Status.Machines?.Observed ?? []
+    private static IEnumerable<Finding> CheckProbesOfOtherMachines(HealthFacts facts) =>
+        from observed in facts.Status.Machines?.Observed ?? []
         where
-            seen.State is { Serves: true }
-            && seen.Diagnose(mayRemove: false).All(finding => finding.Kind.IsShared)
+            observed.State is { Serves: true }
+            && observed.Diagnose(mayRemove: false).All(finding => finding.Kind.IsShared)
             && facts.Probes.Values.Any(probe => probe is { Failure: "" })
         from hsm in facts.Status.Elsewhere
-        where seen.Machine.Hsms.Contains(hsm.Hsm) && FailureOf(hsm) is not (null or "")
-        let name = seen.Machine.Name
+        where observed.Machine.Hsms.Contains(hsm.Hsm) && FailureOf(hsm) is not (null or "")
+        let name = observed.Machine.Name
         select new Finding(
             FindingKind.HsmProbeFailed,
             hsm.Hsm,
@@ -47,7 +48,7 @@ internal static class HsmRules
 
     private static string? FailureOf(HsmDescription hsm) => hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
 
-    private static Finding OfProbe(HsmStatus hsm, HealthFacts facts)
+    private static Finding CheckProbe(HsmStatus hsm, HealthFacts facts)
     {
         if (hsm.HasFullLog)
         {
@@ -59,17 +60,20 @@ internal static class HsmRules
             return new(FindingKind.HsmNotProbed, hsm.Hsm, $"{hsm.Hsm} says that it serves at {hsm.Address}, but this machine could not try a key there");
         }
 
-        return probe is { Failure: not "" }
-            ? new(
-                FindingKind.HsmProbeFailed,
-                hsm.Hsm,
-                $"{hsm.Hsm} is active, but a client could not use a key at {hsm.Address}: {probe.Failure}",
-                $"Wait if the machine is overloaded. Otherwise, check the firewall for port {HsmAddress.Port}, and the HSM's log:\n{OwnCommand.In(facts.Layout, "logs", "--hsm", hsm.Hsm)}"
-            )
-            : Finding.Passed($"{hsm.Hsm} serves at {hsm.Address}");
+        if (probe is null || probe.Failure is "")
+        {
+            return Finding.Passed($"{hsm.Hsm} serves at {hsm.Address}");
+        }
+
+        return new(
+            FindingKind.HsmProbeFailed,
+            hsm.Hsm,
+            $"{hsm.Hsm} is active, but a client could not use a key at {hsm.Address}: {probe.Failure}",
+            $"Wait if the machine is overloaded. Otherwise, check the firewall for port {HsmAddress.Port}, and the HSM's log:\n{OwnCommand.In(facts.Layout, "logs", "--hsm", hsm.Hsm)}"
+        );
     }
 
-    private static Finding OfState(HsmStatus hsm, DeploymentStatus status)
+    private static Finding DescribeOutage(HsmStatus hsm, DeploymentStatus status)
     {
         var kind = hsm.State switch
         {
@@ -99,16 +103,16 @@ internal static class HsmRules
         };
     }
 
-    private static string Describe(HsmStatus hsm, ulong? behind) =>
+    private static string Describe(HsmStatus hsm, ulong? commitsBehind) =>
         hsm switch
         {
             { IsSilent: true } => $"{hsm.Hsm} runs, but has not answered",
             { Cause: "" } => $"{hsm.Hsm} is {hsm.State.ToText()}",
-            { State: HsmRunState.Active } => $"{hsm.Hsm} is active, but {hsm.Cause}{(behind > 0 ? $". It is {behind} commits behind" : "")}",
+            { State: HsmRunState.Active } => $"{hsm.Hsm} is active, but {hsm.Cause}{(commitsBehind > 0 ? $". It is {commitsBehind} commits behind" : "")}",
             _ => $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}",
         };
 
-    private static IEnumerable<Finding> OfUnfinishedWork(HsmStatus hsm, HealthFacts facts)
+    private static IEnumerable<Finding> FindUnfinishedWork(HsmStatus hsm, HealthFacts facts)
     {
         if (hsm.NextAddress is { } next)
         {
@@ -155,20 +159,17 @@ internal static class HsmRules
         }
     }
 
-    private static Finding OfOther(HsmDescription hsm, string directory)
+    private static Finding CheckRemoteHsm(HsmDescription hsm, string directory)
     {
         var cause = FailureOf(hsm);
         var text = $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve";
-        return cause switch
+        if (string.IsNullOrEmpty(cause))
         {
-            null or "" => Finding.Passed($"{hsm.Hsm} serves on another machine at {hsm.Address}"),
-            _ when hsm.IsSealed => new(
-                FindingKind.OtherHsmSealed,
-                hsm.Hsm,
-                $"{text}: it is sealed",
-                $"There, run: {OwnCommand.Elsewhere(directory, "unseal")}"
-            ),
-            _ => new(FindingKind.OtherHsmFailing, hsm.Hsm, $"{text}: {cause}", $"There, run: {OwnCommand.Elsewhere(directory, "status")}"),
-        };
+            return Finding.Passed($"{hsm.Hsm} serves on another machine at {hsm.Address}");
+        }
+
+        return hsm.IsSealed
+            ? new(FindingKind.OtherHsmSealed, hsm.Hsm, $"{text}: it is sealed", $"There, run: {OwnCommand.Elsewhere(directory, "unseal")}")
+            : new(FindingKind.OtherHsmFailing, hsm.Hsm, $"{text}: {cause}", $"There, run: {OwnCommand.Elsewhere(directory, "status")}");
     }
 }

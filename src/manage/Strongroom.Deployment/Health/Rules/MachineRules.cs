@@ -4,6 +4,7 @@ using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Clocks;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Machines.Moving;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 
@@ -13,9 +14,9 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class MachineRules
 {
     public static IEnumerable<Finding> Find(DeploymentStatus status) =>
-        [.. OfStore(status), .. OfSeparateEtcd(status), .. status.Machines is { } all ? OfMachines(all, status) : OfClocks(status)];
+        [.. CheckStore(status), .. CheckSeparateEtcd(status), .. status.Machines is { } machines ? CheckMachines(machines, status) : CheckClocks(status)];
 
-    private static IEnumerable<Finding> OfStore(DeploymentStatus status)
+    private static IEnumerable<Finding> CheckStore(DeploymentStatus status)
     {
         if (status.Unfinished is { } command)
         {
@@ -40,7 +41,7 @@ internal static class MachineRules
         }
     }
 
-    private static IEnumerable<Finding> OfSeparateEtcd(DeploymentStatus status)
+    private static IEnumerable<Finding> CheckSeparateEtcd(DeploymentStatus status)
     {
         foreach (var member in status.Etcd)
         {
@@ -53,13 +54,14 @@ internal static class MachineRules
         }
 
         var voters = Array.FindAll(status.Etcd, member => !member.IsOwn && !member.Name.EndsWith(Store.StoreMember.LearnerEnding, StringComparison.Ordinal));
-        if (voters.Length > 1 && voters.Count(member => member.State == EtcdState.Healthy) <= (voters.Length / 2) + 1)
+        var majority = (voters.Length / 2) + 1;
+        if (voters.Length > 1 && voters.Count(member => member.State == EtcdState.Healthy) <= majority)
         {
             yield return new(FindingKind.EtcdWithoutSpare, "etcd", "one more failure of a member stops etcd");
         }
     }
 
-    private static IEnumerable<Finding> OfClocks(DeploymentStatus status)
+    private static IEnumerable<Finding> CheckClocks(DeploymentStatus status)
     {
         var clocks = MachineClocks.OfHsms(status.Elsewhere);
         return from hsm in clocks.Offsets.Keys
@@ -68,66 +70,76 @@ internal static class MachineRules
             select new Finding(FindingKind.ClockWrong, hsm, $"the machine of {hsm}: {fault}") { Machine = hsm };
     }
 
-    private static IEnumerable<Finding> OfMachines(MachinesStatus all, DeploymentStatus status)
+    private static IEnumerable<Finding> CheckMachines(MachinesStatus machines, DeploymentStatus status)
     {
-        if (all is { IsRemoved: true, Machines: [var own] })
+        if (machines is { IsRemoved: true, Machines: [var own] })
         {
             return [new(FindingKind.MachineRemoved, own.Name, $"the machine {own.Name}: {own.Trouble}", own.Remedy)];
         }
 
         return
         [
-            .. OfMajority(all, status),
-            .. all.Machines.Where(row => row.Trouble is null).Select(row => Finding.Passed($"the machine {row.Name} serves at {row.Address}")),
-            .. from seen in all.Observed
-            from finding in seen.IsOwn ? OfOwn(seen, status) : seen.Diagnose(all.MayRemove)
+            .. CheckMajority(machines, status),
+            .. machines.Machines.Where(row => row.Trouble is null).Select(row => Finding.Passed($"the machine {row.Name} serves at {row.Address}")),
+            .. from observed in machines.Observed
+            from finding in observed.IsOwn ? CheckOwnMachine(observed, status) : observed.Diagnose(machines.MayRemove)
             select finding with
             {
-                Text = $"the machine {seen.Machine.Name}: {finding.Text}",
-                Summary = $"The machine {seen.Machine.Name} does not work.",
+                Text = $"the machine {observed.Machine.Name}: {finding.Text}",
+                Summary = $"The machine {observed.Machine.Name} does not work.",
             },
+            .. machines.Observed.Where(peer => peer is { IsOwn: false, State.IsMoveInterrupted: true }).Select(DescribeMove),
         ];
     }
 
-    // The other rules know more about this machine than its public report says.
-    private static IEnumerable<Finding> OfOwn(ObservedMachine own, DeploymentStatus status)
+    private static Finding DescribeMove(ObservedMachine other)
     {
-        var forMember =
+        var name = other.Machine.Name;
+        var text = $"the machine {name}: `strongroom {MachineMove.Command}` has not finished";
+        return new(FindingKind.ProcedureUnfinished, name, text, $"On {name}, run: strongroom status") { Machine = name };
+    }
+
+    // The other rules know more about this machine than its public report says.
+    private static IEnumerable<Finding> CheckOwnMachine(ObservedMachine own, DeploymentStatus status)
+    {
+        var memberRemedy =
             own.IsMemberRunning && status.Processes?.GetValueOrDefault(MemberProgram.Name) is { State: ChildState.Running } member
                 ? HostRules.WaitOrKill(member.Pid)
                 : $"A member with lost, old or damaged data copies the store again within a minute, if most other members work. To see another cause, run:\n{OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", MemberProgram.Name)}";
-        return from finding in (own with { State = own.State is null ? null : own.State with { Faults = [] } }).Diagnose(mayRemove: false)
+        var withoutReportedFaults = own with { State = own.State is null ? null : own.State with { Faults = [] } };
+        return from finding in withoutReportedFaults.Diagnose(mayRemove: false)
             where status.Reported.All(reported => reported.Kind != finding.Kind)
             select finding with
             {
                 Machine = null,
-                Remedy = finding.Kind == FindingKind.MemberSilent ? forMember : finding.Remedy,
+                Remedy = finding.Kind == FindingKind.MemberSilent ? memberRemedy : finding.Remedy,
             };
     }
 
     // If only this machine's own member is missing for a majority, its finding has the step. A recovery would not help.
-    private static IEnumerable<Finding> OfMajority(MachinesStatus all, DeploymentStatus status)
+    private static IEnumerable<Finding> CheckMajority(MachinesStatus machines, DeploymentStatus status)
     {
-        if (all is { HasLeader: false, IsMajorityRunning: true })
+        var runningOrOwn = machines.Observed.Count(observed => observed.IsMemberRunning || observed.IsOwn);
+        if (machines is { HasLeader: false, IsMajorityRunning: true })
         {
             yield return new(FindingKind.NoLeader, "etcd", FindingKind.NoLeader.Clause);
         }
-        else if (!all.HasLeader && 2 * all.Observed.Count(seen => seen.IsMemberRunning || seen.IsOwn) <= all.Observed.Length)
+        else if (!machines.HasLeader && 2 * runningOrOwn <= machines.Observed.Length)
         {
-            var silent = all.Observed.Where(seen => !seen.IsMemberRunning).Select(seen => seen.Machine.Name);
-            var waiting = status.Hsms.Any(hsm => hsm.State == HsmRunState.Sealed) ? ". An HSM is sealed here, and unsealing it needs a majority" : "";
+            var silent = machines.Observed.Where(peer => !peer.IsMemberRunning).Select(peer => peer.Machine.Name);
+            var sealedHint = status.Hsms.Any(hsm => hsm.State == HsmRunState.Sealed) ? ". An HSM is sealed here, and unsealing it needs a majority" : "";
             yield return new(
                 FindingKind.NoMajority,
                 "etcd",
-                $"this machine does not reach a majority, because most members of etcd don't answer: {string.Join(", ", silent)}{waiting}"
+                $"this machine does not reach a majority, because most members of etcd don't answer: {string.Join(", ", silent)}{sealedHint}"
             );
         }
-        else if (all is { SpareMachines: 0, IsHealthy: true })
+        else if (machines is { SpareMachines: 0, IsHealthy: true })
         {
-            yield return new(FindingKind.NoSpareMachine, "machines", FindingKind.NoSpareMachine.Clause, all.Summary);
+            yield return new(FindingKind.NoSpareMachine, "machines", FindingKind.NoSpareMachine.Clause, machines.Summary);
         }
 
-        if (all.Alarm is { } alarm)
+        if (machines.Alarm is { } alarm)
         {
             yield return new(FindingKind.StoreRefusesWrites, "etcd", $"{alarm}, and refuses writes");
         }

@@ -12,17 +12,18 @@ public sealed record MissingStart(string? Service, bool HasPackages)
     internal static MissingStart? Read(Layout layout)
     {
         var service = ServiceUnit.Installed(layout) is { } installed && ServiceUnit.FindUser(installed) is not null ? installed : null;
-        if (!SystemdFiles.IsBooted || (service is not null && ServiceUnit.Enabled(layout) is not null) || IsProvisional(layout))
+        bool IsEnabled() => service is not null && ServiceUnit.Enabled(layout) is not null;
+        if (!SystemdFiles.IsBooted || IsEnabled() || IsProvisional(layout))
         {
             return null;
         }
 
         var hasOwnUnit = (ServiceUnit.Running(layout) is { } running && running != service) || SystemdFiles.HasEnabledUnitFor(layout.Root);
-        return hasOwnUnit ? null : new(service, ServiceUnit.Installed(new(ServiceUnit.Home)) is not null);
+        return hasOwnUnit ? null : new(service, HasPackages: ServiceUnit.Installed(new(ServiceUnit.Home)) is not null);
     }
 
     // A set-up enables the service at its end, and a drill needs none.
-    private static bool IsProvisional(Layout layout)
+    internal static bool IsProvisional(Layout layout)
     {
         try
         {

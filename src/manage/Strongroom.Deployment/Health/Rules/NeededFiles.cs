@@ -15,63 +15,68 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>Checks the files that a part reads only when it starts. A part that does not serve names such a file itself.</summary>
 internal static class NeededFiles
 {
-    public static IEnumerable<Finding> Check(Layout layout, DeploymentStatus status) =>
-        status.IsDevelopment
-            ? []
-            :
-            [
-                .. OfHsms(layout, status),
-                .. OfServers(layout, status),
-                .. OfMachineKey(layout),
-                .. OfOnlyMember(layout, status),
-                .. OfEndpointAddress(layout, status),
-            ];
+    public static IEnumerable<Finding> Check(Layout layout, DeploymentStatus status)
+    {
+        if (status.IsDevelopment)
+        {
+            return [];
+        }
 
-    private static Finding Lost(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or damaged, so the next start may fail");
+        return
+        [
+            .. CheckHsms(layout, status),
+            .. CheckServers(layout, status),
+            .. CheckMachineKey(layout),
+            .. CheckEtcdLog(layout, status),
+            .. CheckEndpointAddress(layout, status),
+        ];
+    }
 
-    private static IEnumerable<Finding> OfHsms(Layout layout, DeploymentStatus status)
+    private static Finding LostFile(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or damaged, so the next start may fail");
+
+    private static IEnumerable<Finding> CheckHsms(Layout layout, DeploymentStatus status)
     {
         foreach (var hsm in status.Hsms.Where(hsm => hsm.IsServing && new HsmClusterFiles(layout, hsm.Id).HasFolder))
         {
             foreach (var name in hsm.Report.LostFiles.Distinct().Order(StringComparer.Ordinal))
             {
-                yield return Lost(Path.Combine(layout.Hsm(hsm.Id), name));
+                yield return LostFile(Path.Combine(layout.Hsm(hsm.Id), name));
             }
 
             if (HsmSettings.ReadAddress(layout, hsm.Id) is null)
             {
-                yield return Lost(layout.HsmSettings(hsm.Id));
+                yield return LostFile(layout.HsmSettings(hsm.Id));
             }
         }
     }
 
-    private static List<Finding> OfServers(Layout layout, DeploymentStatus status)
+    private static List<Finding> CheckServers(Layout layout, DeploymentStatus status)
     {
         var kms = new KmsFiles(layout);
         var endpoint = new EndpointFiles(layout);
-        var found = new List<Finding>();
+        var findings = new List<Finding>();
         if (status.Kms is { IsServing: true, Cluster: var cluster })
         {
-            Try(kms.Folder, () => kms.TryStart(cluster));
+            CheckOpens(kms.Folder, () => kms.TryStart(cluster));
         }
 
         if (status.Endpoint is { IsServing: true })
         {
-            Try(endpoint.Folder, () => new DeploymentRecords(endpoint.Folder).Read());
+            CheckOpens(endpoint.Folder, () => new DeploymentRecords(endpoint.Folder).Read());
             if (endpoint.Read() is { PlainHttp: false })
             {
-                Try(endpoint.Key, () => new EndpointCertificateFiles(endpoint).LoadWithKey().Dispose());
+                CheckOpens(endpoint.Key, () => new EndpointCertificateFiles(endpoint).LoadWithKey().Dispose());
             }
         }
 
-        return found;
+        return findings;
 
         // The first attempt can meet a write of the running server.
-        void Try(string path, Action open)
+        void CheckOpens(string path, Action open)
         {
             if (FindFault(open) is not null && FindFault(open) is { } cause)
             {
-                found.Add(new(FindingKind.KeyFileMissing, path, $"the next start could not use {path}: {cause.TrimEnd('.')}"));
+                findings.Add(new(FindingKind.KeyFileMissing, path, $"the next start could not use {path}: {cause.TrimEnd('.')}"));
             }
         }
     }
@@ -90,31 +95,26 @@ internal static class NeededFiles
     }
 
     // With three machines, a member that has lost its log copies the store from the others.
-    private static Finding[] OfOnlyMember(Layout layout, DeploymentStatus status)
+    private static Finding[] CheckEtcdLog(Layout layout, DeploymentStatus status)
     {
-        if (
-            MachineList.Find(layout) is not { Known.Length: < 3, Member: { Peers: not null, Transfer: null } member } list
-            || !status.IsServing
-            || list.Files.CanStart(member.Store)
-        )
+        var list = MachineList.Find(layout);
+        if (list is not { Known.Length: < 3, Member: { Peers: not null, Transfer: null } })
         {
             return [];
         }
 
-        var folder = list.Files.DataOf(member.Store);
-        return
-        [
-            new(
-                FindingKind.KeyFileMissing,
-                folder,
-                $"{folder} has lost etcd's log, so the next start will fail",
-                $"Don't restart this machine. Make a backup now, and restore it into another --dir:\n{OwnCommand.In(layout, "backup")}"
-            ),
-        ];
+        if (!status.IsServing || list.Files.CanStart(list.Member.Store))
+        {
+            return [];
+        }
+
+        var folder = list.Files.DataOf(list.Member.Store);
+        var remedy = $"Don't restart this machine. Make a backup now, and restore it into another --dir:\n{OwnCommand.In(layout, "backup create")}";
+        return [new(FindingKind.KeyFileMissing, folder, $"{folder} has lost etcd's log, so the next start will fail", remedy)];
     }
 
     // Without its key, this machine can't ask any member of etcd. They would all seem silent.
-    private static Finding[] OfMachineKey(Layout layout)
+    private static Finding[] CheckMachineKey(Layout layout)
     {
         if (MachineList.Find(layout)?.Files is not { } files)
         {
@@ -132,7 +132,7 @@ internal static class NeededFiles
         }
     }
 
-    private static Finding[] OfEndpointAddress(Layout layout, DeploymentStatus status)
+    private static Finding[] CheckEndpointAddress(Layout layout, DeploymentStatus status)
     {
         var files = new EndpointFiles(layout);
         if (status.Endpoint is not { IsServing: true } || files.Read() is not { PlainHttp: false, AwaitsCertificate: false } endpoint)
@@ -143,17 +143,14 @@ internal static class NeededFiles
         try
         {
             using var certificate = new EndpointCertificateFiles(files).Load();
-            var isAny = endpoint.Listens.Address.Equals(IPAddress.Any) || endpoint.Listens.Address.Equals(IPAddress.IPv6Any);
-            return isAny || certificate.MatchesHostname(endpoint.Address)
-                ? []
-                :
-                [
-                    new(
-                        FindingKind.CertificateLacksAddress,
-                        "endpoint",
-                        $"{files.Certificate} lacks the address {endpoint.Address}, so clients refuse {endpoint.Url}"
-                    ),
-                ];
+            var isOnAllAddresses = endpoint.Listens.Address.Equals(IPAddress.Any) || endpoint.Listens.Address.Equals(IPAddress.IPv6Any);
+            if (isOnAllAddresses || certificate.MatchesHostname(endpoint.Address))
+            {
+                return [];
+            }
+
+            var text = $"{files.Certificate} lacks the address {endpoint.Address}, so clients refuse {endpoint.Url}";
+            return [new(FindingKind.CertificateLacksAddress, "endpoint", text)];
         }
         catch (Exception unread) when (unread is CryptographicException or IOException)
         {

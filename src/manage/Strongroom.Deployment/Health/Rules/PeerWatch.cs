@@ -19,7 +19,7 @@ public sealed class PeerWatch(Layout layout)
 
     public Finding[] Findings => _findings;
 
-    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, LookAsync, stop);
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, RefreshAsync, stop);
 
     /// <param name="answers">For each other machine, the ports of this one that it can't connect to. Empty if it has not answered.</param>
     internal static IEnumerable<Finding> Diagnose(string? clockFault, (string Machine, int[] Closed)[] answers)
@@ -29,11 +29,15 @@ public sealed class PeerWatch(Layout layout)
             yield return new(FindingKind.ClockWrong, "clock", $"this machine's clock is wrong: {clockFault}");
         }
 
-        var closed = answers.SelectMany(one => one.Closed, (one, port) => (one.Machine, Port: port)).ToLookup(one => one.Port, one => one.Machine);
-        foreach (var same in closed.GroupBy(port => KindOf(port.Key, isClosedForAll: port.Count() == answers.Length)).Where(same => same.Key is not null))
+        var machinesByPort = answers
+            .SelectMany(answer => answer.Closed, (answer, port) => (answer.Machine, Port: port))
+            .ToLookup(closed => closed.Port, closed => closed.Machine);
+        var portsByKind = machinesByPort.GroupBy(port => KindOf(port.Key, isClosedForAll: port.Count() == answers.Length));
+        foreach (var group in portsByKind.Where(ports => ports.Key is not null))
         {
-            var ports = string.Join(" and ", same.Select(port => port.Key));
-            yield return new(same.Key!, "firewall", $"this machine listens on port {ports}, but {string.Join(" and ", same.First())} can't connect there");
+            var portNumbers = string.Join(" and ", group.Select(port => port.Key));
+            var machines = string.Join(" and ", group.First());
+            yield return new(group.Key!, "firewall", $"this machine listens on port {portNumbers}, but {machines} can't connect there");
         }
     }
 
@@ -54,8 +58,8 @@ public sealed class PeerWatch(Layout layout)
 
     private static async Task<(string Machine, int[] Closed)[]> FindClosedPortsAsync(MachineList list, CancellationToken cancel)
     {
-        var others = Array.FindAll(list.Known, machine => machine.Stage == MachineStage.Member && machine.Name != list.Member.Name);
-        var suspects = (await AskAsync()).SelectMany(one => one.Closed).ToHashSet();
+        var others = list.OtherMembers;
+        var suspects = (await AskAsync()).SelectMany(answer => answer.Closed).ToHashSet();
         await ExcuseClosedAsync(list.Member.Address, suspects);
 
         // A firewall may admit only the load balancer to the ports for clients. All machines then close them to each other.
@@ -72,7 +76,7 @@ public sealed class PeerWatch(Layout layout)
         // Lost packets or a restart must not take this machine out of service. So a port must be closed twice, and listen before and after the second time.
         var answers = await AskAsync();
         await ExcuseClosedAsync(list.Member.Address, suspects);
-        return [.. answers.Select(one => (one.Machine, Array.FindAll(one.Closed, suspects.Contains)))];
+        return [.. answers.Select(answer => (answer.Machine, Array.FindAll(answer.Closed, suspects.Contains)))];
 
         Task<(string Machine, int[] Closed)[]> AskAsync() =>
             Task.WhenAll(others.Select(async other => (other.Name, await MachinePort.AskForClosedPortsAsync(other, list.Member.Name, cancel) ?? [])));
@@ -80,16 +84,14 @@ public sealed class PeerWatch(Layout layout)
         async Task ExcuseClosedAsync(string address, IEnumerable<int> ports) => suspects.ExceptWith(await MachinePort.FindClosedAsync(address, ports, cancel));
     }
 
-    private async Task LookAsync(CancellationToken cancel)
+    internal async Task RefreshAsync(CancellationToken cancel)
     {
         try
         {
             if (MachineList.Find(layout) is not { } list)
             {
-                _findings =
-                [
-                    .. Diagnose(MachineClocks.OfHsms(await new StatusReader(layout).ReadElsewhereAsync(cancel)).CertainFaultOf(MachineClocks.Own), []),
-                ];
+                var otherHsms = await new StatusReader(layout).ReadElsewhereAsync(cancel);
+                _findings = [.. Diagnose(MachineClocks.OfHsms(otherHsms).CertainFaultOf(MachineClocks.Own), [])];
                 return;
             }
 

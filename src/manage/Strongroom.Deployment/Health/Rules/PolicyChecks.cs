@@ -16,8 +16,8 @@ internal static class PolicyChecks
     /// <param name="kms">Has the findings about key policies. Null if the servers do not answer.</param>
     public static IEnumerable<Finding> Find(Layout layout, MaintenanceReport? kms)
     {
-        var idle = OfIdentities(layout, all => Describe(all, policy => policy.FindIdleStatements(), role => role.FindIdleTrust()));
-        var outdated = OfIdentities(layout, all => Describe(all, policy => policy.FindOutdated(), all.FindOutdatedTrust).Concat(OfProviders(all)));
+        var idle = SearchIdentities(layout, all => Describe(all, policy => policy.FindIdleStatements(), role => role.FindIdleTrust()));
+        var outdated = SearchIdentities(layout, all => Describe(all, policy => policy.FindOutdated(), all.FindOutdatedTrust).Concat(CheckProviders(all)));
         return
         [
             .. Show(FindingKind.IdleStatement, [.. idle, .. kms?.IdleStatements ?? []], "statements never apply"),
@@ -50,12 +50,13 @@ internal static class PolicyChecks
         }
     }
 
-    private static IEnumerable<Finding> Show(FindingKind kind, string[] all, string rest) =>
-        all.Take(MaxShown)
-            .Concat(all.Length > MaxShown ? [$"at least {all.Length - MaxShown} more {rest}"] : [])
+    private static IEnumerable<Finding> Show(FindingKind kind, string[] texts, string overflowText) =>
+        texts
+            .Take(MaxShown)
+            .Concat(texts.Length > MaxShown ? [$"at least {texts.Length - MaxShown} more {overflowText}"] : [])
             .Select(text => new Finding(kind, "policies", Printable.Text(text)));
 
-    private static string[] OfIdentities(Layout layout, Func<IdentityRecord, IEnumerable<string>> find)
+    private static string[] SearchIdentities(Layout layout, Func<IdentityRecord, IEnumerable<string>> find)
     {
         try
         {
@@ -69,26 +70,26 @@ internal static class PolicyChecks
     }
 
     private static IEnumerable<string> Describe(
-        IdentityRecord all,
-        Func<Policy, IEnumerable<string>> ofPolicy,
-        Func<Aws.Identities.Role, IEnumerable<string>> ofTrust
+        IdentityRecord identities,
+        Func<Policy, IEnumerable<string>> inPolicy,
+        Func<Aws.Identities.Role, IEnumerable<string>> inTrust
     )
     {
         return
         [
-            .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
-            .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
-            .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
-            .. all.AllManagedPolicies().SelectMany(policy => Of($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
-            .. all.AllRoles().SelectMany(ofTrust, (role, found) => $"the trust policy of {role.Arn}: {found}"),
+            .. identities.Users.SelectMany(user => DescribePolicies(user.Arn, user.Policies)),
+            .. identities.AllGroups().SelectMany(group => DescribePolicies($"the group {group.Name}", group.Policies)),
+            .. identities.AllRoles().SelectMany(role => DescribePolicies(role.Arn, role.Policies)),
+            .. identities.AllManagedPolicies().SelectMany(policy => DescribePolicies($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
+            .. identities.AllRoles().SelectMany(inTrust, (role, found) => $"the trust policy of {role.Arn}: {found}"),
         ];
 
-        IEnumerable<string> Of(string owner, UserPolicy[] policies) =>
-            policies.SelectMany(policy => ofPolicy(Policy.Parse(policy.Document)), (policy, found) => $"the policy {policy.Name} of {owner}: {found}");
+        IEnumerable<string> DescribePolicies(string owner, UserPolicy[] policies) =>
+            policies.SelectMany(policy => inPolicy(Policy.Parse(policy.Document)), (policy, found) => $"the policy {policy.Name} of {owner}: {found}");
     }
 
-    private static IEnumerable<string> OfProviders(IdentityRecord all) =>
-        from provider in all.AllProviders()
+    private static IEnumerable<string> CheckProviders(IdentityRecord identities) =>
+        from provider in identities.AllProviders()
         where !provider.ChecksAzp
-        select $"{provider.Arn} does not check the claim azp until you repeat `strongroom iam provider put`. If its tokens have azp, name that value as an audience";
+        select $"{provider.Arn} does not check the claim azp until you repeat `strongroom iam provider create`. If its tokens have azp, name that value as an audience";
 }

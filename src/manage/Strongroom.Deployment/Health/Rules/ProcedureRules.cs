@@ -1,4 +1,8 @@
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Moving;
+using Strongroom.Deployment.Procedures;
 
 namespace Strongroom.Deployment.Health.Rules;
 
@@ -16,24 +20,42 @@ internal static class ProcedureRules
             Origin = toContinue,
         };
 
+    /// <summary>Returns a fault for an interrupted change of address that has begun to move the member of etcd. That change can't be undone.</summary>
+    public static IEnumerable<Finding> OfBegunMove(Layout layout, JournalEntry entry)
+    {
+        if (entry.Command == MachineMove.Command && MachineList.Find(layout) is { } list && new NextIdentity(list.Files).IsInUse)
+        {
+            var toContinue = entry.CommandToContinue(layout);
+            yield return Unfinished(entry.Command, entry.Step, toContinue) with
+            {
+                Kind = FindingKind.CommandUnfinished,
+                Summary = FindingKind.CommandUnfinished.Meaning,
+                Remedy = $"To continue, run:\n{toContinue}",
+            };
+        }
+    }
+
     /// <summary>Returns a line to print before the command, or an empty text. The journal names the admins of the last run, who may have been too few.</summary>
     public static string HintFor(string command) =>
-        command is "restore" or "machine recover"
-            ? "Each admin who must approve needs one --as. Add any that are missing, and correct any name that was refused.\n"
-            : "";
+        command switch
+        {
+            "restore" or "machine recover" => "Each admin who must approve needs one --as. Add any that are missing, and correct any name that was refused.\n",
+            MachineMove.Command => "If admins have rejected the change, undo it: run the command with the machine's present address.\n",
+            _ => "",
+        };
 
     /// <summary>Gives the procedure's cause and step to a fault that it has left. Its own finding is only a warning, so it can't replace the fault.</summary>
-    public static Finding Explain(Finding found, Finding[] checks)
+    public static Finding Explain(Finding finding, Finding[] checks)
     {
-        var isBeforeStart = found.Kind == FindingKind.NoHsm || found.Kind == FindingKind.NotRunning;
-        var procedure = Array.Find(checks, one => one.Kind == FindingKind.ProcedureUnfinished && (isBeforeStart || one.Origin == found.Origin));
+        var isBeforeStart = finding.Kind == FindingKind.NoHsm || finding.Kind == FindingKind.NotRunning;
+        var procedure = Array.Find(checks, check => check.Kind == FindingKind.ProcedureUnfinished && (isBeforeStart || check.Origin == finding.Origin));
         if (procedure?.Origin is null)
         {
-            return found;
+            return finding;
         }
 
         // The procedure may be old, or belong to only one of the clusters.
-        var otherwise = found.Kind == FindingKind.NotRunning ? $"\nTo only start Strongroom, run:\n{found.Remedy}" : "";
-        return found with { Text = $"{found.Text.TrimEnd('.')}. {procedure.Text}", Remedy = procedure.Remedy + otherwise, Origin = procedure.Origin };
+        var howToOnlyStart = finding.Kind == FindingKind.NotRunning ? $"\nTo only start Strongroom, run:\n{finding.Remedy}" : "";
+        return finding with { Text = $"{finding.Text.TrimEnd('.')}. {procedure.Text}", Remedy = procedure.Remedy + howToOnlyStart, Origin = procedure.Origin };
     }
 }

@@ -8,9 +8,9 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class RootRules
 {
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
-        [.. facts.Status.Hsms.SelectMany(hsm => OfNextStart(hsm, facts).Concat(OfOtherKeys(hsm, facts)).Concat(OfTpm(hsm, facts))), .. OfShareSets(facts)];
+        [.. facts.Status.Hsms.SelectMany(hsm => CheckStart(hsm, facts).Concat(CheckRoot(hsm, facts)).Concat(CheckTpm(hsm, facts))), .. CheckShareSets(facts)];
 
-    private static IEnumerable<Finding> OfNextStart(HsmStatus hsm, HealthFacts facts)
+    private static IEnumerable<Finding> CheckStart(HsmStatus hsm, HealthFacts facts)
     {
         if (facts.Trials.GetValueOrDefault(hsm.Hsm) is { ExternalKey: { } key, ExternalKeyFault: var fault })
         {
@@ -40,7 +40,7 @@ internal static class RootRules
         }
     }
 
-    private static IEnumerable<Finding> OfOtherKeys(HsmStatus hsm, HealthFacts facts)
+    private static IEnumerable<Finding> CheckRoot(HsmStatus hsm, HealthFacts facts)
     {
         if (hsm.Report.FormerRootOpensStore)
         {
@@ -63,7 +63,7 @@ internal static class RootRules
                 );
             }
         }
-        else if (Array.Find(facts.Status.Hsms, other => other.Cluster == hsm.Cluster && other.RootOfTrust != RootsOfTrust.InFile) is not null)
+        else if (facts.Status.Hsms.Any(other => other.Cluster == hsm.Cluster && other.RootOfTrust != RootsOfTrust.InFile))
         {
             yield return new(
                 FindingKind.WeakRoot,
@@ -78,9 +78,10 @@ internal static class RootRules
         }
     }
 
-    private static IEnumerable<Finding> OfTpm(HsmStatus hsm, HealthFacts facts)
+    private static IEnumerable<Finding> CheckTpm(HsmStatus hsm, HealthFacts facts)
     {
         var root = facts.Roots.GetValueOrDefault(hsm.Hsm) ?? new();
+        var unmeasuredPcrs = root.Pcrs?.Where(pcr => !pcr.Value).Select(pcr => pcr.Key).ToArray();
         if (root.Pcrs is { Count: 0 })
         {
             yield return Weak(
@@ -88,10 +89,10 @@ internal static class RootRules
                 facts.CommandFor(hsm, "hsm set-root-of-trust", "--pcrs", "7")
             );
         }
-        else if (root.Pcrs?.Where(pcr => !pcr.Value).Select(pcr => pcr.Key).ToArray() is [_, ..] empty)
+        else if (unmeasuredPcrs is [_, ..])
         {
             yield return Weak(
-                $"is bound to PCR {string.Join(", ", empty)}, into which this machine measures nothing",
+                $"is bound to PCR {string.Join(", ", unmeasuredPcrs)}, into which this machine measures nothing",
                 $"Choose other PCRs (docs/operate/roots-of-trust.md): {facts.CommandFor(hsm, "hsm set-root-of-trust", "--pcrs", "LIST")}"
             );
         }
@@ -107,14 +108,14 @@ internal static class RootRules
         Finding Weak(string text, string step) => new(FindingKind.WeakRoot, hsm.Hsm, $"{hsm.Hsm} {text}", step);
     }
 
-    private static IEnumerable<Finding> OfShareSets(HealthFacts facts)
+    private static IEnumerable<Finding> CheckShareSets(HealthFacts facts)
     {
-        (string Hsm, string? Cluster, string? Set)[] all =
+        (string Hsm, string? Cluster, string? Set)[] allHsms =
         [
             .. facts.Status.Hsms.Select(hsm => (hsm.Hsm, hsm.Cluster, facts.Roots.GetValueOrDefault(hsm.Hsm)?.ShareSet)),
             .. facts.Status.Elsewhere.Select(hsm => ($"{hsm.Hsm} at {hsm.Address}", hsm.Probe?.Cluster, hsm.Probe?.ShareSet)),
         ];
-        return from cluster in all.Where(hsm => hsm.Set is { Length: > 0 }).GroupBy(hsm => hsm.Cluster!)
+        return from cluster in allHsms.Where(hsm => hsm.Set is { Length: > 0 }).GroupBy(hsm => hsm.Cluster!)
             let sets = cluster.GroupBy(hsm => hsm.Set, (set, hsms) => $"Set {set} opens {string.Join(", ", hsms.Select(hsm => hsm.Hsm))}").ToArray()
             where sets.Length > 1
             select new Finding(

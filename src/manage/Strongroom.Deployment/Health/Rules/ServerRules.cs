@@ -11,9 +11,9 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class ServerRules
 {
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
-        [.. OfProcess(facts), .. OfParts(facts.Layout, facts.Status, facts.Host), .. OfEnrolled(facts.Status)];
+        [.. CheckProcess(facts), .. CheckEachServer(facts.Layout, facts.Status, facts.Host), .. CheckEnrolledKmsServers(facts.Status)];
 
-    private static IEnumerable<Finding> OfProcess(HealthFacts facts)
+    private static IEnumerable<Finding> CheckProcess(HealthFacts facts)
     {
         var status = facts.Status;
         if (!status.AreServersSilent || status.ServersServe)
@@ -49,10 +49,10 @@ internal static class ServerRules
             FindingKind.KmsFailing,
             ChildReport.KmsName,
             "the KMS does not serve: this KMS server was withdrawn, or is not enrolled in its cluster",
-            $"If `strongroom kms servers` still lists it, run `strongroom kms rotate-key`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms create")}"
+            $"If `strongroom kms server list` still lists it, run `strongroom kms rotate-key`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms create")}"
         );
 
-    private static IEnumerable<Finding> OfParts(Layout layout, DeploymentStatus status, HostFacts host)
+    private static IEnumerable<Finding> CheckEachServer(Layout layout, DeploymentStatus status, HostFacts host)
     {
         if (status.Endpoint is { } endpoint)
         {
@@ -97,12 +97,12 @@ internal static class ServerRules
         }
     }
 
-    private static IEnumerable<Finding> OfEnrolled(DeploymentStatus status)
+    private static IEnumerable<Finding> CheckEnrolledKmsServers(DeploymentStatus status)
     {
         foreach (var (cluster, name, lagSeconds, isLagging) in LaggingKmsServers.Enrolled(status))
         {
             var step =
-                $"Check `strongroom status` on its machine. If the server is lost, run: {OwnCommand.Of("kms withdraw", "--dir", status.Directory, "--cluster", cluster, "--name", name)}";
+                $"Check `strongroom status` on its machine. If the server is lost, run: {OwnCommand.Of("kms server delete", "--dir", status.Directory, "--cluster", cluster, name)}";
             if (isLagging)
             {
                 yield return new(
@@ -113,7 +113,7 @@ internal static class ServerRules
                 );
             }
 
-            if (status.Kms is { IsServing: true } own && own.Cluster == cluster && own.Server != name && !MayHaveMachine(status, name))
+            if (status.Kms is { IsServing: true } ownKms && ownKms.Cluster == cluster && ownKms.Server != name && !MayHaveMachine(status, name))
             {
                 yield return new(
                     FindingKind.KmsServerWithoutMachine,
@@ -129,5 +129,5 @@ internal static class ServerRules
     private static bool MayHaveMachine(DeploymentStatus status, string server) =>
         !status.HasAskedOthers
         || status.OtherHsms.Any()
-        || status.Machines?.Observed.Any(seen => seen.Machine.KmsServer is null || seen.Machine.KmsServer == server) == true;
+        || status.Machines?.Observed.Any(observed => observed.Machine.KmsServer is null || observed.Machine.KmsServer == server) == true;
 }

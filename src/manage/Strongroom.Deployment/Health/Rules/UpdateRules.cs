@@ -17,7 +17,7 @@ internal static class UpdateRules
         {
             if (hsm.Report.ReplacedFiles is [_, ..] files)
             {
-                yield return new(FindingKind.OlderProgram, hsm.Hsm, $"{hsm.Hsm} still runs code that an update has replaced: {List(files)}", upgrade);
+                yield return new(FindingKind.OlderProgram, hsm.Hsm, $"{hsm.Hsm} still runs code that an update has replaced: {NameFirstFiles(files)}", upgrade);
             }
         }
 
@@ -28,15 +28,15 @@ internal static class UpdateRules
             yield return new(
                 FindingKind.OlderProgram,
                 "processes",
-                $"these processes still run code that an update has replaced ({List(facts.Outdated.SelectMany(process => process.Files))}): {string.Join(", ", names)}",
+                $"these processes still run code that an update has replaced ({NameFirstFiles(facts.Outdated.SelectMany(process => process.Files))}): {string.Join(", ", names)}",
                 upgrade
             );
         }
     }
 
-    private static string List(IEnumerable<string> files)
+    private static string NameFirstFiles(IEnumerable<string> files)
     {
-        string[] all = [.. files.Distinct().Order(StringComparer.Ordinal)];
-        return string.Join(", ", all.Take(MaxNamedFiles)) + (all.Length > MaxNamedFiles ? " and others" : "");
+        string[] sorted = [.. files.Distinct().Order(StringComparer.Ordinal)];
+        return string.Join(", ", sorted.Take(MaxNamedFiles)) + (sorted.Length > MaxNamedFiles ? " and others" : "");
     }
 }

@@ -11,8 +11,8 @@ internal static class VersionRules
     public static IEnumerable<Finding> Find(DeploymentStatus status, string installed)
     {
         var parts = PartsOf(status).ToArray();
-        var here = Version.Parse(installed);
-        var newest = parts.Select(part => part.Version).Append(here).Max()!;
+        var ownVersion = Version.Parse(installed);
+        var newest = parts.Select(part => part.Version).Append(ownVersion).Max()!;
         return from part in parts
             where part.Version < newest
             select new Finding(FindingKind.OlderProgram, part.Name, $"{part.Name} runs version {part.Version}, which is older than {newest}", Remedy(part));
@@ -25,42 +25,24 @@ internal static class VersionRules
                 return $"Install {newest} on its machine, and run `strongroom upgrade` there.";
             }
 
-            return here < newest ? $"Install {newest} on this machine. Then run:\n{upgrade}" : $"To use the installed version, run:\n{upgrade}";
+            return ownVersion < newest ? $"Install {newest} on this machine. Then run:\n{upgrade}" : $"To use the installed version, run:\n{upgrade}";
         }
     }
 
     // Leaves out the parts that did not answer.
     private static IEnumerable<Part> PartsOf(DeploymentStatus status)
     {
-        if (Version.TryParse(status.ServersVersion, out var version))
-        {
-            yield return new("the process of the servers", version, IsHere: true);
-        }
-
-        foreach (var hsm in status.Hsms)
-        {
-            if (Version.TryParse(hsm.Report.Version, out version))
-            {
-                yield return new(hsm.Hsm, version, IsHere: true);
-            }
-        }
-
-        foreach (var server in status.OtherServers)
-        {
-            if (Version.TryParse(server.Version, out version))
-            {
-                yield return new($"the KMS server {server.Server}", version, IsHere: false);
-            }
-        }
-
-        foreach (var hsm in status.Elsewhere)
-        {
-            if (Version.TryParse(hsm.Version, out version))
-            {
-                yield return new($"{hsm.Hsm} ({hsm.Address})", version, IsHere: false);
-            }
-        }
+        Part?[] parts =
+        [
+            ParsePart("the process of the servers", status.ServersVersion, isHere: true),
+            .. status.Hsms.Select(hsm => ParsePart(hsm.Hsm, hsm.Report.Version, isHere: true)),
+            .. status.OtherServers.Select(server => ParsePart($"the KMS server {server.Server}", server.Version, isHere: false)),
+            .. status.Elsewhere.Select(hsm => ParsePart($"{hsm.Hsm} ({hsm.Address})", hsm.Version, isHere: false)),
+        ];
+        return parts.OfType<Part>();
     }
+
+    private static Part? ParsePart(string name, string? version, bool isHere) => Version.TryParse(version, out var parsed) ? new(name, parsed, isHere) : null;
 
     private sealed record Part(string Name, Version Version, bool IsHere);
 }

@@ -18,17 +18,17 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     /// <summary>Returns the certificates, ordered by their expiry dates.</summary>
     /// <param name="hsms">The state of the HSMs. Only they know the trust anchors for clients.</param>
     public async Task<DatedCertificate[]> ReadAsync(IReadOnlyList<HsmStatus> hsms, CancellationToken cancel) =>
-        [.. ReadFiles(hsms).Concat(await AskMembersAsync(cancel)).OrderBy(one => one.Expires)];
+        [.. ReadFiles(hsms).Concat(await AskMembersAsync(cancel)).OrderBy(row => row.Expires)];
 
     /// <summary>Returns the certificates of those members of a separate etcd that answer.</summary>
     internal async Task<DatedCertificate[]> AskMembersAsync(CancellationToken cancel)
     {
-        var members = await Task.WhenAll(DeploymentFile.Read(layout).Clusters.SelectMany(cluster => Readable(() => OfEtcdMembers(cluster, cancel))));
+        var members = await Task.WhenAll(DeploymentFile.Read(layout).Clusters.SelectMany(cluster => ReadOrEmpty(() => OfEtcdMembers(cluster, cancel))));
         return [.. members.Where(member => member.Expires is not null).Distinct()];
     }
 
     /// <summary>Returns the certificates of the endpoint and of the other servers.</summary>
-    internal static IEnumerable<DatedCertificate> OfServers(Layout layout) => ServerPart.All.SelectMany(part => Readable(() => part.Certificates(layout)));
+    internal static IEnumerable<DatedCertificate> OfServers(Layout layout) => ServerPart.All.SelectMany(part => ReadOrEmpty(() => part.Certificates(layout)));
 
     /// <summary>Like <see cref="ReadAsync"/>, but asks no other machine.</summary>
     internal DatedCertificate[] ReadFiles(IReadOnlyList<HsmStatus> hsms)
@@ -41,13 +41,13 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             .. clusters.SelectMany(files.OfCluster),
             .. hsms.SelectMany(OfTrustAnchors),
             .. deployment.Hsms.SelectMany(files.OfIdentity),
-            .. deployment.Hsms.SelectMany(hsm => Readable(() => files.OfReceivers(hsm))),
-            .. clusters.SelectMany(cluster => Readable(() => files.OfEtcd(cluster))),
-            .. Readable(files.OfClients),
+            .. deployment.Hsms.SelectMany(hsm => ReadOrEmpty(() => files.OfReceivers(hsm))),
+            .. clusters.SelectMany(cluster => ReadOrEmpty(() => files.OfEtcd(cluster))),
+            .. ReadOrEmpty(files.OfClients),
             .. OfServers(layout),
-            .. Readable(console),
+            .. ReadOrEmpty(console),
         ];
-        return [.. all.Distinct().OrderBy(one => one.Expires)];
+        return [.. all.Distinct().OrderBy(row => row.Expires)];
     }
 
     private static IEnumerable<DatedCertificate> OfTrustAnchors(HsmStatus hsm) =>
@@ -64,7 +64,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             : [];
 
     // The server or HSM that needs a damaged settings file reports it. The other rows must still be shown.
-    private static T[] Readable<T>(Func<IEnumerable<T>> part)
+    private static T[] ReadOrEmpty<T>(Func<IEnumerable<T>> part)
     {
         try
         {

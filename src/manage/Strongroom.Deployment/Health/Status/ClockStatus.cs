@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Health.Status;
 public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
 {
     // Jumps are shown for 30 days, because most waiting periods are over by then.
-    private static readonly TimeSpan Told = TimeSpan.FromDays(30);
+    private static readonly TimeSpan ShownFor = TimeSpan.FromDays(30);
     private static readonly TimeSpan MinJump = TimeSpan.FromHours(1);
 
     /// <summary>An explanation for people.</summary>
@@ -35,8 +35,14 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
     internal static ClockStatus? Of(TimeRecord time)
     {
         // A waiting period that began before a jump has an end date by the clock of that time.
-        var lately = time.Jumps.Where((_, i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < Told).ToArray();
-        var ahead = lately[^1].Ahead - lately.Min(jump => jump.Ahead);
-        return ahead + time.Owed < MinJump ? null : new ClockStatus(ahead + time.Owed, ahead < MinJump ? null : lately[^1].At + lately[^2].Ahead);
+        var recentJumps = time.Jumps.Where((_, i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < ShownFor).ToArray();
+        var ahead = recentJumps[^1].Ahead - recentJumps.Min(jump => jump.Ahead);
+        var delay = ahead + time.Owed;
+        if (delay < MinJump)
+        {
+            return null;
+        }
+
+        return new ClockStatus(delay, ahead < MinJump ? null : recentJumps[^1].At + recentJumps[^2].Ahead);
     }
 }

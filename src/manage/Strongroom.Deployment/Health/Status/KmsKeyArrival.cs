@@ -18,20 +18,10 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
         var clusters = new ClusterControl(layout) { Liveness = new(time) };
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
-            var seen = await clusters.ReportAsync(hsm, cancel);
-            var state = (HsmState)seen.State;
-            var serves = state is HsmState.Active or HsmState.Initialized;
-            if (serves && !seen.Module.LacksKmsKeys)
+            var report = await clusters.ReportAsync(hsm, cancel);
+            if (HasArrived(hsm, (HsmState)report.State, report.Module.LacksKmsKeys, report.Cause, poll.IsOver))
             {
                 return;
-            }
-
-            if (poll.IsOver || state is HsmState.Failed or HsmState.Unaccepted)
-            {
-                var cause = serves ? "it lacks the KMS's domain keys. It gets them when another HSM serves and the disks have room" : seen.Cause;
-                throw new RefusalException(
-                    $"{hsm.Hsm} can't replace the other HSMs of {hsm.Cluster} yet: {cause}. Keep the other HSMs until `strongroom doctor` reports nothing about {hsm.Hsm}."
-                );
             }
         }
     }
@@ -43,4 +33,24 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
                 .Hsms.Where(other => other.Cluster == hsm.Cluster && other.Hsm != hsm.Hsm && other.Report.Module.LacksKmsKeys)
                 .Select(other => other.Hsm),
         ];
+
+    /// <exception cref="RefusalException">Further waiting is of no use.</exception>
+    internal static bool HasArrived(HsmRecord hsm, HsmState state, bool lacksKeys, string? reportedCause, bool isLate)
+    {
+        var serves = state is HsmState.Active or HsmState.Initialized;
+        if (serves && !lacksKeys)
+        {
+            return true;
+        }
+
+        if (isLate || state is HsmState.Failed or HsmState.Unaccepted)
+        {
+            var cause = serves ? "it lacks the KMS's domain keys. It gets them when another HSM serves and the disks have room" : reportedCause;
+            throw new RefusalException(
+                $"{hsm.Hsm} can't replace the other HSMs of {hsm.Cluster} yet: {cause}. Keep the other HSMs until `strongroom doctor` reports nothing about {hsm.Hsm}."
+            );
+        }
+
+        return false;
+    }
 }

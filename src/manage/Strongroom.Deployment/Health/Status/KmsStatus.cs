@@ -4,7 +4,6 @@ namespace Strongroom.Deployment.Health.Status;
 
 /// <summary>The state of the KMS at one moment.</summary>
 /// <param name="Cluster">The cluster that makes and uses its keys.</param>
-/// <param name="IsServing">Whether it answers calls.</param>
 /// <param name="Text">How many keys it has, or why it does not serve.</param>
 public sealed record KmsStatus(string Cluster, bool IsServing, string Text)
 {

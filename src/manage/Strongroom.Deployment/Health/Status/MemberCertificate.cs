@@ -25,11 +25,11 @@ internal static class MemberCertificate
         {
             var address = new Uri($"https://{member}/");
             var trust = PrivateCa.Policy(EtcdCertificates.ReadAuthority(access), offline: true);
-            using var own = EtcdCertificates.LoadClient(access);
+            using var clientCertificate = EtcdCertificates.LoadClient(access);
             var options = new SslClientAuthenticationOptions
             {
                 CertificateChainPolicy = trust,
-                ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true),
+                ClientCertificateContext = SslStreamCertificateContext.Create(clientCertificate, null, offline: true),
                 RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
                 {
                     expires = certificate is X509Certificate2 shown ? CertificateDates.EndOf(shown) : null;

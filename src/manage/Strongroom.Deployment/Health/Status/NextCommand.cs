@@ -16,23 +16,22 @@ public static class NextCommand
         hsm.State switch
         {
             HsmRunState.Sealed => In(directory, "unseal"),
-            HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized when FindProcedure(directory, hsm) is { } entry => In(
+            HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized when FindProcedure(directory, hsm) is { } entry => ToRepeat(
                 directory,
-                entry.Command,
-                entry.Options
+                entry
             ),
-            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => In(directory, restore.Command, restore.Options),
-            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
-            HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
+            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => ToRepeat(directory, restore),
+            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "hsm host enroll", "--cluster", hsm.Cluster),
+            HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
 
-            HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
-            HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
+            HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm)]),
+            HsmRunState.Uninitialized => In(directory, "cluster csr show", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
             HsmRunState.Unaccepted when FindMember(directory, hsm)?.Unfinished is { } command => ToContinue(directory, command),
             HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => ToContinue(directory, command),
             HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => In(directory, "status"),
             HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
-            HsmRunState.Down when hsm.IsSilent => In(directory, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm),
+            HsmRunState.Down when hsm.IsSilent => In(directory, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm),
             HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
             HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",
@@ -43,7 +42,7 @@ public static class NextCommand
     {
         if (ListUnfinished(directory) is [.., var entry])
         {
-            return In(directory, entry.Command, entry.Options);
+            return ToRepeat(directory, entry);
         }
 
         return In(directory, InitAnswers.AreStored(new Layout(directory)) ? "init" : "quickstart");
@@ -54,16 +53,18 @@ public static class NextCommand
         In(
             directory,
             "hsm set-root-of-trust",
-            ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
+            ["--cluster", hsm.Cluster, hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
         );
 
     // Only the status of all machines shows whether an acceptance would give up keys that still exist.
     internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
-        new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || FindMember(directory, hsm) is not null);
+        new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(commit => !commit.IsOwn || FindMember(directory, hsm) is not null);
 
     /// <summary>Returns an unfinished command with the options that the journal has for it.</summary>
     internal static string ToContinue(string directory, string command) =>
-        In(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
+        OwnCommand.Stored(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
+
+    private static string ToRepeat(string directory, JournalEntry entry) => OwnCommand.Stored(directory, entry.Command, entry.Options);
 
     // A set-up belongs to the deployment's first cluster.
     private static JournalEntry? FindProcedure(string directory, HsmStatus hsm) =>
@@ -86,7 +87,7 @@ public static class NextCommand
     private static ManagedMember? FindMember(string directory, HsmStatus hsm) =>
         MachineList.Find(new Layout(directory)) is { } list && list.Cluster.Cluster == hsm.Cluster ? list.Member : null;
 
-    private static string[] Ceremony(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
+    private static string[] CeremonyOption(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
 
     private static string In(string directory, string command, params IEnumerable<string> options) => OwnCommand.Of(command, ["--dir", directory, .. options]);
 }

@@ -59,7 +59,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
     private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();
-        var paused = MachineList.Find(layout) is { Member.Transfer: not null } list ? list.Cluster.Cluster : null;
+        var pausedCluster = MachineList.Find(layout) is { Member.Transfer: not null } list ? list.Cluster.Cluster : null;
         for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
         {
             var status = await reader.ReadHsmsAsync(only, cancel);
@@ -68,16 +68,18 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
             }
 
-            if (
-                status.Hsms.All(hsm =>
-                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting)
-                    || hsm.Cluster == paused
-                    || ((only is null || GivesUp) && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
-                ) || poll.IsOver
-            )
+            if (status.Hsms.All(NeedsNoMoreWaiting) || poll.IsOver)
             {
                 return status;
             }
+        }
+
+        bool NeedsNoMoreWaiting(HsmStatus hsm)
+        {
+            var hasStarted = hsm.State is not (HsmRunState.Down or HsmRunState.Starting);
+            var keepsFailing = hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts;
+            var isGivenUp = keepsFailing && (only is null || GivesUp);
+            return hasStarted || hsm.Cluster == pausedCluster || isGivenUp;
         }
     }
 

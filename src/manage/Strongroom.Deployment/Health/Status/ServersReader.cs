@@ -26,8 +26,8 @@ internal sealed class ServersReader(Layout layout)
         }
 
         // An empty text means that the process is starting.
-        var withoutReport = status.SupervisorPid == 0 ? "it is not started" : "it has not answered";
-        var trouble = answer is null ? process?.Cause ?? withoutReport : null;
+        var causeWithoutProcess = status.SupervisorPid == 0 ? "it is not started" : "it has not answered";
+        var trouble = answer is null ? process?.Cause ?? causeWithoutProcess : null;
         var reports = (answer ?? []).ToDictionary(report => report.Name);
         var endpoint = ReadEndpoint(reports, trouble);
         var kms = ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble);
@@ -36,12 +36,12 @@ internal sealed class ServersReader(Layout layout)
             .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause) { Code = report.Code });
 
         // The state of the endpoint and the KMS already shows the cause. Without them, the process is listed itself.
-        var isTold = trouble is null or "" || endpoint is not null || kms is not null || status.SupervisorPid == 0;
+        var showsCause = trouble is null or "" || endpoint is not null || kms is not null || status.SupervisorPid == 0;
         return status with
         {
             Endpoint = endpoint,
             Kms = kms,
-            Servers = isTold ? [.. others] : [new(ServersProgram.Name, false, trouble!)],
+            Servers = showsCause ? [.. others] : [new(ServersProgram.Name, false, trouble!)],
             AreServersSilent = answer is null,
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
             ServerLimits = [.. reports.Values.SelectMany(report => report.Limits ?? [])],
@@ -59,7 +59,7 @@ internal sealed class ServersReader(Layout layout)
             return EarlierReleases.KmsObstacleIn(report?.Cause ?? "");
         }
 
-        return Enum.TryParse<KmsObstacle>(report.Obstacle, out var known) ? known : KmsObstacle.Other;
+        return Enum.TryParse<KmsObstacle>(report.Obstacle, out var obstacle) ? obstacle : KmsObstacle.Other;
     }
 
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)

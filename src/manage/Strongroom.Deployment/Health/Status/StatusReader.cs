@@ -31,6 +31,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     /// <summary>Whether to wait up to a minute for an HSM that runs but does not answer. Otherwise it counts as down after a few seconds.</summary>
     public bool WaitsForBusyHsms { get; init; }
 
+    /// <summary>A shorter limit for the supervisor's answer than the usual one.</summary>
+    internal TimeSpan SupervisorWithin { get; init; } = Timeout.InfiniteTimeSpan;
+
     /// <summary>Shared settings of other projects, which are checked too.</summary>
     public SharedSetting[] MoreSettings { get; init; } = [];
 
@@ -43,25 +46,26 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var servers = _servers.AskAsync(cancel);
         var elsewhere = ReadElsewhereAsync(cancel);
         var list = MachineList.Find(layout);
-        var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesReader.ReadAsync(list, budget, cancel) : null;
+        var canAskMachines = list is { Member: { Transfer: null, Peers: not null } };
+        var machines = canAskMachines ? MachinesReader.ReadAsync(list!, budget, cancel) : null;
         var forks = ForkStatus.ReadAsync(layout, machines, cancel);
-        var own = await hsms;
-        var etcd = AddEtcdAsync(own, cancel);
-        var settings = Task.Run(() => CheckSettings(own), cancel);
-        var backups = Task.WhenAll(BackupCheck.Run(layout, _time.GetUtcNow(), own.Hsms).Select(one => budget.OrAsync(AddGapAsync(one, own, cancel), one)));
-        var here = _servers.Add(own, await servers);
-        var late = (
-            Etcd: budget.OrAsync(etcd, own, "etcd"),
-            Settings: budget.OrAsync(settings, [], "the shared settings"),
-            Elsewhere: budget.OrAsync(elsewhere, [], machines is null ? "the HSMs of other machines" : null)
+        var hsmStatus = await hsms;
+        var etcd = AddEtcdAsync(hsmStatus, cancel);
+        var settings = Task.Run(() => CheckSettings(hsmStatus), cancel);
+        var backups = Task.WhenAll(
+            BackupCheck.Run(layout, _time.GetUtcNow(), hsmStatus.Hsms).Select(cluster => budget.OrAsync(AddGapAsync(cluster, hsmStatus, cancel), cluster))
         );
-        return here with
+        var withServers = _servers.Add(hsmStatus, await servers);
+        var etcdInTime = budget.OrAsync(etcd, hsmStatus, "etcd");
+        var settingsInTime = budget.OrAsync(settings, [], "the shared settings");
+        var elsewhereInTime = budget.OrAsync(elsewhere, [], machines is null ? "the HSMs of other machines" : null);
+        return withServers with
         {
-            OtherServers = ReadOtherServers(here),
-            Etcd = (await late.Etcd).Etcd,
-            Settings = await late.Settings,
+            OtherServers = ReadOtherServers(withServers),
+            Etcd = (await etcdInTime).Etcd,
+            Settings = await settingsInTime,
             Backups = await backups,
-            Elsewhere = await late.Elsewhere,
+            Elsewhere = await elsewhereInTime,
             Machines = machines is null ? null : await machines,
             Forks = await forks,
             HasAskedOthers = machines is not null || elsewhere.IsCompleted,
@@ -70,10 +74,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     private async Task<BackupStatus> AddGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
     {
-        if (
-            (backups.Position, backups.LastOfAnyMachine ?? backups.Last) is not ({ } position, { } made)
-            || !status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active)
-        )
+        var hasActiveHsm = status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active);
+        var lastBackup = backups.LastOfAnyMachine ?? backups.Last;
+        if (!hasActiveHsm || backups.Position is not { } position || lastBackup is not { } made)
         {
             return backups;
         }
@@ -90,28 +93,25 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     {
         var deployment = DeploymentFile.Read(layout);
         var supervisor = PidFile.Holder(layout);
-        var children = ChildrenAsync(supervisor, cancel);
+        var children = AskSupervisorAsync(supervisor, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
         var asked = deployment.Hsms.Where(hsm => only is null || hsm.Hsm == only);
         var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children, cancel)));
-        return new DeploymentStatus(
-            layout.Root,
-            supervisor ?? 0,
-            [
-                .. rows.Select(row =>
-                    row with
-                    {
-                        JoinsHere = JoinsOneOf(rows, row),
-                        JoinsFromElsewhere = clusters.GetValueOrDefault(row.Cluster) is { Mode: DeployedCluster.UnknownMode },
-                    }
-                ),
-            ]
-        )
+        var completedRows = rows.Select(row =>
+            row with
+            {
+                JoinsHere = JoinsOneOf(rows, row),
+                JoinsFromElsewhere = clusters.GetValueOrDefault(row.Cluster) is { Mode: DeployedCluster.UnknownMode },
+            }
+        );
+        return new DeploymentStatus(layout.Root, supervisor ?? 0, [.. completedRows])
         {
             Processes = await children,
             Unfinished = deployment.Clusters.Select(cluster => cluster.Member?.Unfinished).FirstOrDefault(command => command is not null),
         };
     }
+
+    internal async Task<HsmStatus> ReadHsmAsync(string id, CancellationToken cancel) => (await ReadHsmsAsync(id, cancel)).Hsms.Single();
 
     /// <summary>Asks only this machine's HSMs and servers.</summary>
     internal async Task<DeploymentStatus> ReadOwnAsync(CancellationToken cancel)
@@ -136,31 +136,21 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        var etcd = OwnEtcd.Of(layout, deployment).ToArray();
-        if (etcd.Length == 0)
+        var ownEtcds = OwnEtcd.Of(layout, deployment).ToArray();
+        if (ownEtcds.Length == 0)
         {
-            return status with
-            {
-                Etcd =
-                [
-                    .. Foreign(status.Hsms.Where(hsm => !deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Member is not null))),
-                ],
-            };
+            var managed = deployment.Clusters.Where(cluster => cluster.Member is not null).Select(cluster => cluster.Cluster);
+            return status with { Etcd = [.. ListForeign(status.Hsms.Where(hsm => !managed.Contains(hsm.Cluster)))] };
         }
 
-        var children = await ChildrenAsync(PidFile.Holder(layout), cancel);
-        return status with
-        {
-            Etcd =
-            [
-                .. await Task.WhenAll(
-                    etcd.SelectMany(own => own.Members.Select(member => ReadAsync(own, member, children?.GetValueOrDefault(member.Name), cancel)))
-                ),
-                .. Foreign(
-                    status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster is { Etcd: null, Member: null }))
-                ),
-            ],
-        };
+        var children = await AskSupervisorAsync(PidFile.Holder(layout), cancel);
+        var ownMembers = await Task.WhenAll(
+            from etcd in ownEtcds
+            from member in etcd.Members
+            select ReadAsync(etcd, member, children?.GetValueOrDefault(member.Name), cancel)
+        );
+        var unmanaged = deployment.Clusters.Where(cluster => cluster is { Etcd: null, Member: null }).Select(cluster => cluster.Cluster);
+        return status with { Etcd = [.. ownMembers, .. ListForeign(status.Hsms.Where(hsm => unmanaged.Contains(hsm.Cluster)))] };
     }
 
     private ServerVersion[] ReadOtherServers(DeploymentStatus status)
@@ -171,38 +161,54 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         }
 
         var others = LaggingKmsServers.Enrolled(status).Select(server => server.Name).Except([new KmsFiles(layout).Read()?.Server]).ToArray();
-        return others is [] ? [] : [.. new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind).Where(one => others.Contains(one.Server))];
+        return others is [] ? [] : [.. new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind).Where(version => others.Contains(version.Server))];
     }
 
     /// <summary>Asks the HSMs of other machines.</summary>
     public async Task<HsmDescription[]> ReadElsewhereAsync(CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
-        var found = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeElsewhereAsync(cluster, cancel));
-        return [.. (await Task.WhenAll(found)).SelectMany(hsms => hsms)];
+        var queries = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeElsewhereAsync(cluster, cancel));
+        return [.. (await Task.WhenAll(queries)).SelectMany(hsms => hsms)];
     }
 
     // The members of an etcd that `up` does not run, as the HSMs see them. If one HSM gets an answer from a member, that member runs.
-    private static IEnumerable<EtcdStatus> Foreign(IEnumerable<HsmStatus> hsms) =>
+    private static IEnumerable<EtcdStatus> ListForeign(IEnumerable<HsmStatus> hsms) =>
         from member in hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers)
-        group member.IsUp by (member.Name, member.Address) into seen
-        let isUp = seen.Any(one => one)
-        let whyDown = seen.Key.Address.Length == 0 ? "it was added, but has not started yet" : "it does not answer the HSMs of this machine"
-        select new EtcdStatus(seen.Key.Name, isUp ? EtcdState.Healthy : EtcdState.Down, seen.Key.Address, 0, 0, isUp ? "" : whyDown);
+        group member.IsUp by (member.Name, member.Address) into views
+        let isUp = views.Contains(true)
+        let whyDown = views.Key.Address.Length == 0 ? "it was added, but has not started yet" : "it does not answer the HSMs of this machine"
+        select new EtcdStatus(views.Key.Name, isUp ? EtcdState.Healthy : EtcdState.Down, views.Key.Address, 0, 0, isUp ? "" : whyDown);
 
     internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
         hsm.State == HsmRunState.Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != HsmRunState.Blank);
 
     // Returns null if no supervisor answers.
-    private async Task<Dictionary<string, ChildReport>?> ChildrenAsync(int? supervisor, CancellationToken cancel) =>
-        supervisor is null ? null : (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel))?.ToDictionary(child => child.Name);
+    private async Task<Dictionary<string, ChildReport>?> AskSupervisorAsync(int? supervisor, CancellationToken cancel)
+    {
+        if (supervisor is null)
+        {
+            return null;
+        }
 
-    private static async Task<EtcdStatus> ReadAsync(OwnEtcd own, EtcdMember member, ChildReport? child, CancellationToken cancel)
+        using var deadline = new AnswerDeadline(SupervisorWithin, _time, cancel);
+        try
+        {
+            var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, deadline.Token);
+            return children?.ToDictionary(child => child.Name);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<EtcdStatus> ReadAsync(OwnEtcd etcd, EtcdMember member, ChildReport? child, CancellationToken cancel)
     {
         var state = EtcdState.Down;
         if (child is { State: ChildState.Running })
         {
-            state = await own.IsHealthyAsync(member, cancel) ? EtcdState.Healthy : EtcdState.CutOff;
+            state = await etcd.IsHealthyAsync(member, cancel) ? EtcdState.Healthy : EtcdState.CutOff;
         }
 
         return new EtcdStatus(member.Name, state, member.Address, child?.Pid ?? 0, child?.Starts ?? 0, child?.Cause ?? "") { IsOwn = true };
@@ -212,10 +218,16 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel) =>
         (await AskServersAsync(new(layout.Root, PidFile.Holder(layout) ?? 0, []), cancel)).Endpoint;
 
-    private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel) =>
-        await _servers.AskAsync(cancel) is { } answer
-            ? _servers.Add(status, answer)
-            : _servers.Add(status with { Processes = await ChildrenAsync(PidFile.Holder(layout), cancel) }, null);
+    private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel)
+    {
+        var answer = await _servers.AskAsync(cancel);
+        if (answer is null)
+        {
+            status = status with { Processes = await AskSupervisorAsync(PidFile.Holder(layout), cancel) };
+        }
+
+        return _servers.Add(status, answer);
+    }
 
     private async Task<HsmStatus> ReadAsync(HsmRecord hsm, Task<Dictionary<string, ChildReport>?> children, CancellationToken cancel)
     {
@@ -223,29 +235,27 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var child = (await children)?.GetValueOrDefault(hsm.Hsm);
         try
         {
-            var described = await description;
-            var isStarting = (HsmState)described.State == HsmState.Sealed && RootsOfTrust.IsStarting(described);
-            var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
+            var report = await description;
+            var isStarting = (HsmState)report.State == HsmState.Sealed && RootsOfTrust.IsStarting(report);
+            var state = isStarting ? HsmRunState.Starting : (HsmRunState)report.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.
-            var address = HsmAddresses.Parse(described.Address) ?? hsm.Address;
-            var next = HsmSettings.ReadAddress(layout, hsm.Id);
-            return Row(hsm with { Address = address, RootOfTrust = described.RootOfTrust }, child, state, described.Cause) with
+            var address = HsmAddresses.Parse(report.Address) ?? hsm.Address;
+            var nextAddress = HsmSettings.ReadAddress(layout, hsm.Id);
+            return Row(hsm with { Address = address, RootOfTrust = report.RootOfTrust }, child, state, report.Cause) with
             {
-                NextAddress = next == address ? null : next,
-                Epoch = described.Epoch,
-                Sequence = described.Sequence,
-                UptimeSeconds = described.UptimeSeconds,
-                Report = described,
+                NextAddress = nextAddress == address ? null : nextAddress,
+                Epoch = report.Epoch,
+                Sequence = report.Sequence,
+                UptimeSeconds = report.UptimeSeconds,
+                Report = report,
             };
         }
         catch (HsmUnreachableException unreachable)
         {
             var isSilent = unreachable.MayHaveTakenEffect || child is { State: ChildState.Running, Cause: "" };
-            return Row(hsm, child, HsmRunState.Down, isSilent && child is null ? unreachable.Message : DownCause(child, unreachable.Message)) with
-            {
-                IsSilent = isSilent,
-            };
+            var cause = isSilent && child is null ? unreachable.Message : DownCause(child, unreachable.Message);
+            return Row(hsm, child, HsmRunState.Down, cause) with { IsSilent = isSilent };
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -15,12 +15,12 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
 {
     private const string None = "none";
 
-    private string State => layout.Hsm(hsm!.Id);
+    private string StateFolder => layout.Hsm(hsm!.Id);
 
     // After `hsm set-address`, as in each new pod, only hsm.json has the address until the HSM serves.
     private string? Address => hsm is null ? cluster.Member?.Address : HsmSettings.ReadAddress(layout, hsm.Id) ?? hsm.Address;
 
-    private EtcdAccess? OperatorsEtcd => cluster.Member is null ? EtcdAccess.Parse(ClusterStore.StoreOf(State) ?? "") : null;
+    private EtcdAccess? OperatorsEtcd => cluster.Member is null ? EtcdAccess.Parse(ClusterStore.StoreOf(StateFolder) ?? "") : null;
 
     /// <summary>The way to begin again for a command that creates the first HSM of a deployment.</summary>
     public static string InEmptyFolder(Layout layout) => $"To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir.";
@@ -92,11 +92,11 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
             "--root-of-trust" => (hsm.RootOfTrust, value),
 
             // The medium with the set may be back in the safe by now.
-            "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.SetOf(State), id),
-            "--tpm" => (RootOfTrustFiles.TpmOf(State), value),
-            "--pcrs" => (Sorted(RootOfTrustFiles.PcrsOf(State)?.Keys), Sorted(value.Split(','))),
-            "--external-key" => (RootOfTrustFiles.ExternalKeyOf(State), value.Split('?')[0]),
-            "--external-key-env" => (RootOfTrustFiles.VariablesFileOf(State), FullPath(value)),
+            "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.SetOf(StateFolder), id),
+            "--tpm" => (RootOfTrustFiles.TpmOf(StateFolder), value),
+            "--pcrs" => (Sorted(RootOfTrustFiles.PcrsOf(StateFolder)?.Keys), Sorted(value.Split(','))),
+            "--external-key" => (RootOfTrustFiles.ExternalKeyOf(StateFolder), value.Split('?')[0]),
+            "--external-key-env" => (RootOfTrustFiles.VariablesFileOf(StateFolder), FullPath(value)),
             _ => null,
         };
     }

@@ -40,16 +40,16 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
             );
         }
 
-        var again = OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, .. rootsOptions]);
+        var commandToContinue = OwnCommand.In(layout, "hsm create", ["--cluster", cluster.Cluster, .. rootsOptions]);
         try
         {
-            await _provisioner.AddAsync(cluster, wanted, passphrase, credentials, again, cancel);
+            await _provisioner.AddAsync(cluster, wanted, passphrase, credentials, commandToContinue, cancel);
         }
         catch (HsmRefusedException refusal) when (credentials.Length == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException(
                 $"The new HSM waits to be admitted: {refusal.Message}",
-                OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, "--as", "admin", .. rootsOptions])
+                OwnCommand.In(layout, "hsm create", ["--cluster", cluster.Cluster, "--as", "admin", .. rootsOptions])
             );
         }
     }
@@ -79,33 +79,32 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
 
         // After a restart of the machine, the HSM of an earlier run is down.
-        var begun = cluster.Mode == DeployedCluster.UnknownMode ? Array.Find(new ClusterControl(layout).Hsms(cluster), one => !layout.HasJoined(one.Id)) : null;
-        begun ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);
-        var hsm = begun ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
-        FipsFiles.Require(layout, hsm, options ?? [], OwnCommand.In(layout, "cluster delete", "--cluster", id.Value));
+        var isNewHere = cluster.Mode == DeployedCluster.UnknownMode;
+        var earlierHsm = isNewHere ? Array.Find(new ClusterControl(layout).Hsms(cluster), candidate => !layout.HasJoined(candidate.Id)) : null;
+        earlierHsm ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);
+        var hsm = earlierHsm ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
+        var deleteCluster = OwnCommand.In(layout, "cluster delete", id.Value);
+        FipsFiles.Require(layout, hsm, options ?? [], deleteCluster);
         if (root is not null && root != hsm.RootOfTrust)
         {
             throw new RefusalException(
                 $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
-                OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
+                deleteCluster
             );
         }
 
-        if (begun is not null)
+        if (earlierHsm is not null)
         {
             // A cluster with a known mode has other HSMs here, which must stay.
-            var undo =
-                cluster.Mode == DeployedCluster.UnknownMode
-                    ? OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
-                    : OwnCommand.In(layout, "hsm remove", "--cluster", id.Value, "--hsm", hsm.Hsm);
-            new EarlierChoices(layout, cluster, begun).Require(given ?? [], $"To begin again, first run: {undo}");
+            var undo = isNewHere ? deleteCluster : OwnCommand.In(layout, "hsm delete", "--cluster", id.Value, hsm.Hsm);
+            new EarlierChoices(layout, cluster, earlierHsm).Require(given ?? [], $"To begin again, first run: {undo}");
         }
 
         string[] rootOption = root is null ? [] : ["--root-of-trust", root];
         string[] fileOption = file is null ? [] : ["--out", Path.GetFullPath(file)];
         string[] serversOption = withServers ? ["--with-servers"] : [];
-        var again = OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
-        await _provisioner.StartAsync(hsm, again, cancel, unsealsFromPipe: withServers);
+        var commandToContinue = OwnCommand.In(layout, "hsm host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
+        await _provisioner.StartAsync(hsm, commandToContinue, cancel, unsealsFromPipe: withServers);
         file ??= $"{hsm.Hsm}.application";
         return (hsm, file, await new HsmApplicant(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));
     }

@@ -15,7 +15,6 @@ namespace Strongroom.Deployment.Hsms.Adding;
 /// The side of a new HSM in <see cref="HsmAdmission"/>: it writes the application, and joins with the answer. The cluster's keys in that answer are encrypted
 /// for this HSM. Each step can be repeated.
 /// </summary>
-/// <param name="layout">The deployment's paths on this machine.</param>
 public sealed class HsmApplicant(Layout layout, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
@@ -51,7 +50,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
     public async Task<(DeployedCluster Cluster, HsmRecord Hsm)> JoinAsync(string file, string sha256, CancellationToken cancel)
     {
         var admission = SentFile.Read(file, sha256, SentJson.Default.SentAdmission);
-        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == admission.Hsm)
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(record => record.Hsm == admission.Hsm)
             ?? throw new RefusalException($"{file} is for {admission.Hsm}, which is not in {layout.Root}. Name the folder of its deployment with --dir.");
         var cluster = await JoinAsync(hsm, admission, cancel);
         if (admission.Endpoint is { } endpoint)
@@ -93,7 +92,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
             await control.JoinAsync(admission.Admission, cancel);
         }
 
-        var cluster = DeploymentFile.Change(layout, _clusters.Find(hsm.Cluster), known => known with { Mode = admission.Mode, Created = admission.Created });
+        var cluster = DeploymentFile.Change(layout, _clusters.Find(hsm.Cluster), record => record with { Mode = admission.Mode, Created = admission.Created });
         _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
         ClientFiles.FollowHsms(layout, cluster);
         await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);

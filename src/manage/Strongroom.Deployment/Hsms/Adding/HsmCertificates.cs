@@ -27,18 +27,21 @@ public sealed record HsmCertificates(string Owner, string Manufacturer, string O
     /// <summary>The reverse of <see cref="Text"/>.</summary>
     public static HsmCertificates Parse(string text)
     {
-        var found = new List<string>();
+        var pems = new List<string>();
         for (var rest = text; PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
         {
-            found.Add(rest[fields.Location] + "\n");
+            pems.Add(rest[fields.Location] + "\n");
         }
 
-        return found is [var owner, var manufacturer, var ownerRoot, var manufacturerRoot]
-            ? new(owner, manufacturer, ownerRoot, manufacturerRoot)
-            : throw new RefusalException(
+        if (pems is not [var owner, var manufacturer, var ownerRoot, var manufacturerRoot])
+        {
+            throw new RefusalException(
                 "The request lacks the HSM's certificates.",
                 "Let the admin who has the identity CAs approve it again, with --ceremony."
             );
+        }
+
+        return new(owner, manufacturer, ownerRoot, manufacturerRoot);
     }
 
     internal static bool IsIssuer(string rootPem, string issuedPem)

@@ -16,22 +16,17 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
     {
         DevelopmentMode.RequireSame(layout, cluster.Cluster);
         var hsm = wanted.Id ?? HsmId.New();
-        var id = cluster.Id;
-        var taken = DeploymentFile.Read(layout).Hsms.Select(known => known.Address).ToHashSet();
+        var clusterId = cluster.Id;
+        var takenAddresses = DeploymentFile.Read(layout).Hsms.Select(listed => listed.Address).ToHashSet();
         HsmAddress.RequireReachable(cluster, wanted.Address);
         if (wanted.Address is not null)
         {
-            HsmAddress.Check(wanted.Address, taken);
+            HsmAddress.Check(wanted.Address, takenAddresses);
         }
 
-        var address = wanted.Address ?? HsmAddress.Choose(taken);
-        var record = new HsmRecord(
-            hsm.Value,
-            cluster.Cluster,
-            address.ToString(),
-            wanted.RootOfTrust ?? new ClusterControl(layout).RootOfTrust(cluster),
-            wanted.Zone
-        )
+        var address = wanted.Address ?? HsmAddress.Choose(takenAddresses);
+        var rootOfTrust = wanted.RootOfTrust ?? new ClusterControl(layout).RootOfTrust(cluster);
+        var record = new HsmRecord(hsm.Value, cluster.Cluster, address.ToString(), rootOfTrust, wanted.Zone)
         {
             Ceremony = wanted.Ceremony == layout.Ceremony ? null : wanted.Ceremony,
         };
@@ -44,6 +39,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         var draft = new HsmDraft(layout, hsm);
         try
         {
+            var namesFipsModule = wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal));
             string[] arguments =
             [
                 "create",
@@ -59,8 +55,8 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 record.RootOfTrust,
                 .. wanted.Options,
                 .. DevelopmentMode.IsOf(cluster.Cluster) ? ["--development"] : Array.Empty<string>(),
-                .. wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal)) ? [] : UsualFipsModule(cluster)?.Options ?? [],
-                .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
+                .. namesFipsModule ? [] : UsualFipsModule(cluster)?.Options ?? [],
+                .. FindTemplate(cluster, record, wanted) is { } template ? ["--like", template] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
                 .. StoreOptions(cluster),
@@ -72,11 +68,11 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
             }
 
-            draft.Place(id);
+            draft.Place(clusterId);
             DeploymentFile.Change(layout, deployment =>
                 deployment with
                 {
-                    Clusters = deployment.Clusters.Any(known => known.Cluster == cluster.Cluster) ? deployment.Clusters : [.. deployment.Clusters, cluster],
+                    Clusters = deployment.Clusters.Any(listed => listed.Cluster == cluster.Cluster) ? deployment.Clusters : [.. deployment.Clusters, cluster],
                     Hsms = [.. deployment.Hsms, record],
                 }
             );
@@ -107,13 +103,18 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         ?? (cluster.Mode == "FIPS" ? FipsFiles.OfMachine(layout) : null);
 
     // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
-    private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>
-        record.RootOfTrust is RootsOfTrust.InFile or RootsOfTrust.Passphrase
-            ? null
-            : wanted.Like
-                ?? new ClusterControl(layout)
-                    .Hsms(cluster)
-                    .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
-                    .Select(other => layout.Hsm(other.Id))
-                    .FirstOrDefault(other => RootOfTrustFiles.SetOf(other) is not null);
+    private string? FindTemplate(DeployedCluster cluster, HsmRecord record, NewHsm wanted)
+    {
+        if (record.RootOfTrust is RootsOfTrust.InFile or RootsOfTrust.Passphrase)
+        {
+            return null;
+        }
+
+        return wanted.Like
+            ?? new ClusterControl(layout)
+                .Hsms(cluster)
+                .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
+                .Select(other => layout.Hsm(other.Id))
+                .FirstOrDefault(other => RootOfTrustFiles.SetOf(other) is not null);
+    }
 }

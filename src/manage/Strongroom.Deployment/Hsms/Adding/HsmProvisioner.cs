@@ -33,16 +33,16 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     public async Task<HsmRecord?> FindUnjoinedAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var status = await new StatusReader(layout, time).ReadAsync(cancel);
-        var blank = status
+        var unjoinedIds = status
             .Hsms.Where(hsm => hsm.State == HsmRunState.Blank || (hsm.State == HsmRunState.Sealed && !layout.HasJoined(hsm.Id)))
             .Select(hsm => hsm.Hsm)
             .ToHashSet();
-        return _clusters.Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));
+        return _clusters.Hsms(cluster).FirstOrDefault(hsm => unjoinedIds.Contains(hsm.Hsm));
     }
 
     /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
-    /// <param name="unsealsFromPipe">Released scripts for <c>cluster create</c> and <c>host enroll</c> rely on an HSM that stays sealed.</param>
+    /// <param name="unsealsFromPipe">Released scripts for <c>cluster create</c> and <c>hsm host enroll</c> rely on an HSM that stays sealed.</param>
     public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, bool unsealsFromPipe = false)
     {
         try
@@ -103,7 +103,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         var hsm = await FindUnjoinedAsync(cluster, cancel);
         if (hsm is not null)
         {
-            var remove = OwnCommand.In(layout, "hsm remove", "--cluster", cluster.Cluster, "--hsm", hsm.Hsm);
+            var remove = OwnCommand.In(layout, "hsm delete", "--cluster", cluster.Cluster, hsm.Hsm);
             new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"To begin again, first run: {remove}");
             FipsFiles.Require(layout, hsm, wanted.Options);
         }
@@ -138,10 +138,16 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         );
 
     /// <summary>Starts the HSM's process, and waits until it answers or keeps failing.</summary>
-    internal async Task<HsmStatus> StartProcessAsync(HsmRecord hsm, CancellationToken cancel) =>
-        IsInServer
-            ? await new Readiness(layout, time).StartOneAsync(hsm.Hsm, cancel)
-            : (await new Readiness(layout, time).StartAsync(cancel)).Hsms.Single(known => known.Hsm == hsm.Hsm);
+    internal async Task<HsmStatus> StartProcessAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var readiness = new Readiness(layout, time);
+        if (IsInServer)
+        {
+            return await readiness.StartOneAsync(hsm.Hsm, cancel);
+        }
+
+        return (await readiness.StartAsync(cancel)).Hsms.Single(status => status.Hsm == hsm.Hsm);
+    }
 
     // The API's callers see a server's message, so it must not name this machine's processes and sockets.
     private HsmRunState RequireRunning(HsmStatus hsm) =>
@@ -165,10 +171,10 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     private async Task<HsmCertificates> ReadCertificatesAsync(HsmRecord hsm, CeremonyRoots roots, CancellationToken cancel)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        var own = await control.GetCertificatesAsync(cancel);
+        var issued = await control.GetCertificatesAsync(cancel);
         return new(
-            own.OwnerHardwareCertificate,
-            own.ManufacturerHardwareCertificate,
+            issued.OwnerHardwareCertificate,
+            issued.ManufacturerHardwareCertificate,
             roots.Certificate(RootKind.Owner),
             roots.Certificate(RootKind.Manufacturer)
         );

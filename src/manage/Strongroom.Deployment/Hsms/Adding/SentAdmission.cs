@@ -4,8 +4,6 @@ using Strongroom.Deployment.Servers.Endpoint;
 namespace Strongroom.Deployment.Hsms.Adding;
 
 /// <summary>The answer to a <see cref="SentApplication"/>. It contains the cluster's keys, which only the new HSM can decrypt.</summary>
-/// <param name="Cluster">The cluster's id.</param>
-/// <param name="Hsm">The new HSM's id.</param>
 /// <param name="OwnerCertificate">The new HSM's hardware certificate from the owner's root, in PEM.</param>
 /// <param name="ManufacturerCertificate">The new HSM's hardware certificate from the manufacturer's root, in PEM.</param>
 /// <param name="Admission">The admission that a member has written for the new HSM.</param>

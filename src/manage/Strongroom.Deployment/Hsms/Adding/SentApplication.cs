@@ -1,14 +1,12 @@
 namespace Strongroom.Deployment.Hsms.Adding;
 
 /// <summary>The application of a new HSM. It is sent to a machine of the cluster that the HSM wants to join. Nothing in it is secret.</summary>
-/// <param name="Cluster">The cluster's id.</param>
-/// <param name="Hsm">The new HSM's id.</param>
 /// <param name="IdentityRequest">The certificate signing request for its hardware identity, in PEM. The ceremony's roots certify it.</param>
 /// <param name="Application">Its application to a member, signed by its hardware identity.</param>
 public sealed record SentApplication(string Cluster, string Hsm, string Address, string IdentityRequest, byte[] Application)
 {
     /// <summary>
-    /// The HSM's root of trust, if <c>host enroll</c> chose it by default. Null if a person chose it, or if an earlier release wrote the application.
+    /// The HSM's root of trust, if <c>hsm host enroll</c> chose it by default. Null if a person chose it, or if an earlier release wrote the application.
     /// </summary>
     public string? UnchosenRootOfTrust { get; init; }
 

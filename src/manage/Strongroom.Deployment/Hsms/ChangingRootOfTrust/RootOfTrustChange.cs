@@ -25,12 +25,12 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         DevelopmentMode.Refuse(layout);
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Find(clusterId);
-        var wanted = hsmId is { } id ? HsmId.Parse(id).Value : null;
-        var hsms = _clusters.Hsms(cluster).Where(hsm => (wanted ?? hsm.Hsm) == hsm.Hsm).ToArray();
+        var wantedId = hsmId is { } id ? HsmId.Parse(id).Value : null;
+        var hsms = _clusters.Hsms(cluster).Where(hsm => wantedId is null || hsm.Hsm == wantedId).ToArray();
         if (hsms.Length == 0)
         {
             throw new RefusalException(
-                $"{cluster.Cluster} has no HSM {(wanted is null ? "" : wanted + " ")}on this machine.",
+                $"{cluster.Cluster} has no HSM {(wantedId is null ? "" : wantedId + " ")}on this machine.",
                 OwnCommand.In(layout, "hsm list")
             );
         }
@@ -47,9 +47,9 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         var replacesClusterKey = false;
         foreach (var hsm in hsms)
         {
-            var before = RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id));
+            var wrappingKeysBefore = RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id));
             await ChangeAsync(hsm, options, cancel);
-            replacesClusterKey |= RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id)) > before;
+            replacesClusterKey |= RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id)) > wrappingKeysBefore;
         }
 
         if (_clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
@@ -123,17 +123,20 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             // The status has the cause.
         }
 
-        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
-        if (seen.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
+        var status = await new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
+        if (status.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
         {
-            throw new RefusalException($"Nothing was changed, because {hsm.Hsm} is {seen.State.ToText()}: {seen.Cause}", NextCommand.For(layout.Root, seen));
+            throw new RefusalException(
+                $"Nothing was changed, because {hsm.Hsm} is {status.State.ToText()}: {status.Cause}",
+                NextCommand.For(layout.Root, status)
+            );
         }
     }
 
     private async Task RequireFinishedAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var seen = await _clusters.ReportAsync(hsm, cancel);
-        if ((HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted || seen.FormerRootOpensStore)
+        var report = await _clusters.ReportAsync(hsm, cancel);
+        if ((HsmState)report.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted || report.FormerRootOpensStore)
         {
             throw new RefusalException(
                 $"{hsm.Hsm} has its new root of trust, but the earlier secret opens the store until the cluster key is replaced. The HSM does that as soon as it can. To see why it waits, run:",
@@ -144,8 +147,9 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
 
     private async Task ReportRemainingAsync(DeployedCluster cluster, HsmRecord[] changed, CancellationToken cancel)
     {
-        var all = (await _clusters.DescribeAsync(cluster, cancel)).Hsms.Select(hsm => hsm.Hsm);
-        if (all.Except(changed.Select(hsm => hsm.Hsm)).ToArray() is [_, ..] others)
+        var allIds = (await _clusters.DescribeAsync(cluster, cancel)).Hsms.Select(hsm => hsm.Hsm);
+        var others = allIds.Except(changed.Select(hsm => hsm.Hsm)).ToArray();
+        if (others is not [])
         {
             progress.Warning(
                 $"This run has not changed {string.Join(", ", others)}. An HSM that still has the earlier secret also gets the new cluster key, so change it too."
@@ -159,24 +163,24 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             "If that secret has leaked, also replace the keys in those backups, the cluster's TLS key, the KMS's metadata key and the HSM's identity: docs/operate/roots-of-trust.md"
         );
         progress.Line("An automatic backup follows. Before you discard the earlier secret, check that a new backup arrives:");
-        progress.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)));
+        progress.Command(OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)));
     }
 
     private async Task ChangeAsync(HsmRecord hsm, string[] options, CancellationToken cancel)
     {
         progress.Note($"{hsm.Hsm} of {hsm.Cluster}");
         string[] arguments = ["set-root-of-trust", "--state", layout.Hsm(hsm.Id), .. options];
-        var before = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
-        var storedIn = hsm.RootOfTrust == RootsOfTrust.InFile ? new RegionFiles(layout).FindRegionsWith(hsm.Hsm) : [];
+        var versionBefore = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
+        var keyRegions = hsm.RootOfTrust == RootsOfTrust.InFile ? new RegionFiles(layout).FindRegionsWith(hsm.Hsm) : [];
         var isChanged = await commands.RunAsync(arguments, takesPassphrase: true, cancel);
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {
             throw new RefusalException(
-                RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id)) == before
+                RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id)) == versionBefore
                     ? $"{hsm.Hsm} keeps its root of trust; the line above says why."
                     : $"{hsm.Hsm} has its new root of trust, but the change was interrupted. Unseal it with the new secret from now on.",
-                $"Remove the cause, and repeat the command with --hsm {hsm.Hsm}."
+                $"Remove the cause, and repeat the command for {hsm.Hsm}."
             );
         }
 
@@ -187,7 +191,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
                     ? $"{copy} opens the earlier backups of {hsm.Hsm}, with all keys of their time. Move it to another medium."
                     : $"root.key of {hsm.Hsm} is destroyed. You need a copy of it to open earlier backups."
             );
-            foreach (var region in storedIn)
+            foreach (var region in keyRegions)
             {
                 progress.Warning(
                     $"The repository of {region} keeps the earlier root.key beside each earlier backup, encrypted under region.key. So region.key opens these backups. When a new backup has passed its test, delete them with `aws cloudhsmv2 delete-backup`."

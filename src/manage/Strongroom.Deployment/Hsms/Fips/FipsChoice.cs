@@ -23,7 +23,7 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
         {
             HsmSettings.WriteFips(layout, hsm.Id, fips);
             progress.Done($"{hsm.Hsm} uses this module from its next start. To restart it:");
-            progress.Command(OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm));
+            progress.Command(OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm));
         }
 
         foreach (var cluster in deployment.Clusters.Where(cluster => cluster.Mode == "NON_FIPS"))

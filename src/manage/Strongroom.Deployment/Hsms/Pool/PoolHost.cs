@@ -20,7 +20,6 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
 
     /// <summary>Runs a shell command on the machine.</summary>
     /// <param name="line">The command. Its standard output is returned. Messages must go to standard error.</param>
-    /// <param name="input">The text for its standard input.</param>
     /// <exception cref="RefusalException">The command failed, or the machine can't be reached.</exception>
     public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
     {
@@ -52,7 +51,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
         }
     }
 
-    // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `hsm host add`, but the
+    // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `hsm host create`, but the
     // server that uses the machine later has no terminal.
     private string[] BatchMode() =>
         Path.GetFileName(Reach[0]) == "ssh" && !Reach.Any(word => word.Contains("BatchMode", StringComparison.OrdinalIgnoreCase))

@@ -24,7 +24,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         ArgumentNullException.ThrowIfNull(host);
         RequireUnattended(host);
         await host.RunAsync("strongroom --version", "", cancel);
-        _file.Change(record => record with { Hosts = [.. record.Hosts.Where(known => known.Address != host.Address), host] });
+        _file.Change(record => record with { Hosts = [.. record.Hosts.Where(listed => listed.Address != host.Address), host] });
     }
 
     /// <summary>Removes a machine.</summary>
@@ -49,20 +49,19 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         });
 
     /// <summary>The machine that has an HSM or will get it. Null if this is the local machine.</summary>
-    /// <param name="hsm">The HSM's id.</param>
     public PoolHost? Choose(string hsm, string cluster, string zone)
     {
         var record = Read();
-        return HostOf(hsm)
-            ?? record.Hosts.FirstOrDefault(host => host.Zone == zone && record.Hsms.All(made => made.Host != host.Address || made.Cluster != cluster));
+        bool HasHsmOfCluster(PoolHost host) => record.Hsms.Any(placed => placed.Host == host.Address && placed.Cluster == cluster);
+        return HostOf(hsm) ?? record.Hosts.FirstOrDefault(host => host.Zone == zone && !HasHsmOfCluster(host));
     }
 
     /// <summary>The machine that has an HSM. Null if this is the local machine.</summary>
     public PoolHost? HostOf(string hsm)
     {
         var record = Read();
-        var found = record.Hsms.FirstOrDefault(made => made.Hsm == hsm);
-        return found is null ? null : record.Hosts.First(host => host.Address == found.Host);
+        var placement = record.Hsms.FirstOrDefault(placed => placed.Hsm == hsm);
+        return placement is null ? null : record.Hosts.First(host => host.Address == placement.Host);
     }
 
     /// <summary>
@@ -78,7 +77,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     )
     {
         _file.Change(record =>
-            record.Hsms.Any(made => made.Hsm == hsm) ? record : record with { Hsms = [.. record.Hsms, new PoolHsm(hsm, cluster.Cluster, host.Address)] }
+            record.Hsms.Any(placed => placed.Hsm == hsm) ? record : record with { Hsms = [.. record.Hsms, new PoolHsm(hsm, cluster.Cluster, host.Address)] }
         );
         string[] enroll =
         [
@@ -106,7 +105,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             .. new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null) ? ["--machine-fips-module"] : (string[])[],
         ];
         var application = await host.RunAsync(
-            $"f=$(mktemp -d) && {Line(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
+            $"f=$(mktemp -d) && {ShellLine(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
             "",
             cancel
         );
@@ -114,7 +113,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         var admission = await new HostAdmission(layout, ProgressReport.Ignored, time).AnswerAsync(sent, ceremony, passphrase: default, credentials: [], cancel);
         var text = SentFile.TextOf(admission, SentJson.Default.SentAdmission);
         await host.RunAsync(
-            $"f=$(mktemp) && cat >\"$f\" && {Line("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
+            $"f=$(mktemp) && cat >\"$f\" && {ShellLine("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
             text,
             cancel
         );
@@ -122,24 +121,19 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
 
     /// <summary>Makes an HSM destroy its keys.</summary>
     /// <returns>The HSM's receipt.</returns>
-    public static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel) =>
-        Convert.FromBase64String(
-            await host.RunAsync(
-                $"f=$(mktemp -d) && {Line("strongroom", "host", "leave", "--dir", host.Directory, "--hsm", hsm)} --out \"$f/receipt\" >&2 && base64 -w 0 \"$f/receipt\"; s=$?; rm -rf \"$f\"; exit $s",
-                "",
-                cancel
-            )
-        );
+    public static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel)
+    {
+        var leave = ShellLine("strongroom", "host", "leave", "--dir", host.Directory, "--hsm", hsm);
+        var script = $"f=$(mktemp -d) && {leave} --out \"$f/receipt\" >&2 && base64 -w 0 \"$f/receipt\"; s=$?; rm -rf \"$f\"; exit $s";
+        return Convert.FromBase64String(await host.RunAsync(script, "", cancel));
+    }
 
     /// <summary>Deletes the remaining files of an HSM that is no longer in the cluster.</summary>
     public async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
     {
-        await host.RunAsync(
-            $"if grep -qs {Line(hsm)} {Line(host.Directory + "/strongroom.json")}; then {Line("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes")} >&2; fi",
-            "",
-            cancel
-        );
-        _file.Change(record => record with { Hsms = [.. record.Hsms.Where(made => made.Hsm != hsm)] });
+        var delete = ShellLine("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes");
+        await host.RunAsync($"if grep -qs {ShellLine(hsm)} {ShellLine(host.Directory + "/strongroom.json")}; then {delete} >&2; fi", "", cancel);
+        _file.Change(record => record with { Hsms = [.. record.Hsms.Where(placed => placed.Hsm != hsm)] });
     }
 
     /// <summary>Clusters in etcd whose HSMs wait for a passphrase. The API can't type a passphrase, so it creates no HSMs for these clusters.</summary>
@@ -156,10 +150,10 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} wait for a passphrase after every start, which the CloudHSM API can't type on {host.Address}.",
                 Problem.PassphraseNeeded,
-                $"host enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"
+                $"hsm host enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"
             );
         }
     }
 
-    private static string Line(params string[] words) => string.Join(' ', words.Select(ShellWord.Quote));
+    private static string ShellLine(params string[] words) => string.Join(' ', words.Select(ShellWord.Quote));
 }

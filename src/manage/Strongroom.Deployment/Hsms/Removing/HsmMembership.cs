@@ -24,12 +24,12 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// <exception cref="HsmRefusedException">An HSM refused. The HSM was not removed.</exception>
     public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel)
     {
-        if (_clusters.Hsms(cluster).All(known => known.Hsm == hsm.Hsm))
+        if (_clusters.Hsms(cluster).All(listed => listed.Hsm == hsm.Hsm))
         {
             throw new RefusalException($"{hsm.Hsm} is the only HSM that {cluster.Cluster} has on this machine.", Problem.LastHsm, cluster.Cluster);
         }
 
-        await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel);
+        await using var remaining = await ConnectToRemainingAsync(cluster, hsm.Hsm, cancel);
         if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, credentials, cancel))
         {
             await ForgetAsync(cluster, hsm.Hsm, cancel);
@@ -44,10 +44,8 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     }
 
     /// <summary>Removes an HSM on another machine from the cluster.</summary>
-    /// <param name="hsm">The HSM's id.</param>
     /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
     /// that the keys are destroyed.</param>
-    /// <param name="credentials">The admins' approvals.</param>
     public async Task RemoveRemoteAsync(
         DeployedCluster cluster,
         string hsm,
@@ -56,7 +54,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         CancellationToken cancel
     )
     {
-        await using var remaining = await RemainingAsync(cluster, hsm, cancel);
+        await using var remaining = await ConnectToRemainingAsync(cluster, hsm, cancel);
         // If the HSM was on this machine and its removal was interrupted, its folder is still here.
         var isLeftHere = _folders.Contains(HsmId.Parse(hsm));
         if (await ReleaseAsync(remaining, cluster, hsm, credentials, cancel))
@@ -90,13 +88,14 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory. Its audit log is kept.</summary>
     public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
     {
-        DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
+        DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(record => record.Hsm != hsm)] });
         await new SupervisorControl(layout, time).DropAsync([hsm], cancel);
-        if (_folders.Contains(HsmId.Parse(hsm)))
+        var id = HsmId.Parse(hsm);
+        if (_folders.Contains(id))
         {
-            KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
-            await RootsOfTrust.DestroyAsync(layout.Hsm(HsmId.Parse(hsm)), cancel);
-            _folders.Delete(HsmId.Parse(hsm));
+            KeptAuditLogs.Keep(layout, id);
+            await RootsOfTrust.DestroyAsync(layout.Hsm(id), cancel);
+            _folders.Delete(id);
         }
 
         ClientFiles.FollowHsms(layout, cluster);
@@ -104,7 +103,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     }
 
     // Connects to a member that stays in the cluster.
-    private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
+    private async Task<ControlClient> ConnectToRemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
     {
         var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel);
         var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel)).State;
@@ -153,18 +152,16 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     // can't open its keys.
     private async Task<ReadOnlyMemory<byte>?> EraseAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var kept = new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm));
+        var savedReceipt = new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm));
         try
         {
             await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
-            if (
-                !kept.Exists && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized
-            )
+            if (!savedReceipt.Exists && await HasKeysOpenAsync(leaving, cancel))
             {
                 var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
-                if (!kept.Exists)
+                if (!savedReceipt.Exists)
                 {
-                    await kept.WriteAsync(receipt, cancel); // HSMs of earlier releases don't store it
+                    await savedReceipt.WriteAsync(receipt, cancel); // HSMs of earlier releases don't store it
                 }
             }
         }
@@ -174,6 +171,12 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
 
         // Without the cast, null would become an empty receipt.
-        return kept.Exists ? await kept.ReadAsync(cancel) : (ReadOnlyMemory<byte>?)null;
+        return savedReceipt.Exists ? await savedReceipt.ReadAsync(cancel) : (ReadOnlyMemory<byte>?)null;
+    }
+
+    private async Task<bool> HasKeysOpenAsync(ControlClient hsm, CancellationToken cancel)
+    {
+        var description = await new HsmLiveness(time).AskAsync(hsm.DescribeAsync, cancel);
+        return (HsmState)description.State is HsmState.Active or HsmState.Initialized;
     }
 }

@@ -20,8 +20,8 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
-        var epoch = await EpochAsync(cluster, cancel);
-        if (clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id) is not { } hsm)
+        var epoch = await ReadEpochAsync(cluster, cancel);
+        if (clusters.Hsms(cluster).FirstOrDefault(listed => listed.Hsm == id) is not { } hsm)
         {
             await RemoveRemoteAsync(cluster, id, receiptFile, epoch, credentials, cancel);
             return;
@@ -55,13 +55,8 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
     {
         var receipt = receiptFile is null ? null : await new ErasureReceiptFile(receiptFile).ReadAsync(cancel);
         var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);
-        await new HsmMembership(layout, time).RemoveRemoteAsync(
-            cluster,
-            id,
-            receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt),
-            credentials,
-            cancel
-        );
+        Func<Task<ReadOnlyMemory<byte>>>? giveReceipt = receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt);
+        await new HsmMembership(layout, time).RemoveRemoteAsync(cluster, id, giveReceipt, credentials, cancel);
         if (!wasMember)
         {
             progress.Done($"{id} was removed from {cluster.Cluster} before");
@@ -72,25 +67,24 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         await ReportEpochAsync(cluster, epoch, cancel);
         ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
         progress.Line(
-            "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, run `strongroom hsm remove` there instead. The removed HSM's audit log stays on that machine."
+            "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, run `strongroom hsm delete` there instead. The removed HSM's audit log stays on that machine."
         );
         await LeftKmsServers.ReportAsync(layout, cluster, id, credentials[0], progress, cancel);
     }
 
-    private async Task ReportEpochAsync(DeployedCluster cluster, ulong before, CancellationToken cancel)
+    private async Task ReportEpochAsync(DeployedCluster cluster, ulong epochBefore, CancellationToken cancel)
     {
-        var epoch = await EpochAsync(cluster, cancel);
+        var epoch = await ReadEpochAsync(cluster, cancel);
         progress.Line(
-            epoch > before
+            epoch > epochBefore
                 ? $"The cluster has begun epoch {epoch} with a new cluster key."
                 : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/operate/upgrading.md"
         );
     }
 
-    private async Task<ulong> EpochAsync(DeployedCluster cluster, CancellationToken cancel) =>
-        (await new StatusReader(layout, time).ReadHsmsAsync(cancel))
-            .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-            .Select(hsm => hsm.Epoch)
-            .DefaultIfEmpty()
-            .Max();
+    private async Task<ulong> ReadEpochAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+        return status.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Epoch).DefaultIfEmpty().Max();
+    }
 }

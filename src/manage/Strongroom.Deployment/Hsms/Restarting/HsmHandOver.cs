@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Deployment.Hsms.Restarting;
@@ -18,21 +19,14 @@ internal sealed class HsmHandOver(Layout layout, TimeProvider time)
     public async Task<string?> TryAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var files = new HsmClusterFiles(layout, hsm.Id);
-        var before = files.LastStart;
+        var previousStart = files.LastStart;
         if (await AskAsync(hsm, checkOnly: false, cancel) is { } obstacle)
         {
             return obstacle;
         }
 
-        for (var poll = new PollTimer(StartsWithin, time); files.LastStart == before; await poll.PauseAsync(cancel))
-        {
-            if (poll.IsOver)
-            {
-                return "it has not ended";
-            }
-        }
-
-        return null;
+        var hasStarted = await new PollTimer(StartsWithin, time).WaitUntilAsync(() => files.LastStart != previousStart, cancel);
+        return hasStarted ? null : "it has not ended";
     }
 
     private async Task<string?> AskAsync(HsmRecord hsm, bool checkOnly, CancellationToken cancel)

@@ -1,12 +1,15 @@
 using System.Net;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.XksServing;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Hsms.Restarting;
 
@@ -31,30 +34,31 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
+        var hsm = clusters.Hsms(cluster).FirstOrDefault(listed => listed.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
-        var seen = await ReadAsync(hsm, cancel);
-        await RequireOthersAsync(cluster, hsm, seen, cancel);
+        var hsmStatus = await ReadAsync(hsm, cancel);
+        await RequireSafeToStopAsync(cluster, hsm, hsmStatus, cancel);
         if (await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion)
         {
             throw otherVersion;
         }
 
-        return await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
+        return await RestartAndUnsealAsync(cluster, hsm, hsmStatus.IsSilent, cancel);
     }
 
     /// <summary>Refuses if an HSM would not serve again after <see cref="RestartAsync"/>.</summary>
     internal async Task RequireRestartableAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var seen = await ReadAsync(hsm, cancel);
-        var needsPerson = RootsOfTrust.NeedsPerson(seen.RootOfTrust) || seen.Report.IsTpmUnused == true;
-        if (needsPerson && await _handOver.FindObstacleAsync(hsm, cancel) is { } obstacle && !MaySeal)
+        var hsmStatus = await ReadAsync(hsm, cancel);
+        var needsPerson = RootsOfTrust.NeedsPerson(hsmStatus.RootOfTrust) || hsmStatus.Report.IsTpmUnused == true;
+        var obstacle = await _handOver.FindObstacleAsync(hsm, cancel);
+        if (obstacle is not null && needsPerson && !MaySeal)
         {
             throw NeedsPerson(hsm, obstacle);
         }
 
-        await RequireOthersAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, seen, cancel);
+        await RequireSafeToStopAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, hsmStatus, cancel);
     }
 
     /// <summary>Restarts an HSM, and returns when it runs again. The caller must have the deployment's lock.</summary>
@@ -62,8 +66,11 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     {
         if (!await RestartAndUnsealAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, isSilent: false, cancel))
         {
-            var seen = await ReadAsync(hsm, cancel);
-            throw new RefusalException($"{hsm.Hsm} is {seen.State.ToText()} after its restart: {seen.Cause}", NextCommand.For(layout.Root, seen));
+            var hsmStatus = await ReadAsync(hsm, cancel);
+            throw new RefusalException(
+                $"{hsm.Hsm} is {hsmStatus.State.ToText()} after its restart: {hsmStatus.Cause}",
+                NextCommand.For(layout.Root, hsmStatus)
+            );
         }
     }
 
@@ -86,15 +93,15 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         var addresses = new HsmAddresses(layout);
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
-        var seen = status.Hsms.Single(one => one.Hsm == hsm.Hsm);
-        var runs = status.SupervisorPid != 0 || seen.State != HsmRunState.Down;
-        if (runs && seen.Address != address.ToString())
+        var hsmStatus = status.Hsms.Single(other => other.Hsm == hsm.Hsm);
+        var isRunning = status.SupervisorPid != 0 || hsmStatus.State != HsmRunState.Down;
+        if (isRunning && hsmStatus.Address != address.ToString())
         {
-            await RequireOthersAsync(cluster, hsm, seen, cancel);
+            await RequireSafeToStopAsync(cluster, hsm, hsmStatus, cancel);
         }
 
         addresses.Set(hsm, address);
-        if (!runs)
+        if (!isRunning)
         {
             addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
             progress.Done($"{hsm.Hsm} will serve at {address}. Nothing runs in {layout.Root} now. To start it:");
@@ -102,37 +109,48 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             return true;
         }
 
-        if (seen.State != HsmRunState.Down && seen.Address == address.ToString())
+        if (hsmStatus.State != HsmRunState.Down && hsmStatus.Address == address.ToString())
         {
             addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
             progress.Done($"{hsm.Hsm} serves at {address} already");
             return true;
         }
 
-        var isBack = await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
-
-        // The XKS proxy reads the HSMs' addresses only when it starts.
-        if (isBack && XksSetup.IsOn(layout))
-        {
-            await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
-        }
-
+        var isBack = await RestartAndUnsealAsync(cluster, hsm, hsmStatus.IsSilent, cancel, () => MakeServersFollowAsync(cluster, hsm, cancel));
         if (isBack && !IPAddress.IsLoopback(address))
         {
-            var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(one => one.Address));
+            var allAddresses = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(other => other.Address));
             progress.Line("The clients of this machine know the new address. On other machines, configure them:");
-            progress.Command($"configure-cli -a {all}");
-            progress.Command($"configure-pkcs11 -a {all}");
+            progress.Command($"configure-cli -a {allAddresses}");
+            progress.Command($"configure-pkcs11 -a {allAddresses}");
         }
 
         return isBack;
     }
 
-    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) =>
-        (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+    private Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) => new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
+
+    // The XKS proxy looks for new addresses only after a call has failed. So does the KMS, if it knows no other HSM.
+    private async Task MakeServersFollowAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    {
+        var isOnlyHsm = new ClusterControl(layout).Hsms(cluster).Length == 1;
+        var isOnlyHsmOfKms = isOnlyHsm && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
+        if (!DevelopmentMode.IsOn(layout) && (isOnlyHsmOfKms || XksSetup.IsOn(layout)))
+        {
+            var moved = await new Readiness(layout, time).StartOneAsync(hsm.Hsm, cancel);
+            new HsmAddresses(layout).Follow(new Dictionary<string, string> { [hsm.Hsm] = moved.Address });
+            await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
+        }
+    }
 
     /// <summary>Restarts an HSM, and shows the status. If the HSM can't hand its root key over, a person unseals it.</summary>
-    private async Task<bool> RestartAndUnsealAsync(DeployedCluster cluster, HsmRecord hsm, bool isSilent, CancellationToken cancel)
+    private async Task<bool> RestartAndUnsealAsync(
+        DeployedCluster cluster,
+        HsmRecord hsm,
+        bool isSilent,
+        CancellationToken cancel,
+        Func<Task>? afterStart = null
+    )
     {
         var id = hsm.Id;
         var began = time.GetTimestamp();
@@ -148,12 +166,14 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         if (StateOf(status) == HsmRunState.Sealed)
         {
             progress.Note($"{id} of {cluster.Cluster} is sealed");
+            foreach (var finding in await RestoredElsewhere.AwaitAsync(layout, [id], progress, cancel))
+            {
+                progress.Warning($"Warning: {finding.Text}. {finding.Remedy}");
+            }
 
             // The service may have unsealed the HSM while a person was typing.
-            if (
-                !await commands.RunAsync(["unseal", "--state", layout.Hsm(id)], takesPassphrase: true, cancel)
-                && StateOf(await new StatusReader(layout, time).ReadAsync(cancel)) == HsmRunState.Sealed
-            )
+            var isOpen = await commands.RunAsync(["unseal", "--state", layout.Hsm(id)], takesPassphrase: true, cancel);
+            if (!isOpen && StateOf(await new StatusReader(layout, time).ReadAsync(cancel)) == HsmRunState.Sealed)
             {
                 throw new RefusalException(
                     $"{id} is sealed; the line above says why. Don't restart another HSM before this one serves.",
@@ -174,27 +194,38 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         showStatus(status);
         return isBack;
 
-        HsmRunState StateOf(DeploymentStatus seen) => seen.Hsms.First(other => other.Hsm == id.Value).State;
+        HsmRunState StateOf(DeploymentStatus current) => current.Hsms.First(other => other.Hsm == id.Value).State;
 
         async Task<DeploymentStatus> StartAgainAsync()
         {
-            if ((isSilent ? "it does not answer" : await _handOver.TryAsync(hsm, cancel)) is { } obstacle)
+            var obstacle = isSilent ? "it does not answer" : await _handOver.TryAsync(hsm, cancel);
+            if (obstacle is not null)
             {
                 if (RootsOfTrust.NeedsPerson(hsm.RootOfTrust))
                 {
-                    progress.Note(MaySeal ? $"The restart seals {id}, because {obstacle}." : throw NeedsPerson(hsm, obstacle));
+                    if (!MaySeal)
+                    {
+                        throw NeedsPerson(hsm, obstacle);
+                    }
+
+                    progress.Note($"The restart seals {id}, because {obstacle}.");
                 }
 
                 await new SupervisorControl(layout, time).RestartAsync(id.Value, isSilent, cancel);
             }
 
-            var seen = await new Readiness(layout, time).StartAsync(cancel);
-            for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(seen) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
+            if (afterStart is not null)
             {
-                seen = await new StatusReader(layout, time).ReadAsync(cancel);
+                await afterStart();
             }
 
-            return seen;
+            var current = await new Readiness(layout, time).StartAsync(cancel);
+            for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(current) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
+            {
+                current = await new StatusReader(layout, time).ReadAsync(cancel);
+            }
+
+            return current;
         }
     }
 
@@ -202,20 +233,21 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// Refuses to restart an HSM that applications need. While the HSM restarts, another one has to serve. The only HSM of a cluster may
     /// restart, unless it would stay sealed afterwards. No HSM restarts if its FIPS provider does not load, or its external key fails.
     /// </summary>
-    private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, HsmStatus own, CancellationToken cancel)
+    private async Task RequireSafeToStopAsync(DeployedCluster cluster, HsmRecord hsm, HsmStatus status, CancellationToken cancel)
     {
-        if (await FipsTrial.FindObstacleAsync(layout, own, cancel) is { } obstacle)
+        if (await FipsTrial.FindObstacleAsync(layout, status, cancel) is { } obstacle)
         {
             throw new RefusalException($"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.", FipsTrial.HowToRepair(layout));
         }
 
         // A busy HSM that serves can be reported as down.
-        if (own.State is not (HsmRunState.Sealed or HsmRunState.Failed) && await ExternalKeyTrial.FindFaultAsync(layout, own, cancel) is { } fault)
+        var mayServe = status.State is not (HsmRunState.Sealed or HsmRunState.Failed);
+        if (mayServe && await ExternalKeyTrial.FindFaultAsync(layout, status, cancel) is { } fault)
         {
-            throw new RefusalException($"{hsm.Hsm} is not restarted, because it might stay sealed: {fault}.", ExternalKeyTrial.HowToRepair(layout, own));
+            throw new RefusalException($"{hsm.Hsm} is not restarted, because it might stay sealed: {fault}.", ExternalKeyTrial.HowToRepair(layout, status));
         }
 
-        if (own.IsSilent && await MayRestartEvenIfServingAsync(cluster, hsm, cancel))
+        if (status.IsSilent && await MayRestartEvenIfServingAsync(cluster, hsm, cancel))
         {
             return;
         }
@@ -228,13 +260,14 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             return;
         }
 
-        var all = (await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel)).Hsms;
-        if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: CloudHsmState.Active } || all.Any(IsOtherServing))
+        var members = (await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel)).Hsms;
+        var isServing = members.FirstOrDefault(other => other.Hsm == hsm.Hsm) is { State: CloudHsmState.Active };
+        if (!isServing || members.Any(IsOtherServing))
         {
             return;
         }
 
-        if (all.Length > 1)
+        if (members.Length > 1)
         {
             throw new RefusalException($"No other HSM of {cluster.Cluster} serves, so {hsm.Hsm} is not restarted.", OwnCommand.In(layout, "status"));
         }
@@ -271,21 +304,21 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     }
 
     private static RefusalException NeedsPerson(HsmRecord hsm, string obstacle) =>
-        new($"{hsm.Hsm} needs its passphrase or shares after a restart, because {obstacle}.", Problem.NeedsPerson);
+        new($"{hsm.Hsm} needs its passphrase or shares after a restart, because {obstacle}.", Problem.NeedsPerson, hsm.Hsm);
 
     private bool WouldStaySealed(HsmRecord hsm) => RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None;
 
-    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string list)
+    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string listCommand)
     {
         if (id is not null)
         {
             return Array.Find(hsms, hsm => hsm.Hsm == HsmId.Parse(id).Value)
-                ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", list);
+                ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", listCommand);
         }
 
         if (hsms.Length != 1)
         {
-            throw new RefusalException($"{cluster.Cluster} has {hsms.Length} HSMs on this machine. Name one with --hsm.", list);
+            throw new RefusalException($"{cluster.Cluster} has {hsms.Length} HSMs on this machine. Name one after the command.", listCommand);
         }
 
         return hsms[0];

@@ -20,17 +20,12 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
     /// <param name="list">Null if the deployment has no list of machines.</param>
     public static async Task<MachineClocks> ReadAsync(MachineList? list, CancellationToken cancel)
     {
-        var asked = await Task.WhenAll(
-            (list?.Known ?? [])
-                .Where(machine => machine.Stage == MachineStage.Member)
-                .Select(async machine =>
-                    (
-                        machine.Name,
-                        Offset: machine.Name == list!.Member.Name ? TimeSpan.Zero : await MachinePort.FindTimeAsync(machine, cancel) - DateTimeOffset.UtcNow
-                    )
-                )
-        );
-        return new(asked.Where(one => one.Offset is not null).ToDictionary(one => one.Name, one => one.Offset!.Value));
+        var members = (list?.Known ?? []).Where(machine => machine.Stage == MachineStage.Member);
+        var clocks = await Task.WhenAll(members.Select(async machine => (machine.Name, Offset: await FindOffsetAsync(machine))));
+        return new(clocks.Where(clock => clock.Offset is not null).ToDictionary(clock => clock.Name, clock => clock.Offset!.Value));
+
+        async Task<TimeSpan?> FindOffsetAsync(Machine machine) =>
+            machine.Name == list!.Member.Name ? TimeSpan.Zero : await MachinePort.FindTimeAsync(machine, cancel) - DateTimeOffset.UtcNow;
     }
 
     /// <summary>For a cluster without a list of machines. Each zone of the other machines' HSMs has one vote, and this machine is named <see cref="Own"/>.</summary>
@@ -45,12 +40,12 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
     /// <returns>Null if the clock is right, or the machine has not answered.</returns>
     public string? FaultOf(string machine)
     {
-        if (!Offsets.TryGetValue(machine, out var own))
+        if (!Offsets.TryGetValue(machine, out var ownOffset))
         {
             return null;
         }
 
-        var differing = Offsets.Where(other => (other.Value - own).Duration() > MaxSkew).ToArray();
+        var differing = Offsets.Where(other => (other.Value - ownOffset).Duration() > MaxSkew).ToArray();
         var differsFromMost = 2 * differing.Length > Offsets.Count - 1;
         if (!differsFromMost)
         {
@@ -58,7 +53,7 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
         }
 
         var (name, offset) = differing[0];
-        return $"its clock is {(own - offset).Duration().TotalMinutes:0} minutes {(own > offset ? "ahead of" : "behind")} that of {name}";
+        return $"its clock is {(ownOffset - offset).Duration().TotalMinutes:0} minutes {(ownOffset > offset ? "ahead of" : "behind")} that of {name}";
     }
 
     /// <summary>Like <see cref="FaultOf"/>, but only if most machines agree with each other.</summary>

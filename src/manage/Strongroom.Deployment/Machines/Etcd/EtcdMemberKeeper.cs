@@ -23,10 +23,10 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     private static readonly TimeProvider Time = TimeProvider.System;
 
     // Only the loop uses the following fields.
-    private (MachineList List, EtcdAdministrator Etcd)? _open;
+    private (MachineList List, IEtcdAdministrator Etcd)? _connection;
     private (string Certificate, long Since)? _silentJoin;
-    private long _checked;
-    private long _contacted;
+    private long _lastCheck;
+    private long _lastContact;
     private bool _isSettled;
     private bool _hasLeader;
     private string? _failure;
@@ -40,20 +40,21 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     {
         await Background.RepeatAsync(Interval, Time, TryKeepAsync, stop);
 
-        if (_open is null)
+        if (_connection is null)
         {
             return;
         }
 
         // The member still runs, because the supervisor ends it after the servers.
-        var (list, etcd) = _open.Value;
-        if (Array.Find(list.Known, machine => machine.Name == list.Member.Name) is { } own)
+        var (list, etcd) = _connection.Value;
+        if (list.Own is { } own)
         {
-            await (await MemberView.ReadAsync(etcd, list.Known, CancellationToken.None)).HandOverAsync(etcd, own, CancellationToken.None);
+            var view = await MemberView.ReadAsync(etcd, list.Known, CancellationToken.None);
+            await view.HandOverAsync(etcd, own, CancellationToken.None);
         }
     }
 
-    public void Dispose() => _open?.Etcd.Dispose();
+    public void Dispose() => _connection?.Etcd.Dispose();
 
     private static bool NeedsDefragmenting(MemberStatus status) =>
         status.Bytes - status.UsedBytes >= Math.Max(MinSavedBytes, IsNearQuota(status) ? 0 : status.UsedBytes);
@@ -62,7 +63,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     // A member names its leader for some time after it has lost it, and a learner never stops. So only a read that needs a majority proves a contact.
     // Returns the time before that read, or null if it fails.
-    private static async Task<DateTimeOffset?> ProveContactAsync(MachineList list, EtcdAdministrator etcd, bool isLearner, CancellationToken cancel)
+    private static async Task<DateTimeOffset?> ProveContactAsync(MachineList list, IEtcdAdministrator etcd, bool isLearner, CancellationToken cancel)
     {
         var began = Time.GetUtcNow();
         if (isLearner)
@@ -73,7 +74,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         try
         {
-            await etcd.ListAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
+            await etcd.ListAsync(list.EtcdAddress, cancel);
             return began;
         }
         catch (StoreAwayException)
@@ -93,7 +94,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         {
             if (_failure != failed.Message)
             {
-                log.MemberNotKept(_failure = failed.Message);
+                _failure = failed.Message;
+                log.MemberNotKept(_failure);
             }
         }
         finally
@@ -102,20 +104,20 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    private async Task KeepAsync(CancellationToken cancel)
+    internal async Task KeepAsync(CancellationToken cancel)
     {
-        if (MachineList.Find(layout) is not { } found || new NextIdentity(found.Files).IsInUse)
+        if (MachineList.Find(layout) is not { } currentList || new NextIdentity(currentList.Files).IsInUse)
         {
             return;
         }
 
-        if (_open?.List.Member != found.Member)
+        if (_connection?.List.Member != currentList.Member)
         {
             Dispose();
-            _open = (found, MemberView.Connect(found.Files));
+            _connection = (currentList, MemberView.Connect(currentList.Files));
         }
 
-        var (list, etcd) = _open!.Value;
+        var (list, etcd) = _connection!.Value;
         await NoteContactAsync(list, etcd, cancel);
         if (list.TryRead() is not { } machines)
         {
@@ -123,73 +125,75 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
 
         machines = await UpdateOwnRecordAsync(list, etcd, machines, cancel);
-        if (Array.Find(machines, machine => machine.Name == list.Member.Name) is not { Stage: MachineStage.Member } own)
+        if (Array.Find(machines, list.IsOwn) is not { Stage: MachineStage.Member } own)
         {
             return;
         }
 
         list.Keep(machines);
-        if (
-            _isSettled
-            && list.Files.IsTrustLoaded
-            && machines.All(machine => machine.Stage == MachineStage.Member)
-            && Time.GetElapsedTime(_checked) < CheckEvery
-        )
+        var areAllMembers = machines.All(machine => machine.Stage == MachineStage.Member);
+        if (_isSettled && list.Files.IsTrustLoaded && areAllMembers && Time.GetElapsedTime(_lastCheck) < CheckEvery)
         {
             return;
         }
 
         // The members are read before the records. So a member without a record is not one that has just been added.
         _isSettled = false;
-        _checked = Time.GetTimestamp();
+        _lastCheck = Time.GetTimestamp();
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
-        if (list.TryRead() is { } now && now.SequenceEqual(machines))
+        if (list.TryRead() is { } reread && reread.SequenceEqual(machines))
         {
             _isSettled = await new Round(this, list, etcd, view, own, machines).RunAsync(cancel);
         }
     }
 
     // Records the position once more after the leader is lost, to include the last commits. Records nothing during a recovery.
-    private async Task NoteContactAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
+    private async Task NoteContactAsync(MachineList list, IEtcdAdministrator etcd, CancellationToken cancel)
     {
-        if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })
+        if (Time.GetElapsedTime(_lastContact) < ContactEvery || list.Member is not { Peers: not null, IsRecovering: false })
         {
-            _contacted = Time.GetTimestamp();
-            var hadLeader = _hasLeader;
-            var status = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
-            _hasLeader = status is { Leader: not 0 };
-            var reached = status is { Leader: not 0 } ? await ProveContactAsync(list, etcd, status.IsLearner, cancel) : null;
-            await (_hasLeader || hadLeader ? new LastContact(layout, list).NoteAsync(reached, cancel) : Task.CompletedTask);
-            if (status is { Leader: not 0, Version: { } version })
-            {
-                new MemberUpgrade(list.Files, list.Member.Store).NoteRunning(version);
-            }
+            return;
+        }
+
+        _lastContact = Time.GetTimestamp();
+        var hadLeader = _hasLeader;
+        var status = await etcd.FindStatusAsync(list.EtcdAddress, cancel);
+        _hasLeader = status is { Leader: not 0 };
+        var provenAt = _hasLeader ? await ProveContactAsync(list, etcd, status!.IsLearner, cancel) : null;
+        if (_hasLeader || hadLeader)
+        {
+            await new LastContact(layout, list).NoteAsync(provenAt, cancel);
+        }
+
+        if (status is { Leader: not 0, Version: { } version })
+        {
+            new MemberUpgrade(list.Files, list.Member.Store).NoteRunning(version);
         }
     }
 
-    private async Task<Machine[]> UpdateOwnRecordAsync(MachineList list, EtcdAdministrator etcd, Machine[] machines, CancellationToken cancel)
+    private async Task<Machine[]> UpdateOwnRecordAsync(MachineList list, IEtcdAdministrator etcd, Machine[] machines, CancellationToken cancel)
     {
         var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == list.Cluster.Cluster && layout.HasJoined(hsm.Id)).ToArray();
         var server = new KmsFiles(layout).Read() is { } kms && kms.Cluster == list.Cluster.Cluster ? kms.Server : null;
 
         // The machine that has created an etcd is its only member, and writes the first record.
-        if (machines is [] && hsms is [var first, ..] && await etcd.ListAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is [_])
+        if (machines is [] && hsms is [var first, ..] && await etcd.ListAsync(list.EtcdAddress, cancel) is [_])
         {
             var own = new Machine(list.Member.Name, first.Zone, list.Member.Address, list.Files.ReadCertificate(), list.Member.Store);
-            return list.Change(all => all is [] ? [Describe(own)] : all);
+            return list.Change(all => all is [] ? [WithLocalState(own)] : all);
         }
 
-        var known = Array.Find(machines, machine => machine.Name == list.Member.Name);
-        if (known is not { Stage: MachineStage.Member })
+        var stored = Array.Find(machines, list.IsOwn);
+        if (stored is not { Stage: MachineStage.Member })
         {
             return machines;
         }
 
-        var current = Describe(known);
-        var isUpToDate = current.Hsms.SequenceEqual(known.Hsms) && current.KmsServer == known.KmsServer && current.IsSecond == known.IsSecond;
+        var current = WithLocalState(stored);
+        var isUpToDate = current.Hsms.SequenceEqual(stored.Hsms) && current.KmsServer == stored.KmsServer && current.IsSecond == stored.IsSecond;
         try
         {
-            return isUpToDate ? machines : list.Change(known, Describe);
+            return isUpToDate ? machines : list.Change(stored, WithLocalState);
         }
         catch (RefusalException refused) when (refused.Problem == Problem.NotCommitted)
         {
@@ -197,16 +201,16 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return machines;
         }
 
-        Machine Describe(Machine machine) =>
+        Machine WithLocalState(Machine machine) =>
             machine with
             {
                 Hsms = [.. hsms.Select(hsm => hsm.Hsm)],
                 KmsServer = server ?? machine.KmsServer,
-                IsSecond = machine.IsSecond && machines.Count(one => one.Stage == MachineStage.Member) < 3,
+                IsSecond = machine.IsSecond && machines.Count(other => other.Stage == MachineStage.Member) < 3,
             };
     }
 
-    private void Begin(string step)
+    private void BeginStep(string step)
     {
         _isBusy = true;
         log.MachineStep(step);
@@ -215,7 +219,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     private OwnMember MemberOf(MachineList list) => new(layout, list, Time);
 
     // Takes at most one step.
-    private sealed class Round(EtcdMemberKeeper keeper, MachineList list, EtcdAdministrator etcd, MemberView view, Machine own, Machine[] machines)
+    private sealed class Round(EtcdMemberKeeper keeper, MachineList list, IEtcdAdministrator etcd, MemberView view, Machine own, Machine[] machines)
     {
         /// <returns>Whether nothing was left to do.</returns>
         public async Task<bool> RunAsync(CancellationToken cancel)
@@ -235,11 +239,19 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             var voter = view.RequireVoter();
             var mustVote = !own.IsSecond || machines.Count(machine => machine.Stage != MachineStage.Leaving) >= 3;
             var status = view.Answers.GetValueOrDefault(own.Name);
-            if (view.Find(own) is not { } listed || !isStartable || (!mustVote && !listed.IsLearner && view.Voters == 2))
+            var listed = view.Find(own);
+            var mustGiveUpVote = !mustVote && listed is { IsLearner: false } && view.Voters == 2;
+            if (listed is null || !isStartable || mustGiveUpVote)
             {
-                keeper.Begin("this machine's member of etcd starts again as a learner");
+                keeper.BeginStep("this machine's member of etcd starts again as a learner");
                 await keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel, keepsData: status is null);
                 return false;
+            }
+
+            // The servers may have been killed after they had prepared the member, but before they told the supervisor.
+            if (status is null)
+            {
+                await keeper.MemberOf(list).StartAsync(cancel);
             }
 
             if (listed.IsLearner && mustVote)
@@ -248,20 +260,26 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
                 {
                     list.Files.NoteLearner(false);
                     await etcd.PromoteAsync(voter, listed.Id, cancel);
-                    keeper.Begin("this machine's member of etcd votes from now on");
+                    keeper.BeginStep("this machine's member of etcd votes from now on");
                 }
 
                 return false;
             }
 
-            return status is null || ((!status.IsLeader || await LeadAsync(voter, cancel)) && await MakeRoomAsync(status, cancel));
+            if (status is null)
+            {
+                return true;
+            }
+
+            var isLeadingDone = !status.IsLeader || await LeadAsync(voter, cancel);
+            return isLeadingDone && await MakeRoomAsync(status, cancel);
         }
 
         private async Task RestartInTurnAsync(CancellationToken cancel)
         {
             if (!await IsAnyRestartingAsync(machines.TakeWhile(machine => machine.Name != own.Name), cancel))
             {
-                keeper.Begin("the list of machines has changed, so this machine's member of etcd restarts");
+                keeper.BeginStep("the list of machines has changed, so this machine's member of etcd restarts");
                 await view.HandOverAsync(etcd, own, cancel);
                 await keeper.MemberOf(list).RestartAsync(etcd, cancel);
             }
@@ -270,20 +288,19 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         // A machine that is sealed or down can't restart its member, so nobody waits for it.
         private async Task<bool> IsAnyRestartingAsync(IEnumerable<Machine> among, CancellationToken cancel)
         {
-            var wanted = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
+            var wantedTrust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
             var others = among.Where(machine => machine.Name != own.Name && machine.Stage == MachineStage.Member);
-            return (await Task.WhenAll(others.Select(other => MachinePort.FindStateAsync(other, cancel)))).Any(state =>
-                state is { IsBusy: true } || (state is { FollowsRecords: true } && state.Trust != wanted)
-            );
+            var states = await Task.WhenAll(others.Select(other => MachinePort.FindStateAsync(other, cancel)));
+            return states.Any(state => state is { IsBusy: true } || (state is { FollowsRecords: true } && state.Trust != wantedTrust));
         }
 
         // The work that one machine does for all. A learner that never starts would block all later joins.
         private async Task<bool> LeadAsync(string voter, CancellationToken cancel)
         {
-            if (Array.Find(view.Listed, member => member.IsLearner && machines.All(machine => machine.PeerUrl != member.PeerUrl)) is { } left)
+            if (Array.Find(view.Listed, member => member.IsLearner && machines.All(machine => machine.PeerUrl != member.PeerUrl)) is { } orphan)
             {
-                keeper.Begin($"the learner {left.PeerUrl} belongs to no machine, and is removed");
-                await etcd.RemoveAsync(voter, left.Id, cancel);
+                keeper.BeginStep($"the learner {orphan.PeerUrl} belongs to no machine, and is removed");
+                await etcd.RemoveAsync(voter, orphan.Id, cancel);
                 return false;
             }
 
@@ -297,7 +314,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             }
             else if (Time.GetElapsedTime(keeper._silentJoin.Value.Since) > MaxSilentJoin + view.CopyTime)
             {
-                keeper.Begin($"{joining.Name} has not finished joining, so its join is undone");
+                keeper.BeginStep($"{joining.Name} has not finished joining, so its join is undone");
                 list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining));
                 return false;
             }
@@ -305,7 +322,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             var hasRoom = view.Answers.Count == view.Listed.Length && !view.Answers.Values.Any(IsNearQuota);
             foreach (var (member, _) in (await etcd.ListAlarmsAsync(voter, cancel)).Where(alarm => alarm.IsOfQuota && hasRoom))
             {
-                keeper.Begin("all members of etcd are below the quota again, so writes are allowed");
+                keeper.BeginStep("all members of etcd are below the quota again, so writes are allowed");
                 await etcd.EndAlarmAsync(voter, member, isOfQuota: true, cancel);
             }
 
@@ -315,22 +332,18 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         // A member that is being defragmented does not answer, so the others wait. A learner refuses it, and copies the leader's database instead.
         private async Task<bool> MakeRoomAsync(MemberStatus status, CancellationToken cancel)
         {
-            var next = view
-                .Answers.Where(one => NeedsDefragmenting(one.Value))
-                .OrderBy(one => one.Value.IsLearner)
-                .ThenBy(one => one.Key, StringComparer.Ordinal);
-            if (
-                view.Answers.Count < view.Listed.Length
-                || next.FirstOrDefault().Key != own.Name
-                || (status.IsLearner && !IsNearQuota(status))
-                || !view.HasCaughtUp(own)
-                || await IsAnyRestartingAsync(machines, cancel)
-            )
+            var queue = view
+                .Answers.Where(answer => NeedsDefragmenting(answer.Value))
+                .OrderBy(answer => answer.Value.IsLearner)
+                .ThenBy(answer => answer.Key, StringComparer.Ordinal);
+            var isOwnTurn = view.Answers.Count >= view.Listed.Length && queue.FirstOrDefault().Key == own.Name;
+            var canWait = status.IsLearner && !IsNearQuota(status);
+            if (!isOwnTurn || canWait || !view.HasCaughtUp(own) || await IsAnyRestartingAsync(machines, cancel))
             {
                 return true;
             }
 
-            keeper.Begin($"this machine's member of etcd uses {status.UsedBytes >> 20} of {status.Bytes >> 20} MiB, so it is defragmented");
+            keeper.BeginStep($"this machine's member of etcd uses {status.UsedBytes >> 20} of {status.Bytes >> 20} MiB, so it is defragmented");
             await view.HandOverAsync(etcd, own, cancel);
             await (status.IsLearner ? keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel) : DefragmentAsync(cancel));
             return true;
@@ -347,7 +360,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
                     Defragment = limit => etcd.DefragmentAsync(own.EtcdAddress, limit),
                     Restart = limit =>
                     {
-                        keeper.Begin("this machine has lost etcd's leader, so its member restarts instead of finishing the defragmentation");
+                        keeper.BeginStep("this machine has lost etcd's leader, so its member restarts instead of finishing the defragmentation");
                         return keeper.MemberOf(list).RestartAsync(etcd, limit);
                     },
                 }.RunAsync(cancel);
@@ -355,7 +368,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         private async Task<bool> ReachesLeaderAsync(CancellationToken cancel)
         {
             var others = machines.Where(machine => machine.Name != own.Name);
-            return (await Task.WhenAll(others.Select(other => etcd.FindStatusAsync(other.EtcdAddress, cancel)))).Any(status => status is { IsLeader: true });
+            var statuses = await Task.WhenAll(others.Select(other => etcd.FindStatusAsync(other.EtcdAddress, cancel)));
+            return statuses.Any(status => status is { IsLeader: true });
         }
     }
 }

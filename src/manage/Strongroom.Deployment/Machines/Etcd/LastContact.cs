@@ -19,8 +19,11 @@ internal sealed class LastContact(Layout layout, MachineList list)
     public BackupPosition Position => list.Notes.ReadContact() ?? new(0, 0);
 
     /// <summary>Whether a backup has commits that this machine has not seen. Clocks don't count, because one may be wrong.</summary>
-    public static bool IsNewer(BackupPosition backup, BackupPosition seen) =>
-        backup.Epoch > seen.Epoch || (backup.Epoch == seen.Epoch && (backup.Sequence > seen.Sequence || backup.KmsSequence > (seen.KmsSequence ?? 0)));
+    public static bool IsNewer(BackupPosition backup, BackupPosition seen)
+    {
+        var hasLaterSequence = backup.Sequence > seen.Sequence || backup.KmsSequence > (seen.KmsSequence ?? 0);
+        return backup.Epoch == seen.Epoch ? hasLaterSequence : backup.Epoch > seen.Epoch;
+    }
 
     /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
     /// <param name="reached">A time after which a majority has answered. Null if none has answered now.</param>
@@ -29,14 +32,15 @@ internal sealed class LastContact(Layout layout, MachineList list)
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);
         var clusters = new ClusterControl(layout);
-        var noted = Position;
-        var seen = noted;
+        var recorded = Position;
+        var current = recorded;
         try
         {
-            seen = seen with { KmsSequence = (await MaintenanceSocket.AskAsync(layout.KmsSocket, new(), deadline.Token))?.Sequence ?? seen.KmsSequence };
+            var kms = await MaintenanceSocket.AskAsync(layout.KmsSocket, new(), deadline.Token);
+            current = current with { KmsSequence = kms?.Sequence ?? current.KmsSequence };
             if (clusters.Hsms(list.Cluster) is [var first, ..] && await clusters.DescribeHsmAsync(first, deadline.Token) is { Sequence: > 0 } hsm)
             {
-                seen = seen with { Epoch = hsm.Epoch, Sequence = hsm.Sequence };
+                current = current with { Epoch = hsm.Epoch, Sequence = hsm.Sequence };
             }
         }
         catch (Exception silent)
@@ -45,6 +49,6 @@ internal sealed class LastContact(Layout layout, MachineList list)
             // The next contact tries again.
         }
 
-        list.Notes.WriteContact(seen, hasChanged: seen != noted, reached);
+        list.Notes.WriteContact(current, hasChanged: current != recorded, reached);
     }
 }

@@ -19,18 +19,24 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
     /// <summary>The time that a new member gets to copy the store, at 2 MiB a second.</summary>
     public TimeSpan CopyTime => TimeSpan.FromSeconds(Answers.Values.Select(member => member.Bytes).DefaultIfEmpty().Max() >> 21);
 
-    public static EtcdAdministrator Connect(MemberFiles files) => new(files.Trusted, files.Certificate, files.Key);
+    /// <summary>Answers in place of etcd. Only tests set it, because they run several machines in one process.</summary>
+    public static IEtcdAdministrator? Simulated { get; set; }
 
-    public static async Task<MemberView> ReadAsync(EtcdAdministrator etcd, IReadOnlyCollection<Machine> machines, CancellationToken cancel)
+    public static IEtcdAdministrator Connect(MemberFiles files) => Simulated ?? new EtcdAdministrator(files.Trusted, files.Certificate, files.Key);
+
+    public static async Task<MemberView> ReadAsync(IEtcdAdministrator etcd, IReadOnlyCollection<Machine> machines, CancellationToken cancel)
     {
         var trusted = machines.Where(machine => machine.Stage != MachineStage.Leaving);
-        var asked = await Task.WhenAll(trusted.Select(async machine => (Machine: machine, Status: await etcd.FindStatusAsync(machine.EtcdAddress, cancel))));
-        var answers = asked.Where(one => one.Status is not null).ToDictionary(one => one.Machine.Name, one => one.Status!);
+        var replies = await Task.WhenAll(trusted.Select(async machine => (Machine: machine, Status: await etcd.FindStatusAsync(machine.EtcdAddress, cancel))));
+        var answers = replies.Where(reply => reply.Status is not null).ToDictionary(reply => reply.Machine.Name, reply => reply.Status!);
         List<Task<MemberView?>> views = [];
-        foreach (var (voter, _) in asked.Where(one => one.Status is { IsLearner: false, Leader: not 0 }).OrderByDescending(one => one.Status!.IsLeader))
+        var voters = replies.Where(reply => reply.Status is { IsLearner: false, Leader: not 0 });
+        foreach (var (voter, _) in voters.OrderByDescending(reply => reply.Status!.IsLeader))
         {
-            views.Add(TryListAsync(etcd, voter, answers, cancel));
-            if (await Task.WhenAny(views[^1], Task.Delay(NextVoterAfter, cancel)) == views[^1] && await views[^1] is { } quick)
+            var listing = TryListAsync(etcd, voter, answers, cancel);
+            views.Add(listing);
+            var isInTime = await Task.WhenAny(listing, Task.Delay(NextVoterAfter, cancel)) == listing;
+            if (isInTime && await listing is { } quick)
             {
                 return quick;
             }
@@ -54,6 +60,9 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
 
     public bool Votes(Machine machine) => Answers.GetValueOrDefault(machine.Name) is { } status && IsWorkingVoter(status);
 
+    /// <summary>Whether the other voters that work are a majority.</summary>
+    public bool HasMajorityWithout(Machine machine) => Spare >= (Votes(machine) ? 1 : 0);
+
     /// <summary>Whether a machine's member has just answered, and is nearly as far as the leader.</summary>
     public bool HasCaughtUp(Machine machine) =>
         Answers.GetValueOrDefault(machine.Name) is { Leader: not 0 } own
@@ -65,7 +74,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
 
     /// <summary>Lets another voter lead if this machine's member does. Without that, writes would wait for an election when the member ends.</summary>
     /// <param name="successor">Null stands for any voter.</param>
-    public async Task HandOverAsync(EtcdAdministrator etcd, Machine machine, CancellationToken cancel, Machine? successor = null)
+    public async Task HandOverAsync(IEtcdAdministrator etcd, Machine machine, CancellationToken cancel, Machine? successor = null)
     {
         var next = successor is null ? Answers.Values.FirstOrDefault(other => IsWorkingVoter(other) && !other.IsLeader) : Answers[successor.Name];
         if (Answers.GetValueOrDefault(machine.Name) is { IsLeader: true } && next is not null)
@@ -83,20 +92,20 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
 
     /// <summary>Removes a machine's member, if etcd lists it.</summary>
     /// <param name="machines">All machines.</param>
-    public async Task RemoveAsync(EtcdAdministrator etcd, Machine machine, IEnumerable<Machine> machines, CancellationToken cancel)
+    public async Task RemoveAsync(IEtcdAdministrator etcd, Machine machine, IEnumerable<Machine> machines, CancellationToken cancel)
     {
         RequireVoter();
         if (Find(machine) is { } member)
         {
             await HandOverAsync(etcd, machine, cancel);
-            var other = machines.FirstOrDefault(one => one.Name != machine.Name && Votes(one))
+            var other = machines.FirstOrDefault(candidate => candidate.Name != machine.Name && Votes(candidate))
                 ?? throw new StoreAwayException("no other voter of etcd answers");
             await etcd.RemoveAsync(other.EtcdAddress, member.Id, cancel);
         }
     }
 
     private static async Task<MemberView?> TryListAsync(
-        EtcdAdministrator etcd,
+        IEtcdAdministrator etcd,
         Machine voter,
         Dictionary<string, MemberStatus> answers,
         CancellationToken cancel

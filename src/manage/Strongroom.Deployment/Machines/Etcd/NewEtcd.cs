@@ -26,7 +26,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
             await CheckAsync(name, address, cancel);
             HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
             layout.Create();
-            cluster = DeploymentFile.Change(layout, cluster, known => known with { Member = new(name, address.ToString(), ResourceName.Draw()) });
+            cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = new(name, address.ToString(), ResourceName.Draw()) });
         }
 
         if (cluster.Member!.Peers is null)
@@ -47,20 +47,14 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
             throw new RefusalException($"{layout.Root} already runs a member of etcd for {other.Cluster.Cluster}.", "Choose another --dir.");
         }
 
-        foreach (var port in MachinePort.AllPorts.Except([HsmAddress.Port]))
-        {
-            if (HsmAddress.TryBind(address, port) is { } taken)
-            {
-                throw new RefusalException($"This machine can't serve on {address}, port {port}: {taken.Message}");
-            }
-        }
+        MachinePort.RequireFree(address, MachinePort.AllPorts.Except([HsmAddress.Port]));
     }
 
     /// <summary>Stops the cluster's HSMs, the servers and the member, until <see cref="FillAsync"/> has finished. That also holds after a reboot.</summary>
     /// <param name="member">Its transfer must name the command that continues.</param>
     internal async Task<DeployedCluster> PauseAsync(DeployedCluster cluster, ManagedMember member, CancellationToken cancel)
     {
-        cluster = DeploymentFile.Change(layout, cluster, known => known with { Member = member });
+        cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = member });
         await new SupervisorControl(layout, time).DropAsync(
             [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm), ServersProgram.Name, MemberProgram.Name],
             cancel
@@ -73,19 +67,19 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
     internal async Task<DeployedCluster> FillAsync(DeployedCluster cluster, Func<string, Task> fill, CancellationToken cancel)
     {
         var list = new MachineList(layout, cluster);
-        var own = new OwnMember(layout, list, time);
-        var next = list.Member with { Store = ResourceName.Draw(), Peers = OwnMember.PeersOf(list.Member), Transfer = null };
+        var ownMember = new OwnMember(layout, list, time);
+        var nextMember = list.Member with { Store = ResourceName.Draw(), Peers = OwnMember.PeersOf(list.Member), Transfer = null };
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
         list.Files.DeleteData(except: list.Member.Store);
-        list.Files.CreateIdentity(next.Name, IPAddress.Parse(next.Address));
-        await own.RunAloneAsync(next, () => fill(list.LocationWith([])), cancel);
+        list.Files.CreateIdentity(nextMember.Name, IPAddress.Parse(nextMember.Address));
+        await ownMember.RunAloneAsync(nextMember, () => fill(list.LocationWith([])), cancel);
         foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id))
         {
             HsmSettings.WriteStore(layout, hsm, list.LocationWith([]));
             new HsmClusterFiles(layout, hsm).ForgetEtcdMembers();
         }
 
-        return DeploymentFile.Change(layout, cluster, known => known with { Member = next });
+        return DeploymentFile.Change(layout, cluster, entry => entry with { Member = nextMember });
     }
 
     /// <summary>Copies a store into a new one, if it exists. Each location is the path of a SQLite database, or is in etcd.</summary>

@@ -35,7 +35,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         try
         {
             using var etcd = MemberView.Connect(list.Files);
-            await AwaitLeaderAsync(etcd, address, program.LogFile, () => process.Report.Starts > 3, cancel);
+            await AwaitLeaderAsync(etcd, address, program.LogFile, isHopeless: () => process.Report.Starts > 3, cancel);
             await use();
         }
         finally
@@ -48,9 +48,10 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     /// <summary>Makes this machine's member an empty learner, whatever it was before. The other members must trust this machine.</summary>
     /// <param name="keepsData">Whether its data may differ from the majority's, and is therefore moved aside instead of deleted.</param>
     /// <exception cref="StoreAwayException">etcd refuses that now, for example because it has another learner.</exception>
-    public async Task JoinAsync(EtcdAdministrator etcd, Machine own, Machine[] machines, CancellationToken cancel, bool keepsData = false)
+    public async Task JoinAsync(IEtcdAdministrator etcd, Machine own, Machine[] machines, CancellationToken cancel, bool keepsData = false)
     {
-        await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, own, machines, cancel);
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        await view.RemoveAsync(etcd, own, machines, cancel);
         SetPeers(null);
         await _supervisor.DropAsync([MemberProgram.Name], cancel);
         if (keepsData)
@@ -59,17 +60,21 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         }
 
         list.Files.DeleteData(except: null);
-        await etcd.AddLearnerAsync((await MemberView.ReadAsync(etcd, machines, cancel)).RequireVoter(), own.PeerUrl, cancel);
-        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        view = await MemberView.ReadAsync(etcd, machines, cancel);
+        await etcd.AddLearnerAsync(view.RequireVoter(), own.PeerUrl, cancel);
+        view = await MemberView.ReadAsync(etcd, machines, cancel);
         view.RequireVoter();
         list.Files.NoteLoaded(list.Files.ReadTrusted());
         list.Files.NoteLearner(true);
         SetPeers(string.Join(',', view.Listed.Select(member => $"{(member.PeerUrl == own.PeerUrl ? own.Name : member.Name)}={member.PeerUrl}")));
-        await _supervisor.ReloadAsync(cancel);
+        await StartAsync(cancel);
     }
 
+    /// <summary>Makes the supervisor start the member, unless it runs.</summary>
+    public Task StartAsync(CancellationToken cancel) => _supervisor.ReloadAsync(cancel);
+
     /// <summary>Makes the member read the trusted certificates again. That also ends the connections of removed machines.</summary>
-    public async Task RestartAsync(EtcdAdministrator etcd, CancellationToken cancel)
+    public async Task RestartAsync(IEtcdAdministrator etcd, CancellationToken cancel)
     {
         var trusted = list.Files.ReadTrusted();
         var program = MemberProgram.Of(list.Files, list.Member, isNew: false);
@@ -80,13 +85,13 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
 
         // The next start reads the file, whenever that is.
         list.Files.NoteLoaded(trusted);
-        await AwaitLeaderAsync(etcd, MemberProgram.ClientAddress(list.Member.Address), list.Files.Log, () => false, cancel);
+        await AwaitLeaderAsync(etcd, list.EtcdAddress, list.Files.Log, isHopeless: () => false, cancel);
     }
 
     private void SetPeers(string? peers) =>
         DeploymentFile.Change(layout, list.Cluster, cluster => cluster with { Member = cluster.Member! with { Peers = peers } });
 
-    private async Task AwaitLeaderAsync(EtcdAdministrator etcd, string address, string log, Func<bool> isHopeless, CancellationToken cancel)
+    private async Task AwaitLeaderAsync(IEtcdAdministrator etcd, string address, string log, Func<bool> isHopeless, CancellationToken cancel)
     {
         for (var poll = new PollTimer(StartWithin, time); await etcd.FindStatusAsync(address, cancel) is not { Leader: not 0 }; await poll.PauseAsync(cancel))
         {

@@ -19,29 +19,28 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             return Status(
                 $"admins have accepted the store of {cluster} on {deciding.Name}, but the command has not finished",
                 $"Unseal {deciding.Name} if it is sealed, and repeat the command with --as for each admin:",
-                On(deciding.Name, "store accept")
+                CommandOn(deciding.Name, "store accept")
             );
         }
 
-        var holder = machines
-            .Where(machine => machine.Fork is { HasHistory: not false })
-            .MaxBy(machine => machine.Fork is { HasHistory: null, HasFailed: false } ? ulong.MaxValue : machine.Fork!.Commits);
+        // A machine that does not know its history yet comes first, because it may have the most commits.
+        static ulong RankOf(ForkReport fork) => fork is { HasHistory: null, HasFailed: false } ? ulong.MaxValue : fork.Commits;
+        var holder = machines.Where(machine => machine.Fork is { HasHistory: not false }).MaxBy(machine => RankOf(machine.Fork!));
         if (holder is not null)
         {
             return ForHolder(holder.Name, holder.Fork!);
         }
 
-        if (facts.Missing is [] || (machines is [] && facts.OfKms is [] && facts.OfHsms.All(seen => seen.IsOwn)))
+        var isExplainedByHsmState = machines is [] && facts.OfKms is [] && facts.OfHsms.All(head => head.IsOwn);
+        if (facts.Missing is [] || isExplainedByHsmState)
         {
             return null;
         }
 
-        var witness = facts.Missing.FirstOrDefault(seen => !seen.IsOwn && !seen.IsOfBackup)?.Witness;
+        var witness = facts.Missing.FirstOrDefault(head => !head.IsOwn && !head.IsOfBackup)?.Witness;
         var text = $"the store of {cluster} is forked: it lacks commits that {witness ?? facts.Backup ?? "this machine"} knows";
-        string[] unasked =
-        [
-            .. machines.Where(machine => machine.Fork is null && machine.Hsm is not (MachineState.Active or "unaccepted")).Select(machine => machine.Name),
-        ];
+        var withoutReport = machines.Where(machine => machine.Fork is null);
+        string[] unasked = [.. withoutReport.Where(machine => machine.Hsm is not (MachineState.Active or "unaccepted")).Select(machine => machine.Name)];
         if (unasked is not [])
         {
             return Status(
@@ -94,7 +93,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             return Status(
                 text,
                 $"Unseal {holder}, so that it can compare and save both sides, and repeat this command:",
-                On(holder, "unseal"),
+                CommandOn(holder, "unseal"),
                 $"If it can't decrypt the store, run `strongroom status` on {holder}."
             );
         }
@@ -109,7 +108,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             return Status(
                 text,
                 $"{holder} can't read both sides. To see the cause, run:",
-                On(holder, "logs", "--hsm", "servers"),
+                CommandOn(holder, "logs", "--hsm", "servers"),
                 $"If its database is lost, see {Page}."
             );
         }
@@ -122,10 +121,10 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
                 report is { OwnBackup: { } own, StoreBackup: { } store }
                     ? $"Both sides are saved in DIR/backups on {holder}, as {own} and {store}. {SideBackupFiles.ListOf(own)} lists the differences."
                     : $"{holder} has not saved both sides yet. First unseal all machines, so that each saves its side in its DIR/backups.\n"
-                        + $"If {holder} can't decrypt the store, both sides have rotated the cluster key. Then run `strongroom backup` on a machine that serves, keep that file, and go on.",
+                        + $"If {holder} can't decrypt the store, both sides have rotated the cluster key. Then run `strongroom backup create` on a machine that serves, keep that file, and go on.",
                 $"To lose least, continue from {holder}. Add --as for each admin of the quorum to the last command:",
-                .. others.Select(other => On(other, "stop")),
-                On(holder, "machine recover", others.SelectMany(other => new[] { "--off", other })),
+                .. others.Select(other => CommandOn(other, "stop")),
+                CommandOn(holder, "machine recover", others.SelectMany(other => new[] { "--off", other })),
                 $"Then let {Names(others)} join again, and copy their HSM keys from the backup. Their KMS keys work only in a restored copy of it: {Page}",
             ]
         );
@@ -135,11 +134,11 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
         Status(
             text,
             "To lose least, stop all machines, and restore that backup into a new folder. Add the options of docs/operate/restore.md:",
-            $"    {OwnCommand.Of("restore", "--dir", $"{directory}-restored", "--from", repository ?? "REPOSITORY", "--backup", backup)}",
+            $"    {OwnCommand.Of("restore", "--dir", $"{directory}-restored", "--repository", repository ?? "REPOSITORY", "--backup", backup)}",
             $"An unsealed machine saves the present store in its DIR/backups. {Page} shows how to take keys from it, or how to keep it instead."
         );
 
-    private string On(string machine, string command, params IEnumerable<string> options) =>
+    private string CommandOn(string machine, string command, params IEnumerable<string> options) =>
         $"    {machine}$ {OwnCommand.Elsewhere(directory, command, options)}";
 
     private ForkStatus Status(string text, params string[] steps) => new(cluster, text, steps);

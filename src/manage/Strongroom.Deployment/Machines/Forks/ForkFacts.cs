@@ -22,7 +22,7 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
     public WitnessedHead[] Missing => [.. OfHsms, .. OfKms];
 
     /// <summary>The missing heads that this machine has seen itself.</summary>
-    public HeadId[] Own => [.. Missing.Where(seen => seen.IsOwn).Select(seen => seen.Head)];
+    public HeadId[] Own => [.. Missing.Where(witnessed => witnessed.IsOwn).Select(witnessed => witnessed.Head)];
 
     /// <summary>The id of the newest backup with commits that the store lacks; null if there is none.</summary>
     public string? Backup => FindBackupAfter(default);
@@ -49,10 +49,11 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
         };
     }
 
-    private static HeadPosition OwnPosition(WitnessedHead[] heads) => heads.Where(seen => seen.IsOwn).Select(seen => seen.Head.Position).DefaultIfEmpty().Max();
+    private static HeadPosition OwnPosition(WitnessedHead[] heads) =>
+        heads.Where(witnessed => witnessed.IsOwn).Select(witnessed => witnessed.Head.Position).DefaultIfEmpty().Max();
 
     private static string? FindBackup(WitnessedHead[] heads, HeadPosition after) =>
-        heads.Where(seen => seen.IsOfBackup && seen.Head.Position > after).MaxBy(seen => seen.Head.Position)?.Witness;
+        heads.Where(witnessed => witnessed.IsOfBackup && witnessed.Head.Position > after).MaxBy(witnessed => witnessed.Head.Position)?.Witness;
 
     private static async Task<(bool HasKms, MaintenanceReport? Report)> AskKmsAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {

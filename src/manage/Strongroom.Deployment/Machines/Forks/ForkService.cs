@@ -25,7 +25,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     private readonly ConcurrentDictionary<string, ClusterRecords> _records = new();
 
     // Each of these belongs to one loop.
-    private readonly HashSet<string> _saved = [];
+    private readonly HashSet<string> _clustersWithSavedStore = [];
     private MemberRepair? _repair;
     private PollTimer? _pause;
 
@@ -48,19 +48,18 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
 
         var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == kms.Cluster);
-        var ofBackups = await Task.WhenAll(hsms.Select(hsm => CheckOf(hsm).ListKmsHeadsAsync(cancel)));
-        var ofServers = kms.IsShared ? records.Read()?.Records.All(MissingKmsHead.Kind) : null;
-        return [.. ofBackups.SelectMany(lines => lines), .. (ofServers ?? []).Where(one => one.Server != kms.Server).Select(one => $"{one.Head} {one.Server}")];
+        var backupHeads = await Task.WhenAll(hsms.Select(hsm => CheckOf(hsm).ListKmsHeadsAsync(cancel)));
+        var serverHeads = kms.IsShared ? records.Read()?.Records.All(MissingKmsHead.Kind) : null;
+        var otherServerHeads = (serverHeads ?? []).Where(missing => missing.Server != kms.Server);
+        return [.. backupHeads.SelectMany(lines => lines), .. otherServerHeads.Select(missing => $"{missing.Head} {missing.Server}")];
     }
 
     /// <summary>Returns the HSMs of the KMS's cluster that a fork has stopped on this machine, even if they are sealed now.</summary>
     public string[] ListForkedHsms()
     {
         var cluster = new KmsFiles(layout).Require().Cluster;
-        return
-        [
-            .. from hsm in DeploymentFile.Read(layout).Hsms where hsm.Cluster == cluster && new ForkFiles(layout.Hsm(hsm.Id)).Missing is not [] select hsm.Hsm,
-        ];
+        var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster);
+        return [.. hsms.Where(hsm => new ForkFiles(layout.Hsm(hsm.Id)).Missing is not []).Select(hsm => hsm.Hsm)];
     }
 
     public void Dispose() => _repair?.Dispose();
@@ -77,14 +76,15 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     private (string, Func<CancellationToken, Task>) Loop(string name, TimeSpan interval, Func<CancellationToken, Task> step)
     {
-        var last = "";
+        var lastCause = "";
         return (name, stop => Background.RepeatAsync(interval, Time, cancel => Task.Run(() => step(cancel), cancel), IsExpected, Report, stop));
 
         void Report(string cause)
         {
-            if (cause != last)
+            if (cause != lastCause)
             {
-                log.ForkStepFailed(name, last = cause);
+                lastCause = cause;
+                log.ForkStepFailed(name, cause);
             }
         }
     }
@@ -104,7 +104,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         );
     }
 
-    private async Task RepairMemberAsync(CancellationToken cancel)
+    internal async Task RepairMemberAsync(CancellationToken cancel)
     {
         if (MachineList.Find(layout) is not { Member: { Peers: not null, Transfer: null, IsRecovering: false } } list || new NextIdentity(list.Files).IsInUse)
         {
@@ -139,7 +139,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    private async Task KeepSidesOnceAsync(CancellationToken cancel)
+    internal async Task KeepSidesOnceAsync(CancellationToken cancel)
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters.Where(cluster => cluster.Member is not { IsRecovering: true }))
         {
@@ -150,13 +150,13 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
             {
                 await KeepBothAsync(list, facts, cancel);
             }
-            else if (facts.Missing.Any(seen => !seen.IsOwn))
+            else if (facts.Missing.Any(head => !head.IsOwn))
             {
-                await KeepStoreAsync(cluster, cancel);
+                await SaveStoreOnceAsync(cluster, cancel);
             }
             else if (facts is { Missing: [], IsKmsChecked: true })
             {
-                _saved.Remove(cluster.Cluster);
+                _clustersWithSavedStore.Remove(cluster.Cluster);
                 if (list is not null && await new ForkSides(layout, list, Time).EndAsync(facts, cancel) is { } backup)
                 {
                     log.MachineStep($"admins have given up this machine's side of a fork. It is in {Path.Combine(layout.Backups, backup)}");
@@ -179,16 +179,16 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     }
 
     // Saves the present store once, because a recovery or a restore abandons it.
-    private async Task KeepStoreAsync(DeployedCluster cluster, CancellationToken cancel)
+    private async Task SaveStoreOnceAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        if (_saved.Contains(cluster.Cluster))
+        if (_clustersWithSavedStore.Contains(cluster.Cluster))
         {
             return;
         }
 
         var store = new StorePair(new ClusterStore(layout, cluster).Location, await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) ?? "");
         await new SideBackup(layout, cluster).WriteAsync(store, "store", cancel);
-        _saved.Add(cluster.Cluster);
+        _clustersWithSavedStore.Add(cluster.Cluster);
     }
 
     // The record stays. It stops nobody once the records contain that head, or admins have accepted them.

@@ -29,7 +29,8 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         var store = FindMajority();
         if (report.HasHistory is null)
         {
-            var position = await ExportAsync(facts.Own, store, cancel) ? await Own.ReadPositionAsync(cancel) : null;
+            var isExported = await ExportAsync(facts.Own, store, cancel);
+            var position = isExported ? await Own.ReadPositionAsync(cancel) : null;
             report = (report with { HasHistory = position is not null, Commits = position?.Sequence + position?.KmsSequence ?? 0 }).Write(list);
         }
 
@@ -40,11 +41,11 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
             report = (report with { OwnBackup = await BackUpOwnAsync(comparison, cancel) }).Write(list);
         }
 
-        var earlier = report.StoreBackup;
+        var earlierBackup = report.StoreBackup;
         report = (report with { StoreBackup = await _backup.WriteAsync(store, "store", cancel), HasFailed = false }).Write(list);
-        if (earlier is not null && earlier != report.StoreBackup)
+        if (earlierBackup is not null && earlierBackup != report.StoreBackup)
         {
-            new SideBackupFiles(layout).Delete(earlier);
+            new SideBackupFiles(layout).Delete(earlierBackup);
         }
     }
 
@@ -55,8 +56,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         var report = list.Notes.ReadFork();
         if (facts.Abandoned is [])
         {
-            list.Notes.DeleteFork();
-            ExportFolders.Delete(_folder);
+            Forget();
             return null;
         }
 
@@ -91,7 +91,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     // This machine's own member can answer from its own side.
     private StorePair FindMajority()
     {
-        string[] others = [.. list.Known.Where(machine => machine.Name != list.Member.Name).Select(machine => machine.EtcdAddress)];
+        string[] others = [.. list.Known.Where(machine => !list.IsOwn(machine)).Select(machine => machine.EtcdAddress)];
         var access = new EtcdAccess(others, list.Files.Trusted, list.Files.Certificate, list.Files.Key);
         return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.LocationWith([]) : access.StoreOf(list.Cluster.Id));
     }
@@ -113,7 +113,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     private async Task<bool> ExportAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
     {
         Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => Own.HasCommitsBesideAsync(store, cancel), HasOwnRecordsAsync];
-        RefusalException? unread = null;
+        RefusalException? lastFailure = null;
         foreach (var test in tests)
         {
             foreach (var database in list.Data.Databases)
@@ -128,12 +128,17 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
                 }
                 catch (RefusalException failed)
                 {
-                    unread = failed;
+                    lastFailure = failed;
                 }
             }
         }
 
-        return unread is null ? false : throw unread;
+        if (lastFailure is not null)
+        {
+            throw lastFailure;
+        }
+
+        return false;
 
         async Task<bool> EndsWithAnchorAsync()
         {

@@ -10,19 +10,24 @@ public sealed record ForkStatus(string Cluster, string Text, string[] Steps)
     /// <param name="machines">Null unless Strongroom runs a member of etcd on each machine.</param>
     internal static async Task<ForkStatus[]> ReadAsync(Layout layout, Task<MachinesStatus>? machines, CancellationToken cancel)
     {
-        List<ForkStatus?> found = [];
+        List<ForkStatus> forks = [];
         foreach (var cluster in DeploymentFile.Read(layout).Clusters.Where(cluster => cluster.Member is not { IsRecovering: true }))
         {
             var facts = await ForkFacts.ReadAsync(layout, cluster, cancel);
-            var all = cluster.Member is null || machines is null ? null : await machines;
-            if (all is not { IsRemoved: true })
+            var status = cluster.Member is null || machines is null ? null : await machines;
+            var rows = status?.Machines ?? [];
+            var isForked = facts.Missing is not [] || rows.Any(row => row.Fork is not null || row.IsAccepting);
+            if (isForked && status is not { IsRemoved: true })
             {
-                var isForked = facts.Missing is not [] || all?.Machines.Any(machine => machine.Fork is not null || machine.IsAccepting) == true;
-                found.Add(isForked ? new ForkAdvice(layout.Root, cluster.Cluster, facts, all?.Machines ?? [], FindRepository(layout, cluster)).Find() : null);
+                var advice = new ForkAdvice(layout.Root, cluster.Cluster, facts, rows, FindRepository(layout, cluster));
+                if (advice.Find() is { } fork)
+                {
+                    forks.Add(fork);
+                }
             }
         }
 
-        return [.. found.OfType<ForkStatus>()];
+        return [.. forks];
     }
 
     private static string? FindRepository(Layout layout, DeployedCluster cluster)

@@ -19,7 +19,8 @@ internal sealed class LostSide(Func<Task<MachineState?>> findState, TimeProvider
                 fork = state.Fork is { HasHistory: not false } ? state.Fork : null;
             }
 
-            if (fork is not { OwnBackup: null, HasFailed: false } || poll.IsOver)
+            var isSaving = fork is { OwnBackup: null, HasFailed: false };
+            if (!isSaving || poll.IsOver)
             {
                 return fork;
             }

@@ -29,9 +29,9 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         using var heldLock = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
         var (clients, peers) = ChoosePorts();
         var program = MemberProgram.Reader(list.Files, _data, clients, peers);
-        using (var left = program.Find())
+        using (var leftProcess = program.Find())
         {
-            await (left is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, left, time, NullLogger.Instance));
+            await (leftProcess is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, leftProcess, time, NullLogger.Instance));
         }
 
         ExportFolders.Delete(_data);

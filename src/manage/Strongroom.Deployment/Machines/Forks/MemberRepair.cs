@@ -25,15 +25,15 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     // Longer than MemberProgress needs to find an unfit member.
     private static readonly TimeSpan TrustedAfter = TimeSpan.FromSeconds(20);
 
-    private readonly EtcdAdministrator _etcd = MemberView.Connect(list.Files);
+    private readonly IEtcdAdministrator _etcd = MemberView.Connect(list.Files);
     private readonly SupervisorControl _supervisor = new(layout, time);
     private MemberProgress _progress = new(time);
 
     // The last time at which this machine may have read from its own unfit member, or from no member.
-    private long _doubted = time.GetTimestamp();
+    private long _lastDoubt = time.GetTimestamp();
 
     // The last time at which a majority served.
-    private long _served = time.GetTimestamp();
+    private long _lastMajority = time.GetTimestamp();
 
     public ManagedMember Member => list.Member;
 
@@ -41,29 +41,26 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     {
         var machines = list.Known;
         var view = await MemberView.ReadAsync(_etcd, machines, cancel);
-        var answers = view.Answers.ContainsKey(Member.Name);
-        _served = view.Voter is null ? _served : time.GetTimestamp();
-        _doubted = view.Voter is null || !(answers || list.Data.IsSuspended) ? time.GetTimestamp() : _doubted;
-        var isUnfit = _progress.IsUnfit(view, Member.Name, view.Voter is null ? machines.Length : view.Voters, !answers && await IsCrashingAsync(cancel));
+        var isAnswering = view.Answers.ContainsKey(Member.Name);
+        _lastMajority = view.Voter is null ? _lastMajority : time.GetTimestamp();
+        var isInDoubt = view.Voter is null || (!isAnswering && !list.Data.IsSuspended);
+        _lastDoubt = isInDoubt ? time.GetTimestamp() : _lastDoubt;
+        var voters = view.Voter is null ? machines.Length : view.Voters;
+        var isCrashing = !isAnswering && await IsCrashingAsync(cancel);
+        var isUnfit = _progress.IsUnfit(view, Member.Name, voters, isCrashing);
 
-        var damaged = await FindOwnAlarmAsync(view, machines, cancel);
+        var damagedId = await FindOwnAlarmAsync(view, machines, cancel);
         if (list.Data.IsSuspended)
         {
-            await ContinueAsync(view, damaged, cancel);
+            await ContinueRepairAsync(view, damagedId, cancel);
         }
-        else if (
-            (isUnfit || damaged is not null)
-            && list.Files.CanStart(Member.Store)
-            && list.Data.HasDatabase
-            && !DiskRoom.IsFull(list.Files.Folder)
-            && !new MemberUpgrade(list.Files, Member.Store).IsRefused
-        )
+        else if ((isUnfit || damagedId is not null) && CanSuspend())
         {
             log.MachineStep("this machine's member of etcd does not follow the others, so it is suspended");
             list.Data.Suspend();
             await _supervisor.DropAsync([MemberProgram.Name], cancel);
-            _served = time.GetTimestamp();
-            _doubted = _served;
+            _lastMajority = time.GetTimestamp();
+            _lastDoubt = _lastMajority;
         }
         else if (list.Data.HasCopyAtStart && await ContainsAnchorsAsync(TrustedAfter + view.CopyTime, cancel))
         {
@@ -72,6 +69,12 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     }
 
     public void Dispose() => _etcd.Dispose();
+
+    private bool CanSuspend() =>
+        list.Files.CanStart(Member.Store)
+        && list.Data.HasDatabase
+        && !DiskRoom.IsFull(list.Files.Folder)
+        && !new MemberUpgrade(list.Files, Member.Store).IsRefused;
 
     // Returns this member's id if etcd has found only it damaged, and the others are a majority without it.
     private async Task<ulong?> FindOwnAlarmAsync(MemberView view, Machine[] machines, CancellationToken cancel)
@@ -82,30 +85,30 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
             return null;
         }
 
-        var own = machines.Where(machine => machine.Name == Member.Name).Select(view.Find).FirstOrDefault()?.Id;
-        return (await _etcd.ListAlarmsAsync(others[0].EtcdAddress, cancel)).Where(alarm => !alarm.IsOfQuota).ToArray() is [var only] && only.Member == own
-            ? own
-            : null;
+        var ownId = machines.Where(list.IsOwn).Select(view.Find).FirstOrDefault()?.Id;
+        var alarms = await _etcd.ListAlarmsAsync(others[0].EtcdAddress, cancel);
+        var damaged = alarms.Where(alarm => !alarm.IsOfQuota).ToArray();
+        return damaged.Length == 1 && damaged[0].Member == ownId ? ownId : null;
     }
 
-    private async Task ContinueAsync(MemberView view, ulong? damaged, CancellationToken cancel)
+    private async Task ContinueRepairAsync(MemberView view, ulong? damagedId, CancellationToken cancel)
     {
         await _supervisor.DropAsync([MemberProgram.Name], cancel);
-        if (damaged is { } id)
+        if (damagedId is { } id)
         {
             log.MachineStep("the damaged member of etcd has stopped, so the others may serve again");
             await _etcd.EndAlarmAsync(view.RequireVoter(), id, isOfQuota: false, cancel);
-            _doubted = time.GetTimestamp();
+            _lastDoubt = time.GetTimestamp();
         }
 
         if (await ContainsAnchorsAsync(CheckedAfter, cancel))
         {
             log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {list.Data.SetAside(time.GetUtcNow())}");
         }
-        else if ((time.GetElapsedTime(_served) > ResumeAfter || time.GetElapsedTime(_doubted) > RetryAfter) && ForkReport.FindOpen(list) is null)
+        else if ((time.GetElapsedTime(_lastMajority) > ResumeAfter || time.GetElapsedTime(_lastDoubt) > RetryAfter) && ForkReport.FindOpen(list) is null)
         {
             log.MachineStep("this machine's member of etcd can't be repaired now, so it starts again with its data");
-            _doubted = time.GetTimestamp();
+            _lastDoubt = time.GetTimestamp();
             _progress = new(time);
             list.Data.Resume();
             await _supervisor.ReloadAsync(cancel);
@@ -113,13 +116,14 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     }
 
     // An HSM returns the machines only after it has read and checked the store.
-    private async Task<bool> ContainsAnchorsAsync(TimeSpan calm, CancellationToken cancel) =>
-        time.GetElapsedTime(_doubted) >= calm
+    private async Task<bool> ContainsAnchorsAsync(TimeSpan timeWithoutDoubt, CancellationToken cancel) =>
+        time.GetElapsedTime(_lastDoubt) >= timeWithoutDoubt
         && list.TryRead() is not null
         && ForkSides.AreSettled(list, await ForkFacts.ReadAsync(layout, list.Cluster, cancel));
 
-    private async Task<bool> IsCrashingAsync(CancellationToken cancel) =>
-        (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).Any(child =>
-            child is { Name: MemberProgram.Name, State: ChildState.Waiting, Starts: > 0 }
-        );
+    private async Task<bool> IsCrashingAsync(CancellationToken cancel)
+    {
+        var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? [];
+        return children.Any(child => child is { Name: MemberProgram.Name, State: ChildState.Waiting, Starts: > 0 });
+    }
 }

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Machines.Forks;
 /// </summary>
 internal sealed record MissingKmsHead(string Server, string Head)
 {
-    public static RecordKind<MissingKmsHead> Kind { get; } = new("missing-kms-heads", ForkJson.Default.MissingKmsHead, one => one.Server);
+    public static RecordKind<MissingKmsHead> Kind { get; } = new("missing-kms-heads", ForkJson.Default.MissingKmsHead, missing => missing.Server);
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -28,8 +28,8 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     // The KMS's requests also read the proofs.
     private volatile WireBackupProof[] _proofs = [];
     private ListedBackup[]? _listed;
-    private PollTimer? _failed;
-    private DateTime _started;
+    private PollTimer? _retryTimer;
+    private DateTime _hsmStart;
     private bool _isCompared;
 
     public static IEnumerable<Finding> FindWarnings(Layout layout, IEnumerable<HsmId> hsms) =>
@@ -48,12 +48,12 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         }
 
         var started = _files.LastStart;
-        if (started != _started || _failed is { IsOver: true })
+        if (started != _hsmStart || _retryTimer is { IsOver: true })
         {
-            _started = started;
+            _hsmStart = started;
             _isCompared = false;
             _listed = null;
-            _failed = new PollTimer(ListAgainAfter);
+            _retryTimer = new PollTimer(ListAgainAfter);
             await ListAsync(() => regions.ReadTarget(regions.RegionOf(cluster))!, cancel);
         }
 
@@ -66,6 +66,9 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             if (_listed?.All(backup => backup.Entry!.Position!.Epoch <= store.Epoch) == true)
             {
                 _files.WriteStrangers([]);
+
+                // A restore of an old backup raises its epoch later, so a lower epoch must not be saved.
+                _files.WriteReachedEpoch(store.Epoch);
             }
         }
     }
@@ -102,7 +105,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             cause = failed is OperationCanceledException ? "the repository does not answer" : failed.Message;
         }
 
-        _failed = cause is null ? null : new PollTimer(ListAgainAfter);
+        _retryTimer = cause is null ? null : new PollTimer(ListAgainAfter);
         _files.WriteBackupWarning(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
     }
 

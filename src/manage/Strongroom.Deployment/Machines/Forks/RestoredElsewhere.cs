@@ -3,6 +3,8 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Machines.Forks;
 
@@ -24,15 +26,23 @@ public static class RestoredElsewhere
             $"{hsm.Cluster} may have been restored elsewhere: the repository has {note[0]} of a later epoch, by {note[1]}, which this machine does not know"
         );
 
-    /// <summary>Like <see cref="Find"/>, but gives the servers a moment to list the repository after a start.</summary>
-    public static async Task<Finding[]> AwaitAsync(Layout layout, CancellationToken cancel)
+    /// <summary>
+    /// Call this before asking for shares. It is like <see cref="Find"/>, but gives the servers a moment to list the
+    /// repository after a start, and warns if they have not.
+    /// </summary>
+    public static async Task<Finding[]> AwaitAsync(Layout layout, IEnumerable<HsmId> sealedHsms, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
         HsmClusterFiles[] hsms = new RegionFiles(layout).Stored is []
             ? []
-            : [.. DeploymentFile.Read(layout).Hsms.Where(hsm => layout.HasJoined(hsm.Id)).Select(hsm => new HsmClusterFiles(layout, hsm.Id))];
-        for (var poll = new PollTimer(ListedWithin); !hsms.All(files => files.AreStrangersCurrent) && !poll.IsOver; )
+            : [.. sealedHsms.Where(layout.HasJoined).Select(hsm => new HsmClusterFiles(layout, hsm))];
+        await new PollTimer(ListedWithin).WaitUntilAsync(() => hsms.All(files => files.AreStrangersCurrent), cancel);
+
+        if (!hsms.All(files => files.HasReadRepository))
         {
-            await poll.PauseAsync(cancel);
+            progress.Warning(
+                "Warning: the backup repository could not be read, so a restore elsewhere would go unnoticed. "
+                    + "If the cluster was restored on other machines, don't unseal this one."
+            );
         }
 
         return [.. Find(layout)];
@@ -40,24 +50,28 @@ public static class RestoredElsewhere
 
     /// <summary>Returns a backup of the newest epoch, and the HSMs that have made that epoch's backups. Empty unless all of them are new to this machine.</summary>
     /// <param name="backups">The cluster's backups, each with its id, its HSM and its epoch.</param>
-    internal static string[] FindStrangers((string Id, string Hsm, ulong Epoch)[] backups, string[] known)
+    /// <param name="reached">See <see cref="HsmClusterFiles.ReadReachedEpoch"/>.</param>
+    internal static string[] FindStrangers((string Id, string Hsm, ulong Epoch)[] backups, string[] known, ulong? reached)
     {
         var epoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
         var newest = Array.FindAll(backups, backup => backup.Epoch == epoch);
 
-        // Without a backup of a known HSM, nothing shows that this machine's epoch is the earlier one.
-        var isOutranked = backups.Any(backup => known.Contains(backup.Hsm)) && !newest.Any(backup => known.Contains(backup.Hsm));
+        // A freshly restored HSM also finds only strangers, so something must show that this machine was earlier.
+        var wasEarlier = epoch > reached || backups.Any(backup => known.Contains(backup.Hsm));
+        var isOutranked = wasEarlier && !newest.Any(backup => known.Contains(backup.Hsm));
         return isOutranked ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];
     }
 
-    internal static void Note(Layout layout, HsmRecord hsm, ListedBackup[] backups) =>
-        new HsmClusterFiles(layout, hsm.Id).WriteStrangers(
-            FindStrangers([.. backups.Select(backup => (backup.Id, backup.Entry!.Hsm!, backup.Entry.Position!.Epoch))], ListKnownHsms(layout, hsm))
-        );
+    internal static void Note(Layout layout, HsmRecord hsm, ListedBackup[] backups)
+    {
+        var files = new HsmClusterFiles(layout, hsm.Id);
+        var listed = backups.Select(backup => (backup.Id, backup.Entry!.Hsm!, backup.Entry.Position!.Epoch));
+        files.WriteStrangers(FindStrangers([.. listed], ListKnownHsms(layout, hsm), files.ReadReachedEpoch()));
+    }
 
     private static string[] ListKnownHsms(Layout layout, HsmRecord hsm)
     {
-        HsmRecord[] here = [.. DeploymentFile.Read(layout).Hsms.Where(one => one.Cluster == hsm.Cluster)];
-        return [.. here.Select(one => one.Hsm), .. KnownCluster.ElsewhereOf(layout, here).Select(place => place.Hsm)];
+        HsmRecord[] local = [.. DeploymentFile.Read(layout).Hsms.Where(record => record.Cluster == hsm.Cluster)];
+        return [.. local.Select(own => own.Hsm), .. KnownCluster.ElsewhereOf(layout, local).Select(place => place.Hsm)];
     }
 }

@@ -15,8 +15,8 @@ internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
     /// <returns>The file's name.</returns>
     public async Task<string> WriteAsync(StorePair side, string name, CancellationToken cancel)
     {
-        var state = await SideComparison.FingerprintAsync(side, cancel);
-        var backup = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{state:x8}.backup");
+        var fingerprint = await SideComparison.FingerprintAsync(side, cancel);
+        var backup = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{fingerprint:x8}.backup");
         var files = new SideBackupFiles(layout);
         if (!files.Has(backup))
         {

@@ -42,14 +42,17 @@ internal sealed class SideComparison
 
     private readonly record struct Item(int Kind, string Name);
 
-    public ForkDifference Counts => new(Count(_onlyOnMachine), Count(_onlyInStore), Count(_changed));
+    public ForkDifference Counts => new(Summarize(_onlyOnMachine), Summarize(_onlyInStore), Summarize(_changed));
 
     public static async Task<SideComparison> RunAsync(StorePair machine, StorePair store, CancellationToken cancel) =>
         new(await ReadAsync(machine, cancel), await ReadAsync(store, cancel));
 
     /// <summary>Identifies the content of one side. Bookkeeping does not change the result.</summary>
-    public static async Task<uint> FingerprintAsync(StorePair side, CancellationToken cancel) =>
-        (await ReadAsync(side, cancel)).Values.Aggregate(0u, (all, hash) => all ^ unchecked((uint)hash));
+    public static async Task<uint> FingerprintAsync(StorePair side, CancellationToken cancel)
+    {
+        var hashes = await ReadAsync(side, cancel);
+        return hashes.Values.Aggregate(0u, (fingerprint, hash) => fingerprint ^ unchecked((uint)hash));
+    }
 
     /// <summary>Returns a line for each difference. An HSM key is named by its reference.</summary>
     public string List(string machine) =>
@@ -57,14 +60,11 @@ internal sealed class SideComparison
 
     private static IEnumerable<string> Lines(string place, Item[] items) => items.Select(item => $"{place}: {Kinds[item.Kind].One} {item.Name}\n");
 
-    private static string Count(Item[] items) =>
-        string.Join(
-            ", ",
-            items
-                .OrderBy(item => item.Kind)
-                .CountBy(item => (Kinds[item.Kind].One, Kinds[item.Kind].Many))
-                .Select(kind => $"{kind.Value} {(kind.Value == 1 ? kind.Key.One : kind.Key.Many)}")
-        );
+    private static string Summarize(Item[] items)
+    {
+        var counts = items.OrderBy(item => item.Kind).CountBy(item => (Kinds[item.Kind].One, Kinds[item.Kind].Many));
+        return string.Join(", ", counts.Select(kind => $"{kind.Value} {(kind.Value == 1 ? kind.Key.One : kind.Key.Many)}"));
+    }
 
     private static string NameOf(string path, string prefix) =>
         prefix switch

@@ -60,8 +60,8 @@ internal sealed record StorePair(string Cluster, string Kms)
     private static async Task<bool> DiffersAsync(string location, string other, CancellationToken cancel)
     {
         var own = await ListAsync(location, cancel);
-        var end = own.GetValueOrDefault(Head.Path).Sequence;
-        return (await ListAsync(other, cancel)).Any(record => record.Value.Sequence <= end && own.GetValueOrDefault(record.Key) != record.Value);
+        var lastSequence = own.GetValueOrDefault(Head.Path).Sequence;
+        return (await ListAsync(other, cancel)).Any(record => record.Value.Sequence <= lastSequence && own.GetValueOrDefault(record.Key) != record.Value);
     }
 
     private static async Task<HeadId> ReadHeadAsync(string location, CancellationToken cancel)

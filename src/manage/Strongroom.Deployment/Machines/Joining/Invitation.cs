@@ -27,9 +27,11 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         RequireNoRecovery();
         for (var poll = new PollTimer(ReadyWithin, time); ; await poll.PauseAsync(cancel))
         {
-            if (Array.Find(list.Read(), machine => machine.Name == list.Member.Name) is { } own && await MachinePort.FindStateAsync(own, cancel) is not null)
+            if (Array.Find(list.Read(), list.IsOwn) is { } own && await MachinePort.FindStateAsync(own, cancel) is not null)
             {
-                return $"strongroom join {own.Address} --zone ZONE{DescribeExternalKey()} --token {JoinToken.Create(_cluster, list.Files, time.GetUtcNow() + validFor).Text}";
+                var keyOptions = DescribeExternalKey();
+                var token = JoinToken.Create(_cluster, list.Files, time.GetUtcNow() + validFor);
+                return $"strongroom join {own.Address} --zone ZONE{keyOptions} --token {token.Text}";
             }
 
             if (poll.IsOver)
@@ -49,7 +51,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         {
             throw new RefusalException(
                 $"The cluster already has the machine {other.Name} at {other.Address}.",
-                $"Choose another name with --machine, or first run on a machine of the cluster: strongroom machine remove {other.Name}"
+                $"Choose another name with --machine, or first run on a machine of the cluster: strongroom machine delete {other.Name}"
             );
         }
 
@@ -83,12 +85,12 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         }
 
         RequireNoRecovery();
-        var here = list.Member.Name;
+        var inviter = list.Member.Name;
         var skew = (question.Time - time.GetUtcNow()).Duration();
         if (question.Version != InstalledPrograms.Version)
         {
             throw new RefusalException(
-                $"This machine has Strongroom {Printable.Text(question.Version)}, and {here} has {InstalledPrograms.Version}.",
+                $"This machine has Strongroom {Printable.Text(question.Version)}, and {inviter} has {InstalledPrograms.Version}.",
                 "Install the same version on both."
             );
         }
@@ -96,19 +98,16 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         if (skew > MachineClocks.MaxSkew)
         {
             throw new RefusalException(
-                $"The clocks of this machine and of {here} differ by {skew.TotalMinutes:0} minutes.",
+                $"The clocks of this machine and of {inviter} differ by {skew.TotalMinutes:0} minutes.",
                 "Correct the wrong clock, for example with NTP."
             );
         }
 
         // etcd refuses a peer that connects from another address than the one in its certificate.
-        if (
-            !IPAddress.TryParse(question.Address, out var address)
-            || !(address.Equals(caller) || (IPAddress.IsLoopback(address) && IPAddress.IsLoopback(caller)))
-        )
+        if (!IPAddress.TryParse(question.Address, out var address) || !IsSameHost(address, caller))
         {
             throw new RefusalException(
-                $"This machine's connections reach {here} from {caller}, not from {Printable.Text(question.Address)}.",
+                $"This machine's connections reach {inviter} from {caller}, not from {Printable.Text(question.Address)}.",
                 "Name that address with --address. Machines can't join through NAT."
             );
         }
@@ -118,7 +117,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         if (await MachinePort.FindClosedAsync(question.Address, question.Listens.Intersect(MachinePort.AllPorts), cancel) is [_, ..] closed)
         {
             throw new RefusalException(
-                $"{here} can't reach this machine on port {string.Join(", ", closed)}.",
+                $"{inviter} can't reach this machine on port {string.Join(", ", closed)}.",
                 $"Open the ports {string.Join(", ", MachinePort.AllPorts)} between all machines."
             );
         }
@@ -134,6 +133,9 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             (await new ClusterControl(layout).ReportAsync(hsm, cancel)).Module.Fips is { RequiresProvider: true }
         );
     }
+
+    private static bool IsSameHost(IPAddress stated, IPAddress caller) =>
+        stated.Equals(caller) || (IPAddress.IsLoopback(stated) && IPAddress.IsLoopback(caller));
 
     // The new machine gets the same kind of root of trust, but needs its own access to a key.
     private string DescribeExternalKey() =>

@@ -16,7 +16,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
     public async Task<JoinAnswer> RunAsync(JoinRequest request, bool waits, CancellationToken cancel)
     {
         var standstill = new PollTimer(MaxStandstill, time);
-        var shown = "";
+        var lastWaitsFor = "";
         var waitsForMember = false;
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(0.5) };
         while (!standstill.IsOver)
@@ -33,11 +33,11 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
             }
 
             waitsForMember = answer.Machines is not null;
-            var isNew = answer.WaitsFor != shown;
+            var isNew = answer.WaitsFor != lastWaitsFor;
             if (isNew)
             {
-                Show(answer, isFirst: shown is "");
-                shown = answer.WaitsFor;
+                Show(answer, isFirst: lastWaitsFor is "");
+                lastWaitsFor = answer.WaitsFor;
             }
 
             if (answer.NeedsAdmins || (isNew && answer.Machines is not null))
@@ -50,7 +50,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
         }
 
         // The undoing causes more errors in the log.
-        var stall = waitsForMember ? JoinStall.OfMember(LogTail.Read(MachineList.Require(layout).Files.Log, 100)) : JoinStall.OfCluster(shown);
+        var stall = waitsForMember ? JoinStall.OfMember(LogTail.Read(MachineList.Require(layout).Files.Log, 100)) : JoinStall.OfCluster(lastWaitsFor);
         await ((Task)AskAsync("undo", request, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         throw new RefusalException(
             $"{request.Machine.Name} has not joined: {stall.Cause}",
@@ -83,13 +83,13 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
 
             return answer;
         }
-        catch (Exception passing) when (passing is RefusalException { Problem: not Problem.Rejected } or StoreAwayException)
+        catch (Exception transient) when (transient is RefusalException { Problem: not Problem.Rejected } or StoreAwayException)
         {
             // etcd takes one learner at a time, and only when all members have been connected for some seconds.
             var isUsual =
-                passing.Message.Contains("too many learner", StringComparison.Ordinal)
-                || passing.Message.Contains("unhealthy cluster", StringComparison.Ordinal);
-            return new(isUsual ? "etcd is not ready for another member" : passing.Message);
+                transient.Message.Contains("too many learner", StringComparison.Ordinal)
+                || transient.Message.Contains("unhealthy cluster", StringComparison.Ordinal);
+            return new(isUsual ? "etcd is not ready for another member" : transient.Message);
         }
     }
 

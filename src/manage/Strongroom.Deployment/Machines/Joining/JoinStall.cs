@@ -8,7 +8,7 @@ internal sealed record JoinStall(string Cause, string Step)
     private static readonly string CheckNetwork = $"Check that the port {Ports.EtcdPeer} is open between all machines, in both directions.";
 
     // Texts of etcd and of Go's libraries. The first row that fits a line counts.
-    private static readonly (string[] Signs, string Cause, string Step)[] Known =
+    private static readonly (string[] Signs, string Cause, string Step)[] KnownCauses =
     [
         (["no space left on device"], "has no disk space", "Make room on this machine's disk."),
         (["address already in use"], "can't open its ports", "Stop the other etcd on this machine: `systemctl disable --now etcd`."),
@@ -41,16 +41,17 @@ internal sealed record JoinStall(string Cause, string Step)
     {
         foreach (var line in Enumerable.Reverse(log))
         {
-            foreach (var (_, cause, step) in Known.Where(known => known.Signs.Any(sign => line.Contains(sign, StringComparison.Ordinal))).Take(1))
+            foreach (var (signs, cause, step) in KnownCauses)
             {
-                return new($"its member of etcd {cause}.{Quote(line)}", step);
+                if (signs.Any(sign => line.Contains(sign, StringComparison.Ordinal)))
+                {
+                    return new($"its member of etcd {cause}.{Quote(line)}", step);
+                }
             }
         }
 
-        return new(
-            $"its member of etcd has not copied the store in time.{(log is [.., var last] ? Quote(last) : "")}",
-            $"{CheckNetwork} Also check this machine's load."
-        );
+        var lastLine = log is [.., var last] ? Quote(last) : "";
+        return new($"its member of etcd has not copied the store in time.{lastLine}", $"{CheckNetwork} Also check this machine's load.");
     }
 
     private static string Quote(string line) => $" etcd has logged:\n{line[..Math.Min(line.Length, MaxQuoted)]}";

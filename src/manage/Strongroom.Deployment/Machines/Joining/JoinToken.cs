@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
 using Strongroom.Deployment.Disk.Machines;
 
 namespace Strongroom.Deployment.Machines.Joining;
@@ -20,9 +21,8 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
         BinaryPrimitives.WriteInt64BigEndian(signed, expires.ToUnixTimeSeconds());
         MachinePort.PinOf(files.ReadCertificate()).AsSpan(0, PinBytes).CopyTo(signed.AsSpan(sizeof(long)));
         var key = HKDF.DeriveKey(HashAlgorithmName.SHA256, files.ReadKey(), 32, info: "strongroom join token 1"u8.ToArray());
-        return Parse(
-            $"SR1-{cluster.Value["cluster-".Length..]}-{Base64Url.EncodeToString([.. signed, .. HMACSHA256.HashData(key, signed).AsSpan(0, TagBytes)])}"
-        );
+        var data = Base64Url.EncodeToString([.. signed, .. HMACSHA256.HashData(key, signed).AsSpan(0, TagBytes)]);
+        return Parse($"SR1-{cluster.Value["cluster-".Length..]}-{data}");
     }
 
     public static JoinToken Parse(string text)
@@ -48,11 +48,11 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
     }
 
     /// <summary>Whether this machine has created it for this cluster. It may have expired.</summary>
-    public bool IsOf(ClusterId cluster, MemberFiles files) =>
-        CryptographicOperations.FixedTimeEquals(
-            System.Text.Encoding.UTF8.GetBytes(Text),
-            System.Text.Encoding.UTF8.GetBytes(Create(cluster, files, Expires).Text)
-        );
+    public bool IsOf(ClusterId cluster, MemberFiles files)
+    {
+        var expected = Create(cluster, files, Expires).Text;
+        return CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(Text), Encoding.UTF8.GetBytes(expected));
+    }
 
     public override string ToString() => $"a token for {Cluster}";
 

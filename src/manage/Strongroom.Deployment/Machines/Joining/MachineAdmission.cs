@@ -22,61 +22,58 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
 
     public async Task<JoinAnswer> ContinueAsync(JoinRequest request, CancellationToken cancel)
     {
-        var isInvited = new Invitation(layout, list, time).Check(request.Token);
+        var isTokenCurrent = new Invitation(layout, list, time).Check(request.Token);
         var wanted = Check(request);
         var machines = list.Read();
-        var known = Array.Find(machines, machine => machine.Certificate == wanted.Certificate);
-        if (known is null)
+        var listed = Array.Find(machines, machine => machine.Certificate == wanted.Certificate);
+        if (listed is null)
         {
             Invitation.RequireRoom(machines, wanted.Name, wanted.Address);
         }
 
-        var found = await _requests.FindAsync(request.Acts, cancel);
-        if (found is null && request.IsOpen)
+        var openRequest = await _requests.FindAsync(request.Acts, cancel);
+        if (openRequest is null && request.IsOpen)
         {
             throw new RefusalException("The request to join was rejected, or has expired.", PendingRequests.OpenAgain);
         }
 
-        if (found is null && !isInvited)
+        if (openRequest is null && !isTokenCurrent)
         {
             throw Invitation.Expired();
         }
 
         var question = IdentityQuestion.Of(request.Hsm.IdentityRequest, IdentityCaId.OfCluster(layout, list.Cluster.Cluster));
-        var asked = found ?? await _requests.OpenAsync(request.Acts, question, QuorumService.Cluster, cancel);
-        if (
-            known?.Stage == MachineStage.Leaving
-            || (known is null && (asked.Used || list.ReadFormer().Any(former => former.Certificate == wanted.Certificate)))
-        )
+        var pending = openRequest ?? await _requests.OpenAsync(request.Acts, question, QuorumService.Cluster, cancel);
+        if (WasRemoved(wanted, listed, pending.Used, list.ReadFormer))
         {
             throw new RefusalException($"{wanted.Name} was removed from the cluster.", MachineList.HowToBeginAgain);
         }
 
-        if (PendingRequests.WaitOf(asked) is { } admins)
+        if (PendingRequests.WaitOf(pending) is { } waitForAdmins)
         {
-            return new(admins) { NeedsAdmins = true };
+            return new(waitForAdmins) { NeedsAdmins = true };
         }
 
-        if (known is null && !HsmCertificates.Parse(asked.Answer).HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
+        if (listed is null && !HsmCertificates.Parse(pending.Answer).HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
         {
             throw new RefusalException(
-                $"Request {asked.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
+                $"Request {pending.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
                 MachineList.HowToBeginAgain
             );
         }
 
-        if (known is null && await AddAsync(wanted, machines, cancel) is { } obstacle)
+        if (listed is null && await AddAsync(wanted, machines, cancel) is { } obstacle)
         {
             return new(obstacle);
         }
 
         machines = list.Read();
-        if (known?.Stage != MachineStage.Member)
+        if (listed?.Stage != MachineStage.Member)
         {
             var trust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
-            if (await FindAsync(machines, (_, state) => state is { IsBusy: false } && state.Trust == trust, cancel) is { } late)
+            if (await FindUnfitAsync(machines, (_, state) => state is { IsBusy: false } && state.Trust == trust, cancel) is { } notRestarted)
             {
-                return new($"{late.Name} restarts its member of etcd");
+                return new($"{notRestarted.Name} restarts its member of etcd");
             }
 
             using var etcd = MemberView.Connect(list.Files);
@@ -87,7 +84,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             }
         }
 
-        return new("") { Admission = await AdmitAsync(request, asked, cancel) };
+        return new("") { Admission = await AdmitAsync(request, pending, cancel) };
     }
 
     /// <summary>Removes a machine that gives up before it is admitted. The leader's machine then removes its learner.</summary>
@@ -100,8 +97,10 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         return new("");
     }
 
-    // Returns the first member that does not fit.
-    private static async Task<Machine?> FindAsync(Machine[] machines, Func<Machine, MachineState?, bool> fits, CancellationToken cancel)
+    internal static bool WasRemoved(Machine wanted, Machine? known, bool isRequestUsed, Func<Machine[]> readFormer) =>
+        known?.Stage == MachineStage.Leaving || (known is null && (isRequestUsed || readFormer().Any(former => former.Certificate == wanted.Certificate)));
+
+    private static async Task<Machine?> FindUnfitAsync(Machine[] machines, Func<Machine, MachineState?, bool> fits, CancellationToken cancel)
     {
         var members = Array.FindAll(machines, machine => machine.Stage == MachineStage.Member);
         var states = await Task.WhenAll(members.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
@@ -143,37 +142,36 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         await MachinesReader.RequireDiskRoomAsync(machines, cancel);
 
         // A restart of the others could stop etcd while a member is away.
-        if (
-            await FindAsync(machines, (machine, state) => state is { Hsm: MachineState.Active, IsBusy: false } && view.HasCaughtUp(machine), cancel) is { } away
-        )
+        var away = await FindUnfitAsync(
+            machines,
+            (machine, state) => state is { Hsm: MachineState.Active, IsBusy: false } && view.HasCaughtUp(machine),
+            cancel
+        );
+        if (away is not null)
         {
-            return $"{away.Name} does not work. Start and unseal it, or remove it with `strongroom machine remove {away.Name}`";
+            return $"{away.Name} does not work. Start and unseal it, or remove it with `strongroom machine delete {away.Name}`";
         }
 
+        var expected = Array.ConvertAll(machines, machine => (machine.Certificate, machine.Stage));
         var after = list.Change(all =>
-            all.Select(machine => (machine.Certificate, machine.Stage)).SequenceEqual(machines.Select(machine => (machine.Certificate, machine.Stage)))
-                ? [.. all, wanted with { IsSecond = all.Length == 1 }]
-                : all
-        );
+        {
+            var isUnchanged = all.Select(machine => (machine.Certificate, machine.Stage)).SequenceEqual(expected);
+            return isUnchanged ? [.. all, wanted with { IsSecond = all.Length == 1 }] : all;
+        });
         return after.Any(machine => machine.Certificate == wanted.Certificate) ? null : "another machine came first";
     }
 
     private async Task<SentAdmission> AdmitAsync(JoinRequest request, WirePendingRequest approved, CancellationToken cancel)
     {
         // From now on, nothing undoes the join by itself.
-        if (
-            !list.Change(request.Machine, machine => machine with { Stage = MachineStage.Member })
-                .Any(machine => machine.Certificate == request.Machine.Certificate)
-        )
+        var machines = list.Change(request.Machine, machine => machine with { Stage = MachineStage.Member });
+        if (!machines.Any(machine => machine.Certificate == request.Machine.Certificate))
         {
             throw new RefusalException("The join was undone just now.", Problem.Unavailable);
         }
 
-        return await new HsmAdmission(layout, list.Cluster).AdmitAsync(
-            request.Application,
-            HsmCertificates.Parse(approved.Answer),
-            PendingRequests.Credentials,
-            cancel
-        );
+        var admission = new HsmAdmission(layout, list.Cluster);
+        var certificates = HsmCertificates.Parse(approved.Answer);
+        return await admission.AdmitAsync(request.Application, certificates, PendingRequests.Credentials, cancel);
     }
 }

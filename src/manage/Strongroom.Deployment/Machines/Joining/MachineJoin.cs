@@ -132,7 +132,7 @@ public sealed class MachineJoin(
         new MemberFiles(layout, token.Cluster).CreateIdentity(name, address);
         _files.Write(offer);
         var cluster = new DeployedCluster(token.Cluster.Value, DeployedCluster.UnknownMode, time.GetUtcNow());
-        DeploymentFile.Change(layout, cluster, known => known with { Member = new(name, address.ToString(), offer.Machines[0].Store) });
+        DeploymentFile.Change(layout, cluster, entry => entry with { Member = new(name, address.ToString(), offer.Machines[0].Store) });
     }
 
     // By default, the same people unseal the new HSM as the inviting one.
@@ -198,6 +198,7 @@ public sealed class MachineJoin(
             return "its member of etcd does not vote";
         }
 
-        return new EndpointFiles(layout).Read() is { AwaitsCertificate: true } ? EndpointStatus.AwaitsCertificate : null;
+        var awaitsCertificate = new EndpointFiles(layout).Read() is { AwaitsCertificate: true };
+        return awaitsCertificate ? EndpointStatus.AwaitsCertificate : null;
     }
 }

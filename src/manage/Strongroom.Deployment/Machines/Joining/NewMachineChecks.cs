@@ -37,7 +37,8 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
             throw new RefusalException($"{layout.Root} already has a cluster.", "Join with an empty --dir.");
         }
 
-        if (member.Name != name || (wanted.Address is not null && member.Address != wanted.Address.ToString()))
+        var hasOtherAddress = wanted.Address is not null && member.Address != wanted.Address.ToString();
+        if (member.Name != name || hasOtherAddress)
         {
             throw new RefusalException(
                 $"{layout.Root} has begun to join as {member.Name} at {member.Address}.",
@@ -46,9 +47,8 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         }
 
         // A later refusal would leave the wrong address in the journal, and so in the advice of `status`.
-        var issuer = Array.Find(new JoinFiles(layout, token.Cluster).ReadOffer().Machines, machine =>
-            MachinePort.PinOf(machine.Certificate).AsSpan().StartsWith(token.Pin)
-        );
+        var offered = new JoinFiles(layout, token.Cluster).ReadOffer().Machines;
+        var issuer = Array.Find(offered, peer => MachinePort.PinOf(peer.Certificate).AsSpan().StartsWith(token.Pin));
         if (issuer is not null && !IPAddress.Parse(issuer.Address).Equals(inviter))
         {
             throw new RefusalException(
@@ -64,7 +64,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
 
         if (new ClusterControl(layout).Hsms(cluster) is [var hsm, ..])
         {
-            var removal = $"To begin again, first run `strongroom machine remove {name}` on another machine if its status lists {name}.";
+            var removal = $"To begin again, first run `strongroom machine delete {name}` on another machine if its status lists {name}.";
             new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"{removal} Then continue on this machine. {MachineList.HowToBeginAgain}");
             FipsFiles.Require(layout, hsm, wanted.Options);
         }
@@ -77,19 +77,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         var address = wanted.Address ?? FindSourceAddress();
         HsmAddress.Check(address, new HashSet<string>());
         var offer = await AskWhileListeningAsync(address, cancel);
-        if (Version.TryParse(offer.Etcd, out var theirs) && (etcd.Major, etcd.Minor).CompareTo((theirs.Major, theirs.Minor)) < 0)
-        {
-            throw new RefusalException($"This machine has etcd {etcd}, which can't join etcd {theirs}.", $"Install etcd {theirs.ToString(2)}.");
-        }
-
-        if (theirs is not null && EtcdVersion.FindSkipped(theirs, etcd) is { } skipped)
-        {
-            throw new RefusalException(
-                $"This machine has etcd {etcd}, which can't join etcd {theirs}.",
-                $"Install etcd {theirs.ToString(2)}, or first upgrade all machines to etcd {skipped}."
-            );
-        }
-
+        RequireFittingEtcd(etcd, offer);
         if (offer.RequiresFipsProvider && !wanted.Options.Contains("--fips-module") && FipsFiles.OfMachine(layout) is null)
         {
             throw new RefusalException(
@@ -104,17 +92,33 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
             {
                 throw new RefusalException(
                     $"This machine can't reach {machine.Name} at {machine.Address} on port {string.Join(", ", closed)}.",
-                    $"Open the ports {string.Join(", ", MachinePort.AllPorts)} between all machines. If {machine.Name} is lost, first run on another machine: strongroom machine remove {machine.Name}"
+                    $"Open the ports {string.Join(", ", MachinePort.AllPorts)} between all machines. If {machine.Name} is lost, first run on another machine: strongroom machine delete {machine.Name}"
                 );
             }
         }
 
-        if (offer.Endpoint is { } endpoint && HsmAddress.TryBind(address, endpoint.Port) is { } taken)
+        if (offer.Endpoint is { } endpoint)
         {
-            throw new RefusalException($"This machine can't serve on {address}, port {endpoint.Port}: {taken.Message}");
+            MachinePort.RequireFree(address, [endpoint.Port]);
         }
 
         return (offer, address);
+    }
+
+    internal static void RequireFittingEtcd(Version etcd, JoinOffer offer)
+    {
+        if (Version.TryParse(offer.Etcd, out var inviterEtcd) && (etcd.Major, etcd.Minor).CompareTo((inviterEtcd.Major, inviterEtcd.Minor)) < 0)
+        {
+            throw new RefusalException($"This machine has etcd {etcd}, which can't join etcd {inviterEtcd}.", $"Install etcd {inviterEtcd.ToString(2)}.");
+        }
+
+        if (inviterEtcd is not null && EtcdVersion.FindSkipped(inviterEtcd, etcd) is { } skipped)
+        {
+            throw new RefusalException(
+                $"This machine has etcd {etcd}, which can't join etcd {inviterEtcd}.",
+                $"Install etcd {inviterEtcd.ToString(2)}, or first upgrade all machines to etcd {skipped}."
+            );
+        }
     }
 
     private IPAddress FindSourceAddress()
@@ -129,14 +133,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         var listeners = Array.ConvertAll(MachinePort.AllPorts, port => new TcpListener(address, port));
         try
         {
-            foreach (var port in MachinePort.AllPorts)
-            {
-                if (HsmAddress.TryBind(address, port) is { } taken)
-                {
-                    throw new RefusalException($"This machine can't serve on {address}, port {port}: {taken.Message}");
-                }
-            }
-
+            MachinePort.RequireFree(address, MachinePort.AllPorts);
             Array.ForEach(listeners, listener => listener.Start());
             var question = new JoinQuestion(token.Text, InstalledPrograms.Version, time.GetUtcNow(), name, address.ToString(), MachinePort.AllPorts);
             return await _port.AskAsync("offer", question, JoinJson.Default.JoinQuestion, JoinJson.Default.JoinOffer, cancel);

@@ -21,7 +21,7 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
         for (var poll = new PollTimer(ListedWithin); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             var members = Array.FindAll(list.Read(), machine => machine.Stage == MachineStage.Member);
-            if (members.Any(machine => machine.Name == list.Member.Name && (machine.KmsServer is not null || !hasKms)))
+            if (members.Any(machine => list.IsOwn(machine) && (machine.KmsServer is not null || !hasKms)))
             {
                 return new(layout, members);
             }

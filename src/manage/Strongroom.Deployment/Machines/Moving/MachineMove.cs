@@ -24,7 +24,7 @@ namespace Strongroom.Deployment.Machines.Moving;
 /// </summary>
 public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands commands, IProgress<ProgressReport> progress)
 {
-    private const string Command = "machine set-address";
+    internal const string Command = InterruptedMove.Command;
 
     private static readonly TimeProvider Time = TimeProvider.System;
     private static readonly TimeSpan ServesWithin = TimeSpan.FromMinutes(3);
@@ -37,13 +37,11 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     // The steps change strongroom.json, so this is read each time.
     private MachineList List => MachineList.Require(layout);
 
-    private Machine Own =>
-        Array.Find(List.Known, machine => machine.Name == List.Member.Name)
-        ?? throw new RefusalException("This machine is not in the list of machines.", OwnCommand.In(layout, "status"));
+    private Machine Own => List.Own ?? throw new RefusalException("This machine is not in the list of machines.", OwnCommand.In(layout, "status"));
 
     private Machine[] Others => Array.FindAll(List.Known, machine => machine.Name != List.Member.Name);
 
-    private string Former => _next.Addresses!.Value.From;
+    private string FormerAddress => _next.Addresses!.Value.From;
 
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -54,13 +52,15 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         [
             Change("move the member of etcd", member.MoveSoleAsync, id: "move-member"),
             .. MoveServices(),
-            .. Approve(),
+            .. ApprovalSteps(),
             Change("store the new address", CommitAsync, id: "store-address"),
         ];
         ProcedureStep[] withOthers =
         [
             .. MoveServices("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
-            .. Approve(),
+            // A repetition needs the HSM to read the approvals.
+            Ensure("wait for the HSM", UnsealAsync, id: "unseal-first").Unless(async stop => !_next.IsInUse || await IsCommittedAsync(stop)),
+            .. ApprovalSteps(),
             Ensure("check the other machines", RequireOthersAsync, id: "check-others").Unless(() => _next.IsInUse),
             Change("take the member out of etcd", member.LeaveAsync, id: "leave").Unless(IsCommittedAsync),
             // After the commit, the HSM can't serve before it has the new certificate.
@@ -80,7 +80,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         [
             Check("check the address", CheckAsync),
             Change("undo an earlier change of the address", UndoEarlierAsync, id: "undo")
-                .Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
+                .Unless(() => _next.Addresses?.To is not { } earlier || earlier == address.ToString()),
             .. changes.Select(UnlessMoved),
             Change("finish the change", _next.Delete, id: "finish").Unless(() => _next.Addresses is null),
             Ensure("unseal the HSM", UnsealAsync, id: "unseal"),
@@ -100,7 +100,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
 
         progress.Line("Next, give the load balancer the new address. Programs that use the HSMs directly find it by themselves.");
-        progress.Command(OwnCommand.In(layout, "config haproxy"));
+        progress.Command(OwnCommand.In(layout, "config show haproxy"));
     }
 
     // Each step asks again, because the same command may have finished the change while this one waited.
@@ -110,38 +110,38 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     private bool HasLeftOldAddress() => _next.IsInUse || !ServesAtOldAddress();
 
     private bool ServesAtOldAddress() =>
-        ListenAddress.IsOwn(IPAddress.Parse(Former)) && ListHsmsAt(Former).All(hsm => HsmSettings.ReadAddress(layout, hsm.Id) == Former);
+        ListenAddress.IsOwn(IPAddress.Parse(FormerAddress)) && ListHsmsAt(FormerAddress).All(hsm => HsmSettings.ReadAddress(layout, hsm.Id) == FormerAddress);
 
     private ProcedureStep[] MoveServices(string idEnding = "") =>
         [
-            Change("move the endpoint", () => MoveEndpoint(Former, address), id: $"move-endpoint{idEnding}"),
-            Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel), id: $"move-hsm{idEnding}"),
+            Change("move the endpoint", () => MoveEndpoint(FormerAddress, address), id: $"move-endpoint{idEnding}"),
+            Change("move the HSM", cancel => MoveHsmsAsync(FormerAddress, address, cancel), id: $"move-hsm{idEnding}"),
         ];
 
     // Admins may have rejected an earlier address, after the endpoint and the HSM had moved there.
     private async Task UndoEarlierAsync(CancellationToken cancel)
     {
-        var (former, given) = _next.Addresses!.Value;
+        var (former, earlierTarget) = _next.Addresses!.Value;
 
         // A kill can leave the identity of a finished change.
-        if (given != List.Member.Address)
+        if (earlierTarget != List.Member.Address)
         {
-            MoveEndpoint(given, IPAddress.Parse(former));
-            await MoveHsmsAsync(given, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
+            MoveEndpoint(earlierTarget, IPAddress.Parse(former));
+            await MoveHsmsAsync(earlierTarget, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
         }
 
         _next.Delete();
     }
 
-    private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins").Unless(IsCommittedAsync).WithoutLock()];
+    private ProcedureStep[] ApprovalSteps() => [Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins").Unless(IsCommittedAsync).WithoutLock()];
 
     private async Task CheckAsync(CancellationToken cancel)
     {
-        if (_next is { IsInUse: true, Addresses.To: var begun } && begun != address.ToString())
+        if (_next is { IsInUse: true, Addresses.To: var begunTarget } && begunTarget != address.ToString())
         {
             throw new RefusalException(
-                $"This machine's change to {begun} has not finished. Finish it first:",
-                OwnCommand.In(layout, Command, "--address", begun)
+                $"This machine's change to {begunTarget} has not finished. Finish it first:",
+                OwnCommand.In(layout, Command, "--address", begunTarget)
             );
         }
 
@@ -158,7 +158,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         {
             foreach (var hsm in ListHsmsAt(List.Member.Address).Where(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != address.ToString()))
             {
-                HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(one => one.Address).ToHashSet());
+                HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(other => other.Address).ToHashSet());
             }
 
             await RequireOthersAsync(cancel);
@@ -187,7 +187,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
         foreach (var other in Others)
         {
-            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { Serves: true } state || !view.Votes(other))
+            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { CanServe: true } state || !view.Votes(other))
             {
                 throw new RefusalException(
                     $"The address can change only while all other machines serve and vote in etcd, and {other.Name} does not.",
@@ -217,7 +217,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         if (files.HasInstalledCertificate)
         {
             progress.Warning(
-                $"The endpoint's certificate is from your own CA. If clients use its IP address, install one for {to} with `strongroom endpoint install-certificate`."
+                $"The endpoint's certificate is from your own CA. If clients use its IP address, install one for {to} with `strongroom endpoint certificate install`."
             );
         }
     }
@@ -234,27 +234,25 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 HsmSettings.WriteAddress(layout, hsm.Id, to);
             }
 
-            if (!onlyWrites && await ReadAsync(hsm, cancel) is not { IsServing: true, NextAddress: null })
+            if (!onlyWrites && await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel) is not { IsServing: true, NextAddress: null })
             {
                 await RestartAsync(hsm, cancel);
             }
         }
     }
 
-    // The machine may have restarted since an earlier run of the command.
+    // The machine may have restarted since an earlier run of the command. Or that run has restarted the HSM, which then unseals itself.
     private async Task UnsealAsync(CancellationToken cancel)
     {
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
         {
-            if ((await ReadAsync(hsm, cancel)).State is HsmRunState.Sealed or HsmRunState.Down)
+            var status = await new Readiness(layout, Time) { GivesUp = true }.StartOneAsync(hsm.Hsm, cancel);
+            if (status.State is HsmRunState.Sealed or HsmRunState.Down)
             {
                 await RestartAsync(hsm, cancel);
             }
         }
     }
-
-    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) =>
-        (await new StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
 
     private Task RestartAsync(HsmRecord hsm, CancellationToken cancel) =>
         new HsmRestart(layout, commands, progress, Time, showStatus: _ => { }).RestartAsync(hsm, cancel);
@@ -263,8 +261,10 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     {
         if (ClusterRecords.HasQuorum(new ClusterRecords(layout, List.Cluster.Cluster).Change(records => records)))
         {
-            var operation = MachineOperationTexts.Move(List.Member.Name, Former, address.ToString(), MachinePort.PinOf(_next.Certificate));
-            await new PendingRequests(layout, List.Cluster).AwaitAsync(operation, Waits, progress, Time, cancel);
+            var operation = MachineOperationTexts.Move(List.Member.Name, FormerAddress, address.ToString(), MachinePort.PinOf(_next.Certificate));
+            var isUnknownToAdmins = Others is [] && HasLeftOldAddress();
+            var requests = new PendingRequests(layout, List.Cluster) { NewAddress = isUnknownToAdmins ? address : null };
+            await requests.AwaitAsync(operation, Waits, progress, Time, cancel);
         }
     }
 
@@ -288,10 +288,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     private async Task CommitAsync(CancellationToken cancel)
     {
         // The HSM needs a moment to leave a member that has just stopped.
-        for (var poll = new PollTimer(ServesWithin, Time); List.TryRead() is null && !poll.IsOver; )
-        {
-            await poll.PauseAsync(cancel);
-        }
+        await new PollTimer(ServesWithin, Time).WaitUntilAsync(() => List.TryRead() is not null, cancel);
 
         List.Change(all =>
             all.Select(machine => machine.Name == List.Member.Name ? machine with { Address = address.ToString(), Certificate = _next.Certificate } : machine)
@@ -300,24 +297,23 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private async Task AwaitServingAsync(CancellationToken cancel)
     {
-        if (await MachinePort.FindStateAsync(Own, cancel) is not { Serves: true })
+        if (await MachinePort.FindStateAsync(Own, cancel) is not { CanServe: true })
         {
             await new SupervisorControl(layout, Time).RestartAsync(Processes.ServersProgram.Name, cancel);
         }
 
         using var etcd = MemberView.Connect(List.Files);
-        for (var poll = new PollTimer(ServesWithin, Time) { Interval = TimeSpan.FromSeconds(1) }; !await ServesAsync(); await poll.PauseAsync(cancel))
+        var poll = new PollTimer(ServesWithin, Time) { Interval = TimeSpan.FromSeconds(1) };
+        if (!await poll.WaitUntilAsync(ServesAsync, cancel))
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException($"This machine has the address {address} now, but does not serve yet.", OwnCommand.In(layout, "status"));
-            }
+            throw new RefusalException($"This machine has the address {address} now, but does not serve yet.", OwnCommand.In(layout, "status"));
         }
 
         async Task<bool> ServesAsync()
         {
             var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
-            return (view.Votes(Own) || (Own.IsSecond && view.HasCaughtUp(Own))) && await MachinePort.FindStateAsync(Own, cancel) is { Serves: true };
+            var isMemberReady = view.Votes(Own) || (Own.IsSecond && view.HasCaughtUp(Own));
+            return isMemberReady && await MachinePort.FindStateAsync(Own, cancel) is { CanServe: true };
         }
     }
 }

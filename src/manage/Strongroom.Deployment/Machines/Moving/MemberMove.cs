@@ -24,11 +24,14 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         next.BeginUse();
         var machines = List.Known;
         using var etcd = MemberView.Connect(List.Files);
-        await RepeatAsync(
-            async () => await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, machines.Single(IsOwn), machines, cancel),
-            cancel
-        );
+        await RepeatAsync(RemoveAsync, cancel);
         await StopAsync(cancel);
+
+        async Task RemoveAsync()
+        {
+            var view = await MemberView.ReadAsync(etcd, machines, cancel);
+            await view.RemoveAsync(etcd, machines.Single(IsOwn), machines, cancel);
+        }
     }
 
     /// <summary>Call this after <see cref="LeaveAsync"/>, when the list of machines has the new certificate.</summary>
@@ -48,7 +51,7 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         await StopAsync(cancel);
         Install();
         List.Files.NoteLoaded(List.Files.ReadTrusted());
-        Change(member => member with { Peers = OwnMember.PeersOf(member) });
+        ChangeMember(member => member with { Peers = OwnMember.PeersOf(member) });
         await _supervisor.ReloadAsync(cancel);
 
         using var etcd = MemberView.Connect(List.Files);
@@ -67,7 +70,7 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
 
     private Task StopAsync(CancellationToken cancel)
     {
-        Change(member => member with { Peers = null });
+        ChangeMember(member => member with { Peers = null });
         return _supervisor.DropAsync([MemberProgram.Name], cancel);
     }
 
@@ -75,10 +78,10 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
     {
         next.Install();
         List.Keep([.. List.Known.Select(machine => IsOwn(machine) ? machine with { Address = address.ToString(), Certificate = next.Certificate } : machine)]);
-        Change(member => member with { Address = address.ToString() });
+        ChangeMember(member => member with { Address = address.ToString() });
     }
 
-    private void Change(Func<ManagedMember, ManagedMember> change) =>
+    private void ChangeMember(Func<ManagedMember, ManagedMember> change) =>
         DeploymentFile.Change(layout, List.Cluster, cluster => cluster with { Member = change(cluster.Member!) });
 
     // etcd refuses changes of its members for some seconds after one has started.

@@ -74,12 +74,9 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
             return [];
         }
 
-        string[] options = ["--port", $"{endpoint.Port}", "--region", endpoint.Region, .. endpoint.AllNames.SelectMany(name => new[] { "--name", name })];
-        return
-        [
-            $"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}",
-            OwnCommand.In(layout, "endpoint create", ["--address", address, .. options]),
-        ];
+        string[] options = ["--port", $"{endpoint.Port}", "--region", endpoint.Region, .. endpoint.AllNames.SelectMany(name => new[] { "--host-name", name })];
+        var remove = $"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}";
+        return [remove, OwnCommand.In(layout, "endpoint create", ["--address", address, .. options])];
     }
 
     // strongroom.json has this state, because the supervisor must not start the HSMs while their store is copied.
@@ -98,7 +95,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         if (IPAddress.IsLoopback(Address))
         {
             throw new RefusalException(
-                $"Only this machine reaches {Address}, and a member of etcd can't change its address.",
+                $"Only this machine reaches {Address}, so no other machine could join its etcd.",
                 "First give the HSM an address that other machines reach, with `strongroom hsm set-address`."
             );
         }
@@ -147,7 +144,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         Array.ForEach(ToMoveEndpoint(layout, Cluster.Member.Address), progress.Command);
         if (hasOwnCertificate)
         {
-            progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint install-certificate`.");
+            progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint certificate install`.");
         }
     }
 

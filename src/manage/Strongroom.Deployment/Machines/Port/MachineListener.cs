@@ -60,11 +60,9 @@ public static class MachineListener
                 await request.Body.CopyToAsync(body, cancel);
             }
 
-            reply = await control.AskAsync(
-                PortRequests.Call,
-                new(request.Path.Value, request.Query["machine"], $"{http.Connection.RemoteIpAddress}", body.ToArray()),
-                cancel
-            );
+            var caller = $"{http.Connection.RemoteIpAddress}";
+            var call = new PortCall(request.Path.Value, request.Query["machine"], caller, body.ToArray());
+            reply = await control.AskAsync(PortRequests.Call, call, cancel);
         }
         catch (Exception failed) when (failed is RefusalException or IOException)
         {

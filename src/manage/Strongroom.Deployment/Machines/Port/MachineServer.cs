@@ -32,8 +32,6 @@ namespace Strongroom.Deployment.Machines.Port;
 /// Serves <see cref="MachinePort"/>. Clients have no identity here: the state is public, applying needs a token, and each change needs a request that admins
 /// have approved.
 /// </summary>
-/// <param name="servers">Returns the state of this machine's servers.</param>
-/// <param name="diagnose">Returns the findings of this machine.</param>
 public sealed class MachineServer(
     Layout layout,
     EtcdMemberKeeper keeper,
@@ -60,21 +58,22 @@ public sealed class MachineServer(
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the port for other machines", ServeAsync, _log, stop);
 
     private static T Read<T>(PortCall call, JsonTypeInfo<T> type) =>
-        call.Body is [_, ..] && JsonSerializer.Deserialize(call.Body, type) is { } read ? read : throw new JsonException("it is empty or too long");
+        call.Body is [_, ..] && JsonSerializer.Deserialize(call.Body, type) is { } question ? question : throw new JsonException("it is empty or too long");
 
     private static PortReply Reply<T>(T answer, JsonTypeInfo<T> type) => new(StatusCodes.Status200OK, JsonSerializer.SerializeToUtf8Bytes(answer, type));
 
     // Anybody can ask, so only the ports of the cluster's own machines are tried.
     private async Task<int[]> FindClosedPortsAsync(MachineList list, string? name, CancellationToken cancel)
     {
-        var machine = Array.Find(list.Known, known => known.Name == name) ?? throw new RefusalException("There is no such machine.");
+        var machine = Array.Find(list.Known, candidate => candidate.Name == name) ?? throw new RefusalException("There is no such machine.");
 
         // etcd logs each knock as a failed handshake, so a member that works gets none.
         using var etcd = MemberView.Connect(list.Files);
-        var member = etcd.FindStatusAsync(machine.EtcdAddress, cancel);
-        await Task.WhenAny(member, Task.Delay(MemberWithin, cancel));
-        int[] working = member.IsCompletedSuccessfully && await member is { Leader: not 0 } ? [MemberProgram.ClientPort, MemberProgram.PeerPort] : [];
-        return await MachinePort.FindClosedAsync(machine.Address, MachinePort.ListServed(layout).Except(working), cancel);
+        var memberStatus = etcd.FindStatusAsync(machine.EtcdAddress, cancel);
+        await Task.WhenAny(memberStatus, Task.Delay(MemberWithin, cancel));
+        var isMemberWorking = memberStatus.IsCompletedSuccessfully && await memberStatus is { Leader: not 0 };
+        int[] workingPorts = isMemberWorking ? [MemberProgram.ClientPort, MemberProgram.PeerPort] : [];
+        return await MachinePort.FindClosedAsync(machine.Address, MachinePort.ListServed(layout).Except(workingPorts), cancel);
     }
 
     private async Task<bool> ServeAsync(CancellationToken stop)
@@ -123,23 +122,7 @@ public sealed class MachineServer(
             var list = MachineList.Require(layout);
             return call.Path switch
             {
-                "/state" => Reply(
-                    (await state.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable)) with
-                    {
-                        Trust = list.Files.LoadedTrust,
-                        IsBusy = keeper.IsBusy,
-                        Speed = ReadSpeed(),
-                        IsMemberSuspended = list.Data.IsSuspended,
-                        Fork = ForkReport.FindOpen(list),
-                        IsAccepting = Machines.Forks.ForkFacts.IsAccepting(layout, list.Cluster),
-                        IsDiskFull = DiskRoom.IsFull(layout.Root),
-                        Trusts =
-                        [
-                            .. list.Known.Where(machine => machine.Stage != MachineStage.Leaving).Select(machine => MemberFiles.HashOf(machine.Certificate)),
-                        ],
-                    },
-                    MachineJson.Default.MachineState
-                ),
+                "/state" => Reply(await CompleteStateAsync(list, state), MachineJson.Default.MachineState),
                 "/time" => Reply($"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
                 "/closed-ports" => Reply(await FindClosedPortsAsync(list, call.MachineName, cancel), MachineJson.Default.Int32Array),
                 "/offer" => Reply(
@@ -158,19 +141,10 @@ public sealed class MachineServer(
                 _ => throw new RefusalException("There is no such function."),
             };
         }
-        catch (Exception refused)
-            when (refused
-                    is RefusalException { Problem: not (Problem.Unavailable or Problem.NotCommitted) }
-                        or JsonException
-                        or CryptographicException
-                        or ArgumentException
-                        or HsmRefusedException { Rv: Pkcs11.Ckr.ArgumentsBad or Pkcs11.Ckr.FunctionRejected }
-            )
+        catch (Exception refused) when (IsCallersFault(refused))
         {
-            return new(
-                StatusCodes.Status400BadRequest,
-                Encoding.UTF8.GetBytes($"{refused.Message.ReplaceLineEndings(" ")}{((refused as RefusalException)?.Remedy is { } remedy ? $"\n{remedy}" : "")}")
-            );
+            var remedyLine = refused is RefusalException { Remedy: { } remedy } ? $"\n{remedy}" : "";
+            return new(StatusCodes.Status400BadRequest, Encoding.UTF8.GetBytes(refused.Message.ReplaceLineEndings(" ") + remedyLine));
         }
         catch (Exception failed) when (failed is RefusalException or StoreException or HsmRefusedException or HsmUnreachableException or IOException)
         {
@@ -184,11 +158,36 @@ public sealed class MachineServer(
         }
     }
 
-    // Lets an HSM destroy its keys if admins have approved the removal of this machine. Returns its receipt.
-    private async Task<byte[]> EraseAsync(MachineList list, string id, CancellationToken cancel)
+    private static bool IsCallersFault(Exception refused) =>
+        refused
+            is RefusalException { Problem: not (Problem.Unavailable or Problem.NotCommitted) }
+                or JsonException
+                or CryptographicException
+                or ArgumentException
+                or HsmRefusedException { Rv: Pkcs11.Ckr.ArgumentsBad or Pkcs11.Ckr.FunctionRejected };
+
+    private async Task<MachineState> CompleteStateAsync(MachineList list, CachedCheck<MachineState?> cache)
     {
-        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == id && known.Cluster == list.Cluster.Cluster);
-        var own = Array.Find(list.Known, machine => machine.Name == list.Member.Name);
+        var state = await cache.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable);
+        return state with
+        {
+            Trust = list.Files.LoadedTrust,
+            IsBusy = keeper.IsBusy,
+            Speed = ReadSpeed(),
+            IsMemberSuspended = list.Data.IsSuspended,
+            IsMoveInterrupted = InterruptedMove.Exists(layout),
+            Fork = ForkReport.FindOpen(list),
+            IsAccepting = Machines.Forks.ForkFacts.IsAccepting(layout, list.Cluster),
+            IsDiskFull = DiskRoom.IsFull(layout.Root),
+            Trusts = [.. list.Known.Where(machine => machine.Stage != MachineStage.Leaving).Select(machine => MemberFiles.HashOf(machine.Certificate))],
+        };
+    }
+
+    // Lets an HSM destroy its keys if admins have approved the removal of this machine. Returns its receipt.
+    internal async Task<byte[]> EraseAsync(MachineList list, string id, CancellationToken cancel)
+    {
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(record => record.Hsm == id && record.Cluster == list.Cluster.Cluster);
+        var own = list.Own;
         if (hsm is null || own is null || !await IsRemovalApprovedAsync(list, own, hsm, cancel))
         {
             throw new RefusalException("Admins have not approved the removal of this machine.");
@@ -224,36 +223,40 @@ public sealed class MachineServer(
             return true;
         }
 
-        return await new PendingRequests(layout, list.Cluster).FindAsync(MachineRemoval.OperationsOf(own, list.Cluster, isStolen: false), cancel)
-            is { Missing: 0 };
+        var requests = new PendingRequests(layout, list.Cluster);
+        return await requests.FindAsync(MachineRemoval.OperationsOf(own, list.Cluster, isStolen: false), cancel) is { Missing: 0 };
     }
 
-    private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
+    internal async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
     {
         var cluster = MachineList.Require(layout).Cluster.Cluster;
-        var reader = new StatusReader(layout, time);
+
+        // A hanging supervisor stops no calls, so it must not hide the state of the other parts.
+        var reader = new StatusReader(layout, time) { SupervisorWithin = TimeSpan.FromSeconds(1) };
         var hsms = reader.ReadHsmsAsync(cancel);
         var reports = servers(cancel);
 
         // An HSM without its store can take longer to answer than the other machine waits.
         await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), one => one.Cluster == cluster);
+        var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), backup => backup.Cluster == cluster);
         var state = new MachineState(
             InstalledPrograms.Version,
             MachineState.WithoutStore,
             MachineState.Failing,
-            "",
-            false,
+            Trust: "",
+            IsBusy: false,
             backups?.LastOfAnyMachine,
             backups?.IsFailing == true
         );
         if (!hsms.IsCompletedSuccessfully)
         {
-            return state;
+            // The servers may use the HSMs of other machines.
+            var doServersServe = reports.IsCompletedSuccessfully && ChildReport.DoServersServe(await reports);
+            return doServersServe ? state with { Apis = MachineState.Ok } : state;
         }
 
         var status = await hsms;
-        status = status with { Hsms = Array.FindAll(status.Hsms, one => one.Cluster == cluster), Backups = backups is null ? [] : [backups] };
+        status = status with { Hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster), Backups = backups is null ? [] : [backups] };
         var findings = diagnose(new ServersReader(layout).Add(status, reports.IsCompletedSuccessfully ? await reports : null));
         return OwnState.Of(new EndpointFiles(layout).Exist ? state : state with { Apis = MachineState.NoApis }, status.Hsms, findings);
     }

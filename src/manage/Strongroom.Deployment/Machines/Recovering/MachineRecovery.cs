@@ -24,7 +24,6 @@ namespace Strongroom.Deployment.Machines.Recovering;
 /// The procedure of <c>strongroom machine recover</c>: continues a cluster on one machine after most machines are lost. The records move into a new etcd with
 /// a new identity, and the HSM treats them as a restored backup. So the lost machines reach neither the store nor later keys.
 /// </summary>
-/// <param name="askAdmins">Returns the admins' credentials.</param>
 /// <param name="lost">The names of all other machines. A person confirms with them that these machines are off.</param>
 public sealed class MachineRecovery(
     Layout layout,
@@ -135,14 +134,14 @@ public sealed class MachineRecovery(
             );
         }
 
-        var others = Array.FindAll(list.Known, machine => machine.Name != list.Member.Name && machine.Stage != MachineStage.Leaving);
+        var others = Array.FindAll(list.Known, machine => !list.IsOwn(machine) && machine.Stage != MachineStage.Leaving);
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
         if (view.Voter is not null || others is [])
         {
             throw new RefusalException(
                 $"{(others is [] ? "This is the only machine" : "etcd still has a majority")}, so there is nothing to recover.",
-                "To give up a machine, use `strongroom machine remove`. If this machine's data is lost, restore a backup."
+                "To give up a machine, use `strongroom machine delete`. If this machine's data is lost, restore a backup."
             );
         }
 
@@ -188,7 +187,8 @@ public sealed class MachineRecovery(
     {
         try
         {
-            var position = await (await ExportAsync(Machines, cancel)).ReadPositionAsync(cancel);
+            var copy = await ExportAsync(Machines, cancel);
+            var position = await copy.ReadPositionAsync(cancel);
             await new RecoveryLoss(layout, Machines, progress).CheckAsync(position, IgnoresNewerBackup, cancel);
         }
         finally
@@ -240,7 +240,7 @@ public sealed class MachineRecovery(
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Except(hsms[1..])] });
         foreach (var other in hsms[1..])
         {
-            progress.Warning($"{other.Hsm} is not a part of the recovered cluster. Delete {layout.Hsm(other.Id)} afterwards, and use `strongroom hsm add`.");
+            progress.Warning($"{other.Hsm} is not a part of the recovered cluster. Delete {layout.Hsm(other.Id)} afterwards, and use `strongroom hsm create`.");
         }
     }
 
@@ -261,7 +261,7 @@ public sealed class MachineRecovery(
     {
         var cluster = Machines.Cluster;
         var hsm = _clusters.Hsms(cluster)[0];
-        await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true);
+        await StartHsmAsync(hsm, cancel);
         await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
         {
             await control.SkipEpochsAsync(await ReadEpochAsync(cluster, cancel) + SkippedEpochs, cancel);
@@ -291,42 +291,37 @@ public sealed class MachineRecovery(
     {
         Machines.Files.DeleteData(except: Machines.Member.Store);
         new ForkSides(layout, Machines, time).Forget();
-        DeploymentFile.Change(layout, Machines.Cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
+        DeploymentFile.Change(layout, Machines.Cluster, entry => entry with { Member = entry.Member! with { IsRecovering = false } });
     }
 
     // After a power cut, nothing is left to accept. The acceptance then only waits until the HSM and the KMS serve.
     private async Task RestartAsync(CancellationToken cancel)
     {
         var cluster = Machines.Cluster;
-        await new HsmProvisioner(layout, commands, progress, time).StartAsync(
-            _clusters.Hsms(cluster)[0],
-            "and repeat this command",
-            cancel,
-            unsealsFromPipe: true
-        );
+        await StartHsmAsync(_clusters.Hsms(cluster)[0], cancel);
         await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
     }
+
+    private Task<HsmRunState> StartHsmAsync(HsmRecord hsm, CancellationToken cancel) =>
+        new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true);
 
     private async Task BackUpAsync(CancellationToken cancel) =>
         _hasBackup = await new ManualBackups(layout).TryStoreAsync(Machines.Cluster, progress, time, cancel);
 
     private async Task RequireServiceAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(ServesWithin, time); ; await poll.PauseAsync(cancel))
+        if (!await new PollTimer(ServesWithin, time).WaitUntilAsync(IsServingAsync, cancel))
+        {
+            throw new RefusalException(
+                "The records are recovered, but the HSM does not serve. Repeat the command. To see the cause, run:",
+                OwnCommand.In(layout, "status")
+            );
+        }
+
+        async Task<bool> IsServingAsync()
         {
             var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
-            if (Array.Exists(status.Hsms, hsm => hsm.Cluster == Machines.Cluster.Cluster && hsm.IsServing))
-            {
-                return;
-            }
-
-            if (poll.IsOver)
-            {
-                throw new RefusalException(
-                    "The records are recovered, but the HSM does not serve. Repeat the command. To see the cause, run:",
-                    OwnCommand.In(layout, "status")
-                );
-            }
+            return Array.Exists(status.Hsms, hsm => hsm.Cluster == Machines.Cluster.Cluster && hsm.IsServing);
         }
     }
 }

@@ -18,13 +18,13 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         var fork = ForkReport.FindOpen(list);
         var facts = await ForkFacts.ReadAsync(layout, list.Cluster, cancel);
         var hasNewerSide = fork is { HasHistory: true };
-        var obstacle =
-            facts.Missing is not [] && !hasNewerSide
-                ? (
-                    $"The store is forked, and {list.Member.Name} does not have the newer side.",
-                    $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`."
-                )
-                : await FindBackupAsync(copy, backup => !hasNewerSide || MayBeOfOwnSide(backup, facts), cancel);
+        var lacksNewerSide = facts.Missing is not [] && !hasNewerSide;
+        var obstacle = lacksNewerSide
+            ? (
+                $"The store is forked, and {list.Member.Name} does not have the newer side.",
+                $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`."
+            )
+            : await FindBackupAsync(copy, backup => !hasNewerSide || MayBeOfOwnSide(backup, facts), cancel);
 
         if (obstacle is { } found)
         {
@@ -39,17 +39,17 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         if (fork is { HasHistory: true })
         {
             progress.Warning(
-                fork.StoreBackup is { } kept
-                    ? $"The other side of the fork is given up. Its keys are in {Path.Combine(layout.Backups, kept)}."
+                fork.StoreBackup is { } file
+                    ? $"The other side of the fork is given up. Its keys are in {Path.Combine(layout.Backups, file)}."
                     : "The other side of the fork is given up, and this machine has no backup of it. Keep the other machines' folders."
             );
         }
 
-        var seen = hasNewerSide ? facts.OwnEnd : _contact.Position;
-        if (LastContact.IsNewer(seen, copy))
+        var lastSeen = hasNewerSide ? facts.OwnEnd : _contact.Position;
+        if (LastContact.IsNewer(lastSeen, copy))
         {
             progress.Warning(
-                $"The member of etcd on {list.Member.Name} lagged, so earlier writes are lost too. Its copy ends at sequence {copy.Sequence} of the cluster and {copy.KmsSequence} of the KMS. This machine had seen {seen.Sequence} and {seen.KmsSequence ?? 0}."
+                $"The member of etcd on {list.Member.Name} lagged, so earlier writes are lost too. Its copy ends at sequence {copy.Sequence} of the cluster and {copy.KmsSequence} of the KMS. This machine had seen {lastSeen.Sequence} and {lastSeen.KmsSequence ?? 0}."
             );
         }
 
@@ -64,9 +64,9 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 
     // The other side's backups can have higher sequences. Its store contains their heads.
     private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
-        backup.Entry!.Position!.Proof is null || facts.Missing.Any(seen => seen.Witness == backup.Id);
+        backup.Entry!.Position!.Proof is null || facts.Missing.Any(head => head.Witness == backup.Id);
 
-    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, Predicate<ListedBackup> counts, CancellationToken cancel)
+    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, Predicate<ListedBackup> isRelevant, CancellationToken cancel)
     {
         const string Repair = "Repair the backup repository, and repeat the command.";
         var regions = new RegionFiles(layout);
@@ -79,16 +79,16 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 
             var listed = await ListedBackup.ListAsync(store, cancel);
             var newer = Array.Find(listed, backup =>
-                backup is { Fault: null, Entry: { Position: { } at } entry }
+                backup is { Fault: null, Entry: { Position: { } position } entry }
                 && entry.Content == list.Cluster.Cluster
-                && LastContact.IsNewer(at, copy)
-                && counts(backup)
+                && LastContact.IsNewer(position, copy)
+                && isRelevant(backup)
             );
             if (newer is not null)
             {
                 return (
                     $"{newer.Id} from {newer.Entry!.Created:u} has commits that are not in this machine's copy, and may have keys that {list.Member.Name} lacks.",
-                    $"Restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
+                    $"Restore that backup on a new machine, with `strongroom restore --repository {ShellWord.Quote(store.Store)}`."
                 );
             }
 

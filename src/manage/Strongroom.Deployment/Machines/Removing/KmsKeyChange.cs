@@ -16,7 +16,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
     public async Task<ulong?> WithdrawAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
-        var epoch = (ulong?)null;
+        ulong? epoch = null;
         await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
         foreach (var server in servers.OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
         {
@@ -40,13 +40,14 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
         }
 
         var kms = new KmsMaintenance(layout, time);
-        var poll = new PollTimer(MaxStandstill, time);
-        var left = -1;
-        for (var done = (await kms.ReadAsync(cancel)).Rotation; done.Epoch < epoch || done.Left > 0; done = (await kms.ReadAsync(cancel)).Rotation)
+        var standstill = new PollTimer(MaxStandstill, time);
+        var leftBefore = -1;
+        var rotation = (await kms.ReadAsync(cancel)).Rotation;
+        while (rotation.Epoch < epoch || rotation.Left > 0)
         {
-            poll = done.Left == left ? poll : new(MaxStandstill, time);
-            left = done.Left;
-            if (poll.IsOver)
+            standstill = rotation.Left == leftBefore ? standstill : new(MaxStandstill, time);
+            leftBefore = rotation.Left;
+            if (standstill.IsOver)
             {
                 throw new RefusalException(
                     "The KMS has not replaced its metadata key yet. All HSMs must serve for that. Repeat the command when this shows that they do:",
@@ -54,7 +55,8 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
                 );
             }
 
-            await poll.PauseAsync(cancel);
+            await standstill.PauseAsync(cancel);
+            rotation = (await kms.ReadAsync(cancel)).Rotation;
         }
 
         // Only now, because the old metadata key would have revealed the new key of sessions.

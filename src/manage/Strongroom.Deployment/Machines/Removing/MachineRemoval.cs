@@ -14,7 +14,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Machines.Removing;
 
 /// <summary>
-/// The procedure of <c>strongroom machine remove</c>: takes other machines out of the cluster, and replaces the keys that they knew. Its progress is in the
+/// The procedure of <c>strongroom machine delete</c>: takes other machines out of the cluster, and replaces the keys that they knew. Its progress is in the
 /// cluster's list of machines instead of this machine's journal, so every machine shows it and can continue it.
 /// </summary>
 public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> names, IProgress<ProgressReport> progress, TimeProvider time)
@@ -27,6 +27,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     private const string RetirementSteps =
         "run `strongroom stop` there, and move its folder away. Keep that folder, because it has any logs that were not sent. The machine can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md.";
 
+    // The name in the journal. Release 0.10.0 has written it in this spelling.
     private const string Command = "machine remove";
 
     private static readonly TimeSpan StepWithin = TimeSpan.FromMinutes(2);
@@ -57,30 +58,30 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             Command,
             [
                 Check("find the machines", FindAsync).WithoutLock(),
-                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutLock(),
-                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutLock(),
-                Check("check the majority again", RequireMajorityAsync).Unless(AreOut),
-                Change("mark the machines", MarkAsync).Unless(AreOut),
+                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreUntrusted).WithoutLock(),
+                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreUntrusted).WithoutLock(),
+                Check("check the majority again", RequireMajorityAsync).Unless(AreUntrusted),
+                Change("mark the machines", MarkAsync).Unless(AreUntrusted),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
-                Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreOut),
+                Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreUntrusted),
                 Change("withdraw their KMS servers", cancel =>
-                        KmsKeys.WithdrawAsync(StillIn.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel)
+                        KmsKeys.WithdrawAsync(StillTrusted.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel)
                     )
-                    .Unless(AreOut),
-                Change("remove their members of etcd", RemoveMembersAsync).Unless(AreOut),
+                    .Unless(AreUntrusted),
+                Change("remove their members of etcd", RemoveMembersAsync).Unless(AreUntrusted),
                 Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutLock(),
                 Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel))
                     .WithoutLock(),
                 Ensure("make a backup", BackUpAsync).WithoutLock(),
                 // This is last, because only the list shows that the removal is unfinished.
-                Change("take them off the list of machines", Forget).WithoutLock(),
+                Change("take them off the list of machines", MarkAsRemoved).WithoutLock(),
             ]
         );
 
     private KmsKeyChange KmsKeys => new(layout, _list.Cluster, progress, time);
 
     // The machines that etcd still trusted when this run began.
-    private Machine[] StillIn => Array.FindAll(_leaving, machine => machine.Stage != MachineStage.Leaving);
+    private Machine[] StillTrusted => Array.FindAll(_leaving, machine => machine.Stage != MachineStage.Leaving);
 
     private string Names => string.Join(" and ", names);
 
@@ -90,7 +91,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         Array.ForEach(_leaving, machine => progress.Done($"{machine.Name} is removed"));
         ReceiverBacklog.Report(layout, _list.Cluster.Cluster, Names, progress);
         var balancerStep =
-            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config haproxy` prints the new configuration.";
+            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config show haproxy` prints the new configuration.";
         if (_mayKeepTickets.Count > 0)
         {
             throw new RefusalException(
@@ -142,12 +143,12 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private static bool HasHsm(Machine machine, string[] hsms) => machine.Hsms.Intersect(hsms).Any();
 
-    private bool AreOut() => StillIn is [];
+    private bool AreUntrusted() => StillTrusted is [];
 
     private bool CountsAsStolen(Machine machine) => IsStolen || machine.IsStolen;
 
     // A run with --stolen can set the mark at any time, and then be killed.
-    private bool IsMarkedAsStolen(Machine machine) => Array.Exists(_list.Read(), one => one.Certificate == machine.Certificate && one.IsStolen);
+    private bool IsMarkedAsStolen(Machine machine) => Array.Exists(_list.Read(), listed => listed.Certificate == machine.Certificate && listed.IsStolen);
 
     private bool CanErase(Machine machine) => !CountsAsStolen(machine) && _states[machine.Name] is { Hsm: MachineState.Active };
 
@@ -158,11 +159,11 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var named = Array.FindAll(machines, machine => names.Contains(machine.Name));
 
         // An interrupted run may have finished with some of them.
-        Machine[] known = named is [] ? [] : [.. named, .. _list.ReadFormer()];
-        if (names.Except(known.Select(machine => machine.Name)).FirstOrDefault() is { } unknown)
+        Machine[] presentOrFormer = named is [] ? [] : [.. named, .. _list.ReadFormer()];
+        if (names.Except(presentOrFormer.Select(machine => machine.Name)).FirstOrDefault() is { } unknown)
         {
             throw new RefusalException(
-                $"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(one => one.Name))}.",
+                $"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(row => row.Name))}.",
                 IsStolen ? $"If it was removed without --stolen, its login tickets may still be valid. {EndLoginsStep}\n{TheftSteps}" : null
             );
         }
@@ -175,7 +176,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         // Silent machines go first, so that etcd keeps its majority in between.
         _states = (await Task.WhenAll(machines.Select(async machine => (machine.Name, await MachinePort.FindStateAsync(machine, cancel))))).ToDictionary();
         _leaving = [.. named.OrderBy(machine => _states[machine.Name] is not null)];
-        _mayKeepTickets = [.. names.Where(name => IsStolen && !known.First(machine => machine.Name == name).IsStolen)];
+        _mayKeepTickets = [.. names.Where(name => IsStolen && !presentOrFormer.First(machine => machine.Name == name).IsStolen)];
     }
 
     private async Task RequireMajorityAsync(CancellationToken cancel)
@@ -186,7 +187,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         using var etcd = MemberView.Connect(_list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         var voters = Array.FindAll(staying, machine => view.Find(machine) is { IsLearner: false });
-        if (view.Voter is null || voters.Count(view.Votes) <= voters.Length / 2)
+        var keepsMajority = view.Voter is not null && voters.Count(view.Votes) > voters.Length / 2;
+        if (!keepsMajority)
         {
             throw new RefusalException(
                 $"Without {Names}, etcd would have no working majority.",
@@ -204,12 +206,12 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var hsms = await ListHsmsAsync(cancel);
 
         // Until the machine is marked, only the request records the theft.
-        foreach (var machine in StillIn.Where(machine => !CountsAsStolen(machine) && HasHsm(machine, hsms)))
+        foreach (var machine in StillTrusted.Where(machine => !CountsAsStolen(machine) && HasHsm(machine, hsms)))
         {
-            if (await requests.FindAsync(OperationsOf(machine, _list.Cluster, isStolen: true), cancel) is { } open)
+            if (await requests.FindAsync(OperationsOf(machine, _list.Cluster, isStolen: true), cancel) is { } request)
             {
                 throw new RefusalException(
-                    $"Request {open.Number} already asks to remove {machine.Name} as stolen.",
+                    $"Request {request.Number} already asks to remove {machine.Name} as stolen.",
                     "Repeat the command with --stolen. If the machine is not stolen, an admin must reject that request first."
                 );
             }
@@ -218,32 +220,16 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         if (!_hasWarned)
         {
             _hasWarned = true;
-            foreach (var machine in StillIn.Where(machine => !CanErase(machine) && HasHsm(machine, hsms)))
-            {
-                progress.Warning(
-                    $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
-                );
-            }
-
-            progress.Warning("The other members of etcd restart in turn, which can delay calls by a few seconds. Temporary AWS credentials end.");
-
-            // This is only a warning, because a stolen machine must lose its access at once.
-            foreach (var staying in _list.Read().Where(machine => machine.Stage == MachineStage.Member && !names.Contains(machine.Name)))
-            {
-                if (DescribeObstacle(staying.Name, _states.GetValueOrDefault(staying.Name)) is { } obstacle)
-                {
-                    progress.Warning(obstacle);
-                }
-            }
+            WarnOfEffects(hsms);
         }
 
         // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
-        var operations = Array.ConvertAll(StillIn, machine =>
+        var operations = Array.ConvertAll(StillTrusted, machine =>
             OperationsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
         );
-        foreach (var later in operations[1..])
+        foreach (var laterOperation in operations[1..])
         {
-            if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)
+            if (PendingRequests.WaitOf(await requests.OpenAsync(laterOperation, "", QuorumService.Cluster, cancel)) is { } text)
             {
                 progress.Line($"The {text}.");
             }
@@ -255,18 +241,39 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
     }
 
+    private void WarnOfEffects(string[] hsms)
+    {
+        foreach (var machine in StillTrusted.Where(machine => !CanErase(machine) && HasHsm(machine, hsms)))
+        {
+            progress.Warning(
+                $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
+            );
+        }
+
+        progress.Warning("The other members of etcd restart in turn, which can delay calls by a few seconds. Temporary AWS credentials end.");
+
+        // This is only a warning, because a stolen machine must lose its access at once.
+        foreach (var staying in _list.Read().Where(machine => machine.Stage == MachineStage.Member && !names.Contains(machine.Name)))
+        {
+            if (DescribeObstacle(staying.Name, _states.GetValueOrDefault(staying.Name)) is { } obstacle)
+            {
+                progress.Warning(obstacle);
+            }
+        }
+    }
+
     // The check and the mark are one transaction. So two machines can't remove each other.
     private async Task MarkAsync(CancellationToken cancel)
     {
         var hsms = await ListHsmsAsync(cancel);
-        foreach (var leaving in StillIn)
+        foreach (var leaving in StillTrusted)
         {
             // Later runs conclude from the mark that the tickets end. So only a machine that still has an HSM is marked as stolen.
             var marksTheft = IsStolen && HasHsm(leaving, hsms);
             var isInTime = false;
             var marked = _list.Change(all =>
             {
-                if (Array.Find(all, one => one.Name == _list.Member.Name) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
+                if (Array.Find(all, _list.IsOwn) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
                 {
                     throw new RefusalException(
                         $"{_list.Member.Name} is being removed itself, so {leaving.Name} was not removed.",
@@ -275,10 +282,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 }
 
                 // A plain removal that has marked the machine may still be running.
-                isInTime = Array.Exists(all, one => one.Certificate == leaving.Certificate && (one.IsStolen || (marksTheft && !one.IsBeingRemoved)));
-                return all.Select(one =>
-                    one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true, IsStolen = one.IsStolen || marksTheft } : one
-                );
+                isInTime = Array.Exists(all, machine => IsLeaving(machine) && (machine.IsStolen || (marksTheft && !machine.IsBeingRemoved)));
+                return all.Select(machine => IsLeaving(machine) ? machine with { IsBeingRemoved = true, IsStolen = machine.IsStolen || marksTheft } : machine);
             });
 
             if (isInTime)
@@ -287,27 +292,24 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             }
 
             // Another run may have marked it as stolen while this one waited for the admins.
-            if (Array.Exists(marked, one => one.Certificate == leaving.Certificate && one.IsStolen))
+            if (Array.Exists(marked, machine => IsLeaving(machine) && machine.IsStolen))
             {
-                _leaving = Array.ConvertAll(_leaving, one => one.Certificate == leaving.Certificate ? one with { IsStolen = true } : one);
+                _leaving = Array.ConvertAll(_leaving, machine => IsLeaving(machine) ? machine with { IsStolen = true } : machine);
             }
+
+            bool IsLeaving(Machine machine) => machine.Certificate == leaving.Certificate;
         }
     }
 
     private async Task WithdrawHsmsAsync(CancellationToken cancel)
     {
-        foreach (var machine in StillIn)
+        foreach (var machine in StillTrusted)
         {
             foreach (var hsm in machine.Hsms.Intersect(await ListHsmsAsync(cancel)))
             {
                 var takesReceipt = CanErase(machine) && !IsMarkedAsStolen(machine);
-                await new HsmMembership(layout, time).RemoveRemoteAsync(
-                    _list.Cluster,
-                    hsm,
-                    takesReceipt ? EraseAsync : null,
-                    PendingRequests.Credentials,
-                    cancel
-                );
+                var membership = new HsmMembership(layout, time);
+                await membership.RemoveRemoteAsync(_list.Cluster, hsm, takesReceipt ? EraseAsync : null, PendingRequests.Credentials, cancel);
 
                 if (!takesReceipt)
                 {
@@ -344,19 +346,20 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             try
             {
                 var machines = _list.Read();
-                foreach (var machine in StillIn)
+                foreach (var machine in StillTrusted)
                 {
-                    await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, machine, machines, cancel);
+                    var view = await MemberView.ReadAsync(etcd, machines, cancel);
+                    await view.RemoveAsync(etcd, machine, machines, cancel);
                 }
 
-                Array.ForEach(StillIn, machine => _list.Change(machine, one => one with { Stage = MachineStage.Leaving }));
+                Array.ForEach(StillTrusted, machine => _list.Change(machine, listed => listed with { Stage = MachineStage.Leaving }));
                 return;
             }
-            catch (Exception passing) when (passing is StoreAwayException or RefusalException { Problem: Problem.NotCommitted })
+            catch (Exception transient) when (transient is StoreAwayException or RefusalException { Problem: Problem.NotCommitted })
             {
                 if (poll.IsOver)
                 {
-                    throw new RefusalException($"The member of etcd was not removed: {passing.Message}", "Repeat the command.", passing);
+                    throw new RefusalException($"The member of etcd was not removed: {transient.Message}", "Repeat the command.", transient);
                 }
             }
         }
@@ -364,22 +367,23 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private async Task AwaitRestartsAsync(CancellationToken cancel)
     {
-        HashSet<string> shown = [];
+        HashSet<string> shownObstacles = [];
         for (var poll = new PollTimer(StepWithin, time); await FindLateAsync(cancel) is [_, ..] late; await poll.PauseAsync(cancel))
         {
-            var areAway = late.All(one => one.State is null && _states.GetValueOrDefault(one.Name) is null);
+            var areAway = late.All(machine => machine.State is null && _states.GetValueOrDefault(machine.Name) is null);
             if (areAway || poll.IsOver)
             {
-                var together = OwnCommand.In(layout, Command, [.. names, .. late.Select(one => one.Name), .. IsStolen ? ["--stolen"] : Array.Empty<string>()]);
+                string[] stolenOption = IsStolen ? ["--stolen"] : [];
+                var deleteTogether = OwnCommand.In(layout, "machine delete", [.. names, .. late.Select(machine => machine.Name), .. stolenOption]);
                 throw new RefusalException(
-                    $"The cluster no longer has {Names}, but etcd may still trust that certificate at {string.Join(", ", late.Select(one => one.Name))}.",
-                    $"Start and unseal all machines, and repeat the command.{(areAway ? $" If those are lost too, run:\n{together}" : "")}"
+                    $"The cluster no longer has {Names}, but etcd may still trust that certificate at {string.Join(", ", late.Select(machine => machine.Name))}.",
+                    $"Start and unseal all machines, and repeat the command.{(areAway ? $" If those are lost too, run:\n{deleteTogether}" : "")}"
                 );
             }
 
             foreach (var (name, state) in late)
             {
-                if (DescribeObstacle(name, state) is { } obstacle && shown.Add(obstacle))
+                if (DescribeObstacle(name, state) is { } obstacle && shownObstacles.Add(obstacle))
                 {
                     progress.Warning(obstacle);
                 }
@@ -395,19 +399,19 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var machines = _list.TryRead();
         var trust = machines is null ? null : MemberFiles.HashOf(MachineList.CertificatesOf(machines));
         var members = (machines ?? _list.Known).Where(machine => machine.Stage == MachineStage.Member);
-        var asked = await Task.WhenAll(members.Select(async machine => (machine.Name, State: await MachinePort.FindStateAsync(machine, cancel))));
-        return Array.FindAll(asked, one => one.State is not { IsBusy: false, Hsm: MachineState.Active } || one.State.Trust != trust);
+        var answers = await Task.WhenAll(members.Select(async machine => (machine.Name, State: await MachinePort.FindStateAsync(machine, cancel))));
+        return Array.FindAll(answers, answer => answer.State is not { IsBusy: false, Hsm: MachineState.Active } || answer.State.Trust != trust);
     }
 
     private async Task BackUpAsync(CancellationToken cancel) =>
         _hasBackup = await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
 
     // The record stays as one of no etcd, so that the machine can't join with an approval from before.
-    private void Forget()
+    private void MarkAsRemoved()
     {
         foreach (var machine in _leaving)
         {
-            _list.Keep(_list.Change(machine, one => one with { Store = "removed", Hsms = [], KmsServer = null }));
+            _list.Keep(_list.Change(machine, listed => listed with { Store = "removed", Hsms = [], KmsServer = null }));
         }
     }
 }

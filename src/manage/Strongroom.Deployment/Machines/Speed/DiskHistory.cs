@@ -25,6 +25,6 @@ internal sealed class DiskHistory
         }
 
         // A healthy disk has outliers too.
-        IsSlow = IsSlow ? _times.Count(one => one >= Quick) > 1 : _times.TakeLast(SlowRounds).Count(one => one >= Slow) == SlowRounds;
+        IsSlow = IsSlow ? _times.Count(sync => sync >= Quick) > 1 : _times.TakeLast(SlowRounds).Count(sync => sync >= Slow) == SlowRounds;
     }
 }

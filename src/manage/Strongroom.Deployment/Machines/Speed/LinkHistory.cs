@@ -9,6 +9,7 @@ internal sealed class LinkHistory
     private const int SlowRounds = 4;
     private const int LossyRounds = 3;
     private const int QuickRounds = 15;
+    private const int NewRounds = 5;
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(120);
@@ -16,8 +17,12 @@ internal sealed class LinkHistory
     private readonly Queue<(TimeSpan? Time, int Lost, int Answered)> _rounds = new();
     private bool _isLong;
     private bool _isLossy;
+    private int _roundsSinceSlow;
 
     public bool IsSlow => IsAnswering && (_isLong || _isLossy);
+
+    /// <summary>Whether it has just become slow. The other machine may not know yet whether all its links are slow.</summary>
+    public bool IsNewlySlow => _roundsSinceSlow is > 0 and <= NewRounds;
 
     /// <summary>Whether the machine has answered in one of the last rounds.</summary>
     public bool IsAnswering => _rounds.TakeLast(SlowRounds).Any(round => round.Answered > 0);
@@ -27,6 +32,9 @@ internal sealed class LinkHistory
 
     /// <summary>The number of handshakes for the next round. More are needed to tell a lossy link from one lost packet.</summary>
     public int Handshakes => _rounds.Any(round => round.Lost > 0) ? 10 : 2;
+
+    /// <summary>The number of handshakes for each of a machine's links. A loss on one link may be the machine's own, so all get as many samples.</summary>
+    public static int HandshakesFor(IEnumerable<LinkHistory> links) => links.Select(link => link.Handshakes).DefaultIfEmpty().Max();
 
     public void Add(RoundTrip?[] trips)
     {
@@ -40,8 +48,13 @@ internal sealed class LinkHistory
         var lossy = _rounds.Count(round => round.Lost > 0);
         var lost = _rounds.Sum(round => round.Lost);
         var answered = _rounds.Sum(round => round.Answered);
-        _isLossy = _isLossy ? lossy > 1 : lossy >= LossyRounds && lost * 20 >= answered;
-        _isLong = _isLong ? _rounds.Count(round => round.Time >= Quick) > 1 : _rounds.TakeLast(SlowRounds).Count(round => round.Time >= Slow) == SlowRounds;
+        var becomesLossy = lossy >= LossyRounds && lost * 20 >= answered;
+        var becomesLong = _rounds.TakeLast(SlowRounds).Count(round => round.Time >= Slow) == SlowRounds;
+
+        // Once a state has begun, it lasts while more than one round is bad.
+        _isLossy = _isLossy ? lossy > 1 : becomesLossy;
+        _isLong = _isLong ? _rounds.Count(round => round.Time >= Quick) > 1 : becomesLong;
+        _roundsSinceSlow = _isLong || _isLossy ? Math.Min(_roundsSinceSlow, NewRounds) + 1 : 0;
     }
 
     public string Describe(string machine)

@@ -47,7 +47,7 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
         {
             yield return new(isSlowest ? FindingKind.LinkSlow : FindingKind.ClusterSlow, "network", $"this machine's network is slow: {troubles}");
         }
-        else if (troubles is not "")
+        else if (Links.Any(link => link is { Trouble: not null, IsNewlySlow: false }))
         {
             yield return new(FindingKind.OneLinkSlow, "network", $"a link of this machine is slow: {troubles}");
         }
@@ -73,5 +73,9 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
     internal sealed record Report(string Machine, MachineState State, TimeSpan Age);
 
     /// <param name="Trouble">Null unless the link is slow.</param>
-    internal sealed record Link(string Machine, TimeSpan? Time, string? Trouble);
+    internal sealed record Link(string Machine, TimeSpan? Time, string? Trouble)
+    {
+        /// <inheritdoc cref="LinkHistory.IsNewlySlow"/>
+        public bool IsNewlySlow { get; init; }
+    }
 }

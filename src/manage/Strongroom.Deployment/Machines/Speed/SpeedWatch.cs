@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Metrics;
 
 namespace Strongroom.Deployment.Machines.Speed;
@@ -58,7 +57,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         }
 
         using var etcd = MemberView.Connect(list.Files);
-        var member = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
+        var member = await etcd.FindStatusAsync(list.EtcdAddress, cancel);
         return
         [
             new(SyncMetric, (ulong)facts.Sync.TotalMicroseconds, IsGauge: true),
@@ -69,11 +68,11 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         ];
     }
 
+    internal static Machine? ChooseSuccessor(MemberView view, Machine[] machines, string[] faster) =>
+        view.FindSuccessor(faster.SelectMany(name => machines.Where(machine => machine.Name == name)));
+
     // Other findings name the file.
     private static bool IsUnreadable(Exception failed) => failed is RefusalException or IOException or UnauthorizedAccessException or CryptographicException;
-
-    private static Machine[] OthersOf(MachineList list) =>
-        Array.FindAll(list.Known, machine => machine.Stage == MachineStage.Member && machine.Name != list.Member.Name);
 
     private async Task MeasureAsync(CancellationToken cancel)
     {
@@ -88,29 +87,30 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
             _disk.Add(sync);
         }
 
-        var others = OthersOf(list);
+        var others = list.OtherMembers;
         Array.ForEach(others, other => _links.TryAdd(other.Name, new()));
-        await Task.WhenAll(others.Select(other => MeasureAsync(_links[other.Name], other, cancel)));
+        var handshakes = LinkHistory.HandshakesFor(others.Select(other => _links[other.Name]));
+        await Task.WhenAll(others.Select(other => MeasureAsync(_links[other.Name], other, handshakes, cancel)));
         var links =
             from other in others
             let link = _links[other.Name]
             where link.IsAnswering
-            select new SpeedFacts.Link(other.Name, link.Time, link.IsSlow ? link.Describe(other.Name) : null);
+            select new SpeedFacts.Link(other.Name, link.Time, link.IsSlow ? link.Describe(other.Name) : null) { IsNewlySlow = link.IsNewlySlow };
         _measured = new(_disk.Sync, _disk.IsSlow, [.. links]) { HasSilentMachine = others.Any(other => !_links[other.Name].IsAnswering) };
     }
 
-    private static async Task MeasureAsync(LinkHistory link, Machine other, CancellationToken cancel) =>
-        link.Add(await Task.WhenAll(Enumerable.Range(0, link.Handshakes).Select(_ => RoundTrip.MeasureAsync(other.Address, cancel))));
+    private static async Task MeasureAsync(LinkHistory link, Machine other, int handshakes, CancellationToken cancel) =>
+        link.Add(await Task.WhenAll(Enumerable.Range(0, handshakes).Select(_ => RoundTrip.MeasureAsync(other.Address, cancel))));
 
     private SpeedFacts.Report[] ListReports() =>
-        [.. _reports.Select(one => new SpeedFacts.Report(one.Key, one.Value.State, Time.GetElapsedTime(one.Value.At)))];
+        [.. _reports.Select(last => new SpeedFacts.Report(last.Key, last.Value.State, Time.GetElapsedTime(last.Value.At)))];
 
     // A silent machine must not delay the next questions, so its question continues beside them.
     private async Task AskOthersAsync(CancellationToken cancel)
     {
         if (_measured is { Speed.IsSlow: true } && MachineList.Find(layout) is { } list)
         {
-            var questions = Task.WhenAll(OthersOf(list).Select(other => AskAsync(other, cancel)));
+            var questions = Task.WhenAll(list.OtherMembers.Select(other => AskAsync(other, cancel)));
             await questions.WaitAsync(AskEvery / 4, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -125,23 +125,24 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
 
     private async Task HandOverAsync(CancellationToken cancel)
     {
-        if (Facts?.Faster.Select(other => other.Machine).ToArray() is not [_, ..] faster || MachineList.Find(layout) is not { } list)
+        var faster = Facts?.Faster.Select(other => other.Machine).ToArray() ?? [];
+        if (faster is [] || MachineList.Find(layout) is not { } list)
         {
             return;
         }
 
         using var etcd = MemberView.Connect(list.Files);
-        if (await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is not { IsLeader: true })
+        if (await etcd.FindStatusAsync(list.EtcdAddress, cancel) is not { IsLeader: true })
         {
             return;
         }
 
         var machines = list.Known;
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
-        if (view.FindSuccessor(faster.SelectMany(name => machines.Where(machine => machine.Name == name))) is { } next)
+        if (ChooseSuccessor(view, machines, faster) is { } next)
         {
             log.MachineStep($"this machine is slow, so it hands the lead of etcd to {next.Name}");
-            await view.HandOverAsync(etcd, machines.First(machine => machine.Name == list.Member.Name), cancel, next);
+            await view.HandOverAsync(etcd, machines.First(list.IsOwn), cancel, next);
         }
     }
 }

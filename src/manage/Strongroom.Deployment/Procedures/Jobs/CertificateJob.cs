@@ -31,23 +31,32 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     {
         await run.RequireUpgradedAsync(cancel);
         var records = run.Records.Read();
-        var own = run.Records.OwnHsms;
-        string[] ofCluster = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
-        return RenewalRequest.QuestionOf([.. _request.Hsms.Select(CertificateOf), .. ofCluster]);
+        var ownHsms = run.Records.OwnHsms;
+        string[] clusterCertificate = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
+        return RenewalRequest.QuestionOf([.. _request.Hsms.Select(CertificateOf), .. clusterCertificate]);
 
-        string CertificateOf(string hsm) =>
-            (
-                Array.Find(own, one => one.Hsm == hsm) is { } here
-                    ? new HsmClusterFiles(run.Layout, here.Id).ReadIdentity()
-                    : JobRecords.Find(records, HsmIdentity.Kind, hsm)?.Certificate
-            ) ?? throw new RefusalException($"{hsm} has not published its certificate yet.", "Start and unseal its machine, and repeat the command.");
+        string CertificateOf(string hsm)
+        {
+            var certificate = Array.Find(ownHsms, record => record.Hsm == hsm) is { } ownHsm
+                ? new HsmClusterFiles(run.Layout, ownHsm.Id).ReadIdentity()
+                : JobRecords.Find(records, HsmIdentity.Kind, hsm)?.Certificate;
+            return certificate
+                ?? throw new RefusalException($"{hsm} has not published its certificate yet.", "Start and unseal its machine, and repeat the command.");
+        }
     }
 
     /// <exception cref="RefusalException">Admins must still approve it.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
         await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
-        run.Progress.Done($"the HSMs of {run.Cluster.Cluster}{(withCluster ? ", the cluster" : "")} and the endpoints have new certificates");
+        var renewed = $"the HSMs of {run.Cluster.Cluster}{(withCluster ? ", the cluster" : "")}";
+        run.Progress.Done($"{renewed} and the endpoints with the built-in CA have new certificates");
+        if (new EndpointFiles(run.Layout) is { Exist: true, HasInstalledCertificate: true })
+        {
+            var install = OwnCommand.In(run.Layout, "endpoint certificate install");
+            run.Progress.Warning($"Your own CA has signed the endpoint's certificate, so it is not renewed. Renew it on each machine: {install}");
+        }
+
         run.Progress.Line("Clients without a bundle need the CAs' new certificates before the old ones expire: docs/operate/certificates.md");
     }
 
@@ -56,7 +65,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         var requests = new PendingRequests(run.Layout, run.Cluster);
         var question = await ReadQuestionAsync(cancel);
         var approved = await requests.AwaitAsync(_request.OperationText, waits: false, run.Progress, TimeProvider.System, cancel, question);
-        return _request.ToArguments(approved.Answer);
+        return _request.ToArguments(question, approved.Answer);
     }
 
     internal static ProcedureStep[] Install(JobTurn turn) =>

@@ -17,6 +17,9 @@ internal sealed record Job(string Name, string Id, string First, string? Argumen
 
     public bool IsDone { get; init; }
 
+    /// <summary>The id of the finished job whose record this one has replaced. A command may still wait for that job.</summary>
+    public string? Follows { get; init; }
+
     /// <summary>Takes the place of the arguments when the job is done, so that a repeated command recognises it.</summary>
     public string? ArgumentsHash { get; init; }
 

@@ -8,13 +8,18 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
     public static JobKind[] All { get; } =
     [
         new(JobNames.Restart, "upgrade", RestartJob.Restart),
-        new(JobNames.Shares, "shares replace", SharesJob.Replace) { UntilDone = "Keep the old shares until every HSM has changed." },
+        new(JobNames.Shares, "shares replace", SharesJob.Replace)
+        {
+            UntilDone = "Keep the old shares until every HSM has changed.",
+            CloseAsync = (run, _, cancel) => SharesJob.CloseAsync(run, cancel),
+        },
         new(JobNames.Certificates, "certificate renew", CertificateJob.Install),
         new(JobNames.Repository, "backup move", RepositoryJob.Probe, RepositoryJob.Move)
         {
             UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",
+            CloseAsync = RepositoryJob.CloseAsync,
         },
-        new(JobNames.Receiver, "audit add-receiver", ReceiverJob.Probe, ReceiverJob.Add)
+        new(JobNames.Receiver, "audit receiver create", ReceiverJob.Probe, ReceiverJob.Add)
         {
             UntilDone = "An HSM sends nothing to the receiver before its part or its next start.",
         },
@@ -22,6 +27,9 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
 
     /// <summary>A sentence for people who see the job unfinished; or empty.</summary>
     public string UntilDone { get; private init; } = "";
+
+    /// <summary>The last steps of the command that has waited for the job's end.</summary>
+    public Func<JobRun, Job, CancellationToken, Task> CloseAsync { get; private init; } = (_, _, _) => Task.CompletedTask;
 
     /// <returns>Null for the job of a later release.</returns>
     public static JobKind? Find(string name) => Array.Find(All, kind => kind.Name == name);

@@ -18,20 +18,28 @@ internal sealed record JobProgress(Job Job, JobMember[] Members)
     {
         get
         {
+            if (Failed is not null)
+            {
+                return null;
+            }
+
             // The share holders are at the first machine, so no other can begin without it.
-            var due = Unfinished.Where(member => IsRestart || member.Serves || (member.Hsm == Job.First && Job.Name == JobNames.Shares));
-            return Failed is not null
-                ? null
-                : due.OrderBy(member => member.Part.State != PartState.Working)
-                    .ThenBy(member => member.Part.Rounds)
-                    .ThenBy(member => member.Hsm != Job.First)
-                    .ThenBy(member => member.Title, StringComparer.Ordinal)
-                    .ThenBy(member => member.Hsm, StringComparer.Ordinal)
-                    .FirstOrDefault();
+            return Unfinished
+                .Where(member => IsRestart || member.Serves || (member.Hsm == Job.First && Job.Name == JobNames.Shares))
+                .OrderBy(member => member.Part.State != PartState.Working)
+                .ThenBy(member => member.Part.Rounds)
+                .ThenBy(member => member.Hsm != Job.First)
+                .ThenBy(member => member.Title, StringComparer.Ordinal)
+                .ThenBy(member => member.Hsm, StringComparer.Ordinal)
+                .FirstOrDefault();
         }
     }
 
     private bool IsRestart => Job.Name == JobNames.Restart;
+
+    /// <summary>Returns the members that must vote in etcd again before this one restarts.</summary>
+    public JobMember[] ListMissingVoters(JobMember restarting) =>
+        Array.FindAll(Members, member => restarting.IsNeededByEtcd && member.IsOutsideEtcd && member != restarting);
 
     /// <summary>Returns the member of this machine that may work now, or null.</summary>
     /// <param name="isAttended">Whether a command asks. A person may restart the machines in any order.</param>
@@ -48,7 +56,20 @@ internal sealed record JobProgress(Job Job, JobMember[] Members)
             return null;
         }
 
-        return IsRestart && next.Part.State != PartState.Working && Array.Exists(Away, member => member != next) ? null : next;
+        var isMissingAnother = Array.Exists(Away, member => member != next) || ListMissingVoters(next) is not [];
+        var isBeforeRestart = IsRestart && next.Part.State != PartState.Working;
+        return isBeforeRestart && isMissingAnother ? null : next;
+    }
+
+    /// <summary>
+    /// Returns the members that begin again when a failed job continues. The correction may have been made on another machine, so
+    /// all trials are repeated. The failed members come last, because the job goes on when their parts are deleted.
+    /// </summary>
+    public JobMember[] ListToRepeat()
+    {
+        var failed = Array.FindAll(Members, member => member.Part.State == PartState.Failed);
+        var tried = Array.FindAll(Members, member => member.Part is { State: PartState.Waiting, Rounds: > 0 });
+        return failed is [] ? [] : [.. tried, .. failed];
     }
 
     public static string TitlesOf(IEnumerable<JobMember> members) => string.Join(", ", members.Select(member => member.Title).Distinct());

@@ -3,6 +3,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
 
@@ -44,44 +45,62 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     {
         var own = OwnHsms;
         var machines = Machines;
+        string[] ownIds = [.. own.Select(hsm => hsm.Hsm)];
         return
         [
-            .. from hsm in own.Select(one => one.Hsm).Concat(KnownCluster.ElsewhereOf(layout, own).Select(place => place.Hsm))
-            let machine = Array.Find(machines, one => one.Hsms.Contains(hsm))
-            select new JobMember(hsm, machine is { Hsms: [_] } ? machine.Name : hsm, own.Any(one => one.Hsm == hsm), new("", hsm, "")),
+            .. from hsm in ownIds.Concat(KnownCluster.ElsewhereOf(layout, own).Select(place => place.Hsm))
+            let machine = Array.Find(machines, candidate => candidate.Hsms.Contains(hsm))
+            select new JobMember(hsm, machine is { Hsms: [_] } ? machine.Name : hsm, ownIds.Contains(hsm), new("", hsm, "")),
         ];
     }
 
-    /// <summary>Asks the members whether they serve.</summary>
+    /// <summary>Asks the members whether they serve, and etcd whether they vote.</summary>
     public async Task<JobMember[]> ObserveAsync(JobMember[] members, CancellationToken cancel)
     {
-        var others = Machines
+        var stateTasks = Machines
             .Where(machine => machine.Name != cluster.Member!.Name)
             .ToDictionary(machine => machine, machine => MachinePort.FindStateAsync(machine, cancel));
+        var etcdView = ReadVotersAsync(cancel);
         var clusters = new ClusterControl(layout);
         var elsewhere = await clusters.DescribeElsewhereAsync(cluster, cancel);
-        return await Task.WhenAll(members.Select(ObserveOneAsync));
+        var observed = await Task.WhenAll(members.Select(ObserveOneAsync));
+        return await etcdView is { } view ? AddVotes(observed, Machines, view) : observed;
 
         async Task<JobMember> ObserveOneAsync(JobMember member)
         {
             if (member.IsHere)
             {
-                var own = (await new Health.Status.StatusReader(layout).ReadHsmsAsync(member.Hsm, cancel)).Hsms.Single();
-                return member with { Serves = own.IsServing, Version = ParseVersion(own.Report.Version) };
+                var ownStatus = await new Health.Status.StatusReader(layout).ReadHsmAsync(member.Hsm, cancel);
+                return member with { Serves = ownStatus.IsServing, Version = ParseVersion(ownStatus.Report.Version) };
             }
 
-            var hsm = Array.Find(elsewhere, one => one.Hsm == member.Hsm);
-            var state = others.FirstOrDefault(machine => machine.Key.Hsms.Contains(member.Hsm)).Value;
-            var serves = hsm?.State == CloudHsmState.Active && (state is null || await state is { Serves: true });
+            var hsm = Array.Find(elsewhere, candidate => candidate.Hsm == member.Hsm);
+            var machineState = stateTasks.FirstOrDefault(machine => machine.Key.Hsms.Contains(member.Hsm)).Value;
+            var serves = hsm?.State == CloudHsmState.Active && (machineState is null || await machineState is { CanServe: true });
             return member with { Serves = serves, Version = ParseVersion(hsm?.Version) };
         }
     }
+
+    internal static JobMember[] AddVotes(JobMember[] members, Machine[] machines, MemberView view) =>
+        Array.ConvertAll(members, member =>
+            Array.Find(machines, candidate => candidate.Hsms.Contains(member.Hsm)) is { } machine
+                ? member with
+                {
+                    IsOutsideEtcd = !view.Votes(machine),
+                    IsNeededByEtcd = !view.HasMajorityWithout(machine),
+                }
+                : member
+        );
 
     /// <summary>Opens a job. If one with this name is still open, that stays.</summary>
     /// <returns>The open job.</returns>
     public Job Open(Job job)
     {
-        var after = Shared.Change(records => Find(records, Job.Kind, job.Name) is { IsDone: false } ? records : records.With(Job.Kind, job));
+        var after = Shared.Change(records =>
+        {
+            var last = Find(records, Job.Kind, job.Name);
+            return last is { IsDone: false } ? records : records.With(Job.Kind, job with { Follows = last?.Id });
+        });
         return Find(after, Job.Kind, job.Name)!;
     }
 
@@ -103,14 +122,10 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     /// <summary>Marks a job as done. That also removes its arguments, which may have a credential.</summary>
     public void Finish(Job job) => Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job.AsDone()) : records);
 
-    /// <summary>Lets the parts that have failed begin again.</summary>
+    /// <summary>Lets a job that has failed go on.</summary>
     public void Resume(Job job) =>
         Shared.Change(records =>
-            records.Apply(
-                ProgressOf(job, records)
-                    .Members.Where(member => member.Part.State == PartState.Failed)
-                    .Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", null))
-            )
+            records.Apply(ProgressOf(job, records).ListToRepeat().Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", null)))
         );
 
     public void Cancel(Job job) =>
@@ -118,10 +133,23 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
 
     private Machine[] Machines => cluster.Member is null ? [] : new MachineList(layout, cluster).Known;
 
+    private async Task<MemberView?> ReadVotersAsync(CancellationToken cancel)
+    {
+        if (cluster.Member is null || new MachineList(layout, cluster) is not { HasThreeMachines: true } list)
+        {
+            return null;
+        }
+
+        using var etcd = MemberView.Connect(list.Files);
+        return await MemberView.ReadAsync(etcd, list.Known, cancel);
+    }
+
     private static Version? ParseVersion(string? text) => Version.TryParse(text, out var version) ? version : null;
 
-    private static JobPart PartOf(Job job, string hsm, RecordSet records) =>
-        Find(records, JobPart.Kind, $"{job.Name}/{hsm}") is { } part && part is { Cause: not null, Rounds: >= 0 } && part.JobId == job.Id
-            ? part
-            : new(job.Name, hsm, job.Id);
+    private static JobPart PartOf(Job job, string hsm, RecordSet records)
+    {
+        var part = Find(records, JobPart.Kind, $"{job.Name}/{hsm}");
+        var isValid = part is { Cause: not null, Rounds: >= 0 } && part.JobId == job.Id;
+        return isValid ? part! : new(job.Name, hsm, job.Id);
+    }
 }

@@ -10,6 +10,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 {
     // A machine is briefly away while etcd elects a leader, or while its servers restart.
     private static readonly TimeSpan AwayAfter = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
     public static IEnumerable<string> Names => JobKind.All.Select(kind => kind.Name);
@@ -30,8 +31,9 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     public async Task ContinueAsync(string? name, CancellationToken cancel)
     {
         var job = Require(name);
-        await (job.Name == JobNames.Restart ? RestartJob.RunAsync(this, cancel) : FollowAsync(job, cancel));
+        await (job.Name == JobNames.Restart ? RestartJob.RunAsync(this, cancel) : FollowAsync(job, mayAsk: true, cancel));
         progress.Done($"the job {job.Name} is done");
+        await JobKind.Find(job.Name)!.CloseAsync(this, job, cancel);
     }
 
     /// <summary>Ends a job. The parts that are done stay done, and a part that runs now finishes.</summary>
@@ -39,12 +41,12 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     public void Cancel(string? name)
     {
         var job = Require(name);
-        var left = Records.ProgressOf(job, Records.Read()).Unfinished;
+        var unfinished = Records.ProgressOf(job, Records.Read()).Unfinished;
         Records.Cancel(job);
         progress.Done($"the job {job.Name} is cancelled");
-        if (left is not [])
+        if (unfinished is not [])
         {
-            progress.Line($"These have not done their parts: {JobProgress.TitlesOf(left)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
+            progress.Line($"These have not done their parts: {JobProgress.TitlesOf(unfinished)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
         }
     }
 
@@ -65,9 +67,16 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     internal async Task RunAsync(string name, Func<Task<JsonNode>> prepare, Predicate<Job> isWanted, CancellationToken cancel)
     {
         var job = FindOpen(name);
+
+        // A person who begins an upgrade expects no question for shares, even if the servers have found the need first.
+        var mayAsk = job is not null || name != JobNames.Restart;
         if (job is null)
         {
-            await (name == JobNames.Restart ? Task.CompletedTask : RequireUpgradedAsync(cancel));
+            if (name != JobNames.Restart)
+            {
+                await RequireUpgradedAsync(cancel);
+            }
+
             job = Records.Open(new(name, ResourceName.Draw(), Records.OwnHsms[0].Hsm, (await prepare()).ToJsonString()));
         }
 
@@ -79,12 +88,13 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
             );
         }
 
-        await FollowAsync(job, cancel);
+        await FollowAsync(job, mayAsk, cancel);
     }
 
     internal async Task RequireUpgradedAsync(CancellationToken cancel)
     {
-        if (Array.FindAll(await Records.ObserveAsync(Records.ListMembers(), cancel), member => member.IsTooOld) is [_, ..] old)
+        var members = await Records.ObserveAsync(Records.ListMembers(), cancel);
+        if (Array.FindAll(members, member => member.IsTooOld) is [_, ..] old)
         {
             throw new RefusalException(
                 $"Nothing was changed, because this needs version 0.11.0 on {JobProgress.TitlesOf(old)}.",
@@ -93,33 +103,42 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
     }
 
-    private async Task FollowAsync(Job job, CancellationToken cancel)
+    private async Task FollowAsync(Job job, bool mayAsk, CancellationToken cancel)
     {
         Records.Resume(job);
         var worker = new JobWorker(layout, cluster, Records, commands, progress);
         var view = new JobView(layout, progress);
-        IDisposable? claim = null;
+        var patience = job.Name == JobNames.Restart ? RestartsWithin : AwayAfter;
+        IDisposable? jobLock = null;
 
         // If a part needs a person after this command has asked for the secrets, they were wrong. A pipe has no others.
-        var mayAsk = commands.Source != SecretSource.None;
+        mayAsk &= commands.Source != SecretSource.None;
         try
         {
-            for (var idle = new PollTimer(AwayAfter) { Interval = Interval }; await ObserveAsync(job, cancel) is { } seen; )
+            var idle = new PollTimer(patience) { Interval = Interval };
+            while (await ObserveAsync(job, cancel) is { } state)
             {
-                claim ??= worker.TryClaim(job);
-                view.Show(seen);
-                view.RequireProgress(seen, mayAskHere: mayAsk, isPatienceOver: idle.IsOver);
-                var hasWorked = claim is not null && await worker.StepAsync(seen, cancel);
+                jobLock ??= worker.TryClaim(job);
+                view.Show(state);
+                view.RequireProgress(state, mayAskHere: mayAsk, isPatienceOver: idle.IsOver);
+                var hasWorked = jobLock is not null && await worker.StepAsync(state, cancel);
                 mayAsk &= !hasWorked;
-                await (hasWorked ? Task.CompletedTask : idle.PauseAsync(cancel));
-                idle = hasWorked || seen.Next is { Serves: true } ? new(AwayAfter) { Interval = Interval } : idle;
+                if (!hasWorked)
+                {
+                    await idle.PauseAsync(cancel);
+                }
+
+                if (hasWorked || state.Next is { Serves: true })
+                {
+                    idle = new(patience) { Interval = Interval };
+                }
             }
 
             view.Show(Records.ProgressOf(job, Records.Read()));
         }
         finally
         {
-            claim?.Dispose();
+            jobLock?.Dispose();
         }
     }
 
@@ -127,30 +146,31 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     private async Task<JobProgress?> ObserveAsync(Job job, CancellationToken cancel)
     {
         // This machine's HSM can't read the store while another machine's member of etcd restarts.
-        for (var poll = new PollTimer(4 * AwayAfter) { Interval = Interval }; Records.Shared.Read() is null && !poll.IsOver; )
-        {
-            await poll.PauseAsync(cancel);
-        }
+        var poll = new PollTimer(4 * AwayAfter) { Interval = Interval };
+        await poll.WaitUntilAsync(() => Records.Shared.Read() is not null, cancel);
 
         // The members are asked first, so that the records are as new as possible.
         var members = await Records.ObserveAsync(Records.ListMembers(), cancel);
         var records = Records.Read();
-        if (JobRecords.Find(records, Job.Kind, job.Name) is not { } stored || stored.Id != job.Id)
+        var stored = JobRecords.Find(records, Job.Kind, job.Name);
+        if (stored?.Follows == job.Id)
+        {
+            return null;
+        }
+
+        if (stored?.Id != job.Id)
         {
             throw new RefusalException($"The job {job.Name} was cancelled.");
         }
 
-        var seen = Records.ProgressOf(job, records);
-        return stored.IsDone
-            ? null
-            : seen with
-            {
-                Members = [.. seen.Members.Select(one => (Array.Find(members, asked => asked.Hsm == one.Hsm) ?? one) with { Part = one.Part })],
-            };
+        var state = Records.ProgressOf(job, records);
+        return stored.IsDone ? null : state with { Members = Array.ConvertAll(state.Members, WithObservation) };
+
+        JobMember WithObservation(JobMember member) => (Array.Find(members, observed => observed.Hsm == member.Hsm) ?? member) with { Part = member.Part };
     }
 
     private Job Require(string? name) =>
-        JobRecords.OpenIn(Records.Read()).Where(job => (name ?? job.Name) == job.Name).ToArray() switch
+        JobRecords.OpenIn(Records.Read()).Where(job => name is null || job.Name == name).ToArray() switch
         {
             [var only] => only,
             [] => throw new RefusalException($"{cluster.Cluster} has no open job{(name is null ? "" : $" {name}")}."),

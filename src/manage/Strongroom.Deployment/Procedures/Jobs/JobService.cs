@@ -9,7 +9,7 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     // Only the loop uses these fields.
-    private readonly Dictionary<string, (DeployedCluster Cluster, JobRecords Records)> _known = [];
+    private readonly Dictionary<string, (DeployedCluster Cluster, JobRecords Records)> _clusters = [];
     private string? _failure;
 
     public Task RunAsync(CancellationToken stop) =>
@@ -27,31 +27,33 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters)
         {
-            if (!_known.TryGetValue(cluster.Cluster, out var known) || known.Cluster.Member != cluster.Member)
+            if (!_clusters.TryGetValue(cluster.Cluster, out var cached) || cached.Cluster.Member != cluster.Member)
             {
-                known = (cluster, new JobRecords(layout, cluster));
-                _known[cluster.Cluster] = known;
+                cached = (cluster, new JobRecords(layout, cluster));
+                _clusters[cluster.Cluster] = cached;
             }
 
-            if (known.Records.Shared.HasOtherMachines)
+            if (cached.Records.Shared.HasOtherMachines)
             {
-                HsmIdentity.Publish(layout, known.Records);
-                await WorkAsync(cluster, known.Records, cancel);
+                HsmIdentity.Publish(layout, cached.Records);
+                await WorkAsync(cluster, cached.Records, cancel);
             }
         }
     }
 
     private async Task WorkAsync(DeployedCluster cluster, JobRecords records, CancellationToken cancel)
     {
-        foreach (var open in records.ListOpen().Where(job => job.Failed is null && (job.Unfinished is [] || job.Unfinished.Any(member => member.IsHere))))
+        static bool MayHaveWorkHere(JobProgress job) => job.Unfinished is [] || job.Unfinished.Any(member => member.IsHere);
+        foreach (var open in records.ListOpen().Where(job => job.Failed is null && MayHaveWorkHere(job)))
         {
             // A machine that is away makes this take seconds. A command must be able to claim the job meanwhile.
-            var seen = open with { Members = await records.ObserveAsync(open.Members, cancel) };
+            var state = open with { Members = await records.ObserveAsync(open.Members, cancel) };
             var worker = new JobWorker(layout, cluster, records, person: null, this);
-            using var claim = seen.Unfinished is [] || seen.FindOwnTurn(isAttended: false) is not null ? worker.TryClaim(seen.Job) : null;
+            var hasWork = state.Unfinished is [] || state.FindOwnTurn(isAttended: false) is not null;
+            using var claim = hasWork ? worker.TryClaim(state.Job) : null;
             if (claim is not null)
             {
-                await worker.StepAsync(seen, cancel);
+                await worker.StepAsync(state, cancel);
             }
         }
     }
@@ -60,7 +62,8 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
     {
         if (cause != _failure)
         {
-            log.JobNotRun(_failure = cause);
+            _failure = cause;
+            log.JobNotRun(cause);
         }
     }
 }

@@ -9,6 +9,9 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 /// <param name="Commands">Asks a person for secrets, if there is one.</param>
 internal sealed record JobTurn(Layout Layout, DeployedCluster Cluster, HsmRecord Hsm, Job Job, IHsmCommands Commands, IProgress<ProgressReport> Progress)
 {
+    /// <summary>Whether a person is here who knows that the part needs a passphrase or shares.</summary>
+    public bool IsPersonReady { get; init; }
+
     /// <summary>Makes the HSM do its own part.</summary>
     public Task RunInHsmAsync(CancellationToken cancel) => AskHsmAsync(checkOnly: false, cancel);
 

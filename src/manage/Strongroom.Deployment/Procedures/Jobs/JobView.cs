@@ -7,89 +7,103 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
 {
     private readonly HashSet<string> _finished = [];
-    private string? _shown;
+    private string? _lastNote;
 
     /// <summary>Returns a finding for each open job of a cluster.</summary>
     public static IEnumerable<Finding> Find(Layout layout, DeployedCluster cluster) => FindingsOf(layout, new JobRecords(layout, cluster).ListOpen());
 
     public static IEnumerable<Finding> FindingsOf(Layout layout, JobProgress[] open) =>
-        from seen in open
-        where seen.Unfinished is not []
-        let stop = FindStop(layout, seen, mayAskHere: false)
-        select stop is not null
-            ? new Finding(
-                seen.Failed is null ? FindingKind.JobOpen : FindingKind.JobFailed,
-                seen.Job.Name,
-                char.ToLowerInvariant(stop.Message[0]) + stop.Message[1..].TrimEnd('.'),
-                stop.Remedy!
-            )
-            : new Finding(
-                FindingKind.JobOpen,
-                seen.Job.Name,
-                $"the job {seen.Job.Name} is open, and waits for {JobProgress.TitlesOf(seen.Unfinished)}",
-                $"{UntilDone(seen)}To see its progress, run:\n{OwnCommand.In(layout, "job continue", seen.Job.Name)}"
-            );
+        open.Where(state => state.Unfinished is not []).Select(state => FindingOf(layout, state));
 
     /// <summary>Reports what has changed since the last call.</summary>
-    public void Show(JobProgress seen)
+    public void Show(JobProgress state)
     {
-        foreach (var member in seen.Members.Except(seen.Unfinished).Where(member => _finished.Add(member.Hsm)))
+        foreach (var member in state.Members.Except(state.Unfinished).Where(member => _finished.Add(member.Hsm)))
         {
             progress.Done($"{member.Title} has done its part");
         }
 
-        var text = Describe(seen);
-        if (text is not null && text != _shown)
+        var text = Describe(state);
+        if (text is not null && text != _lastNote)
         {
-            progress.Note(_shown = text);
+            _lastNote = text;
+            progress.Note(text);
         }
     }
 
     /// <exception cref="RefusalException">Waiting would not finish the job.</exception>
-    public void RequireProgress(JobProgress seen, bool mayAskHere, bool isPatienceOver)
+    public void RequireProgress(JobProgress state, bool mayAskHere, bool isPatienceOver)
     {
-        if (FindStop(layout, seen, mayAskHere) is { } stop)
+        if (FindReasonToStop(layout, state, mayAskHere) is { } stop)
         {
             throw stop;
         }
 
-        if (isPatienceOver && seen.Job.Name != JobNames.Restart && seen.Unfinished is not [] && seen.Next is not { Serves: true })
+        if (isPatienceOver && state.Job.Name == JobNames.Restart && state.Next is { Serves: false, Part.State: PartState.Working } lost)
         {
-            var away = JobProgress.TitlesOf(seen.Unfinished.Where(member => !member.Serves));
             throw new RefusalException(
-                $"The job {seen.Job.Name} stays open, because {away} does not serve.",
-                $"Each machine does its part when it returns. {UntilDone(seen)}`strongroom status` shows the job until then."
+                $"The job {state.Job.Name} has stopped at {lost.Title}, which does not serve after its restart. No other machine restarts meanwhile.",
+                $"For the cause, run this on that machine:\n{OwnCommand.Elsewhere(layout.Root, "status")}"
+            );
+        }
+
+        if (isPatienceOver && state.Job.Name != JobNames.Restart && state.Unfinished is not [] && state.Next is not { Serves: true })
+        {
+            var away = JobProgress.TitlesOf(state.Unfinished.Where(member => !member.Serves));
+            throw new RefusalException(
+                $"The job {state.Job.Name} stays open, because {away} does not serve.",
+                $"Each machine does its part when it returns. {UntilDone(state)}`strongroom status` shows the job until then."
             );
         }
     }
 
-    private static string? Describe(JobProgress seen)
+    private static Finding FindingOf(Layout layout, JobProgress state)
     {
-        if (seen.Next is not { } next)
+        var name = state.Job.Name;
+        if (FindReasonToStop(layout, state, mayAskHere: false) is { } stop)
+        {
+            var clause = char.ToLowerInvariant(stop.Message[0]) + stop.Message[1..].TrimEnd('.');
+            return new(state.Failed is null ? FindingKind.JobOpen : FindingKind.JobFailed, name, clause, stop.Remedy!);
+        }
+
+        var text = $"the job {name} is open, and waits for {JobProgress.TitlesOf(state.Unfinished)}";
+        var command = OwnCommand.In(layout, "job continue", name);
+        return new(FindingKind.JobOpen, name, text, $"{UntilDone(state)}To see its progress, run:\n{command}");
+    }
+
+    private static string? Describe(JobProgress state)
+    {
+        if (state.Next is not { } next)
         {
             return null;
         }
 
-        var others = Array.FindAll(seen.Away, member => member != next);
-        return seen.Job.Name == JobNames.Restart && next.Part.State != PartState.Working && others is not []
-            ? $"{next.Title} restarts when {JobProgress.TitlesOf(others)} serves. Ctrl-C leaves the job open."
+        var isBeforeRestart = state.Job.Name == JobNames.Restart && next.Part.State != PartState.Working;
+        if (isBeforeRestart && state.Away is not [])
+        {
+            return $"{next.Title} restarts when {JobProgress.TitlesOf(state.Away)} serves. Ctrl-C leaves the job open.";
+        }
+
+        return isBeforeRestart && state.ListMissingVoters(next) is [_, ..] missing
+            ? $"{next.Title} restarts when {JobProgress.TitlesOf(missing)} votes in etcd. Ctrl-C leaves the job open."
             : $"{next.Title} does its part";
     }
 
-    private static RefusalException? FindStop(Layout layout, JobProgress seen, bool mayAskHere)
+    private static RefusalException? FindReasonToStop(Layout layout, JobProgress state, bool mayAskHere)
     {
-        var name = seen.Job.Name;
-        var again = OwnCommand.In(layout, "job continue", seen.Job.Name);
-        if (seen.Failed is { } failed)
+        var name = state.Job.Name;
+        var continueCommand = OwnCommand.In(layout, "job continue", state.Job.Name);
+        if (state.Failed is { } failed)
         {
             return new(
                 $"The job {name} has stopped at {failed.Title}: {Printable.Text(failed.Part.Cause.ReplaceLineEndings(" "))}",
-                $"{UntilDone(seen)}Correct that, and continue it on any machine. Or cancel it:\n{again}\n{OwnCommand.In(layout, "job cancel", name)}"
+                $"{UntilDone(state)}Correct that, and continue it on any machine. Or cancel it:\n{continueCommand}\n{OwnCommand.In(layout, "job cancel", name)}"
             );
         }
 
         // A person can do this machine's part before those that need a person elsewhere.
-        if (seen.Next is not { } next || (seen.FindOwnTurn(isAttended: true) is { } own && (mayAskHere || own.Part.State != PartState.NeedsPerson)))
+        bool CanWorkHere() => state.FindOwnTurn(isAttended: true) is { } own && (mayAskHere || own.Part.State != PartState.NeedsPerson);
+        if (state.Next is not { } next || CanWorkHere())
         {
             return null;
         }
@@ -98,7 +112,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
         {
             return new(
                 $"The job {name} needs a person on {next.Title}: {Printable.Text(next.Part.Cause.ReplaceLineEndings(" "))}",
-                $"Run this in a terminal there:\n{(next.IsHere ? again : OwnCommand.Elsewhere(layout.Root, "job continue", name))}"
+                $"Run this in a terminal there:\n{(next.IsHere ? continueCommand : OwnCommand.Elsewhere(layout.Root, "job continue", name))}"
             );
         }
 
@@ -110,5 +124,5 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             : null;
     }
 
-    private static string UntilDone(JobProgress seen) => JobKind.Find(seen.Job.Name) is { UntilDone: not "" } kind ? kind.UntilDone + " " : "";
+    private static string UntilDone(JobProgress state) => JobKind.Find(state.Job.Name) is { UntilDone: not "" } kind ? kind.UntilDone + " " : "";
 }

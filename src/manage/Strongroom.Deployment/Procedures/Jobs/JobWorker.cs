@@ -19,39 +19,37 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
 
     /// <summary>Runs one round of one HSM if it is that HSM's turn, or finishes the job. The caller must have claimed the job.</summary>
     /// <returns>Whether it has done anything.</returns>
-    public async Task<bool> StepAsync(JobProgress seen, CancellationToken cancel)
+    public async Task<bool> StepAsync(JobProgress state, CancellationToken cancel)
     {
-        if (seen.Unfinished is [])
+        if (state.Unfinished is [])
         {
-            records.Finish(seen.Job);
+            records.Finish(state.Job);
             return true;
         }
 
-        if (seen.FindOwnTurn(isAttended: person is not null) is not { } member || JobKind.Find(seen.Job.Name) is not { } kind)
+        if (state.FindOwnTurn(isAttended: person is not null) is not { } member || JobKind.Find(state.Job.Name) is not { } kind)
         {
             return false;
         }
 
-        using var working = JobLock.TryWork(layout);
+        using var workLock = JobLock.TryWork(layout);
         var part = member.Part with { State = PartState.Working, Attempts = member.Part.Attempts + 1, Cause = "" };
-        if (
-            working is null
-            || !records.TryWrite(seen.Job, part, now => now.Members.Select(one => one.Part).SequenceEqual(seen.Members.Select(one => one.Part)))
-        )
+        if (workLock is null || !records.TryWrite(state.Job, part, HasSameParts))
         {
             return false;
         }
 
         try
         {
-            await RunAsync(kind, seen.Job, part, cancel);
-            part = part with { Rounds = part.Rounds + 1, Attempts = 0, State = part.Rounds + 1 == kind.Rounds.Length ? PartState.Finished : PartState.Waiting };
+            await RunAsync(kind, TurnOf(state.Job, member), part, cancel);
+            var nextState = part.Rounds + 1 == kind.Rounds.Length ? PartState.Finished : PartState.Waiting;
+            part = part with { Rounds = part.Rounds + 1, Attempts = 0, State = nextState };
         }
         catch (Exception failed) when (IsFailure(failed) && !cancel.IsCancellationRequested)
         {
-            var state = failed is RefusalException { Problem: Problem.NeedsPerson } ? PartState.NeedsPerson : PartState.Failed;
+            var outcome = failed is RefusalException { Problem: Problem.NeedsPerson } ? PartState.NeedsPerson : PartState.Failed;
             var cause = $"{(failed as HsmRefusedException)?.Cause ?? failed.Message} {(failed as RefusalException)?.Remedy}".Trim();
-            part = part with { State = state, Attempts = 0, Cause = cause[..Math.Min(cause.Length, MaxCauseLength)] };
+            part = part with { State = outcome, Attempts = 0, Cause = cause[..Math.Min(cause.Length, MaxCauseLength)] };
 
             // A sealed HSM can't record its failure. Its part then stays begun, and that stops the job too.
             if (records.Shared.Read() is null)
@@ -60,8 +58,10 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
             }
         }
 
-        records.TryWrite(seen.Job, part);
+        records.TryWrite(state.Job, part);
         return true;
+
+        bool HasSameParts(JobProgress stored) => stored.Members.Select(other => other.Part).SequenceEqual(state.Members.Select(other => other.Part));
     }
 
     public static bool IsFailure(Exception failed) =>
@@ -74,15 +74,25 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
                 or IOException
                 or UnauthorizedAccessException;
 
-    private Task RunAsync(JobKind kind, Job job, JobPart part, CancellationToken cancel)
+    // `upgrade --check` and the manual say that HSMs before 0.11.0 need their secrets. For the others, the job stops once to say so.
+    private JobTurn TurnOf(Job job, JobMember member)
+    {
+        var commands = person ?? new UnattendedHsmCommands();
+        var isAnnounced = member.IsTooOld || member.Part.State == PartState.NeedsPerson;
+        return new(layout, cluster, records.OwnHsms.Single(hsm => hsm.Hsm == member.Hsm), job, commands, progress)
+        {
+            IsPersonReady = isAnnounced && commands.Source != SecretSource.None,
+        };
+    }
+
+    private Task RunAsync(JobKind kind, JobTurn turn, JobPart part, CancellationToken cancel)
     {
         if (part.Attempts > MaxAttempts)
         {
             throw new RefusalException($"It was interrupted {MaxAttempts} times.", "`strongroom logs` on that machine may say why.");
         }
 
-        var turn = new JobTurn(layout, cluster, records.OwnHsms.Single(hsm => hsm.Hsm == part.Hsm), job, person ?? new UnattendedHsmCommands(), progress);
-        ProcedureStep[] approvals = job.Name == JobNames.Restart ? [] : [ProcedureStep.Check("check the approvals", turn.RequireApprovalsAsync)];
+        ProcedureStep[] approvals = turn.Job.Name == JobNames.Restart ? [] : [ProcedureStep.Check("check the approvals", turn.RequireApprovalsAsync)];
         var procedure = new Procedure(kind.Command, [.. approvals, .. kind.Rounds[part.Rounds](turn)]) { Cluster = cluster.Cluster };
         return new ProcedureRunner(layout, progress, TimeProvider.System).RunAsync(procedure, cancel);
     }

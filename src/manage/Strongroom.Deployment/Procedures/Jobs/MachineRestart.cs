@@ -3,6 +3,7 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Setup.Development;
@@ -11,7 +12,8 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Procedures.Jobs;
 
 /// <summary>Restarts this machine's processes into the installed programs, and keeps its HSMs unsealed.</summary>
-public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress)
+/// <param name="maySeal">Whether the person has been told that an HSM will need its passphrase or shares.</param>
+public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, bool maySeal = false)
 {
     private static readonly TimeProvider Time = TimeProvider.System;
 
@@ -19,17 +21,30 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     private static readonly TimeSpan BalancerFollowsWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ServesWithin = TimeSpan.FromMinutes(2);
 
-    private readonly HsmRestart _hsms = new(layout, commands, progress, Time, showStatus: _ => { }) { MaySeal = commands.Source != SecretSource.None };
+    private readonly HsmRestart _hsms = new(layout, commands, progress, Time, showStatus: _ => { }) { MaySeal = maySeal };
     private readonly OutdatedProcesses _processes = new(layout, Time);
 
     /// <summary>Whether the HSMs and the servers also restart if their code is unchanged.</summary>
     public bool RestartsAll { get; init; }
 
+    /// <summary>Whether <c>systemctl reload</c> runs this.</summary>
+    public bool IsReload { get; init; }
+
     /// <summary>Restarts only this machine, without a job.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
         DevelopmentMode.Refuse(layout);
-        await new ProcedureRunner(layout, progress, Time).RunAsync(new("machine restart", ListSteps(DeploymentFile.Read(layout).Hsms)), cancel);
+        var hsms = DeploymentFile.Read(layout).Hsms;
+        try
+        {
+            await new ProcedureRunner(layout, progress, Time).RunAsync(new("machine restart", ListSteps(hsms)), cancel);
+        }
+        catch (RefusalException refused) when (refused.Problem == Problem.NeedsPerson)
+        {
+            var restart = OwnCommand.In(layout, "hsm restart", refused.Subject);
+            throw new RefusalException(refused.Message, $"Correct that. Or have them ready, and run:\n{restart}", refused);
+        }
+
         progress.Done("this machine serves with the installed programs");
     }
 
@@ -37,6 +52,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     internal ProcedureStep[] ListSteps(HsmRecord[] hsms) =>
         [
             Check("check that the service runs", RequireRunningAsync),
+            Check("check that the installed program starts", cancel => ProgramTrial.RequireStartsAsync(InstalledPrograms.Strongroom, cancel)),
             .. hsms.Select(hsm =>
                 Check($"check that {hsm.Hsm} can restart", cancel => _hsms.RequireRestartableAsync(hsm, cancel)).Unless(cancel => IsCurrentAsync(hsm, cancel))
             ),
@@ -51,13 +67,22 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         {
             throw new RefusalException($"Nothing runs in {layout.Root}, so there is nothing to restart.", OwnService.StartCommand(layout.Root));
         }
+
+        // systemd starts no new supervisor until the reload has ended.
+        if (IsReload && await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) is [{ HaveUnitsChanged: true }, ..])
+        {
+            throw new RefusalException(
+                "Nothing was restarted. The service's units have changed, and systemctl reload can't apply that. Run as root:",
+                OwnCommand.In(layout, "machine restart")
+            );
+        }
     }
 
     // Changed settings don't count. Otherwise one machine's owner could put a shared setting into effect on the others.
     private async Task<bool> IsCurrentAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var seen = (await new StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
-        return !RestartsAll && seen.Report.Version == InstalledPrograms.Version && seen.Report.ReplacedFiles is [];
+        var report = (await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel)).Report;
+        return !RestartsAll && report.Version == InstalledPrograms.Version && report.ReplacedFiles is [];
     }
 
     private async Task RestartOthersAsync(CancellationToken cancel)
@@ -68,10 +93,8 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         }
 
         // etcd may need this member for a moment after the previous machine's restart.
-        for (var poll = new PollTimer(ServesWithin, Time); await _processes.IsOutdatedMemberNeededAsync(cancel) && !poll.IsOver; )
-        {
-            await poll.PauseAsync(cancel);
-        }
+        var poll = new PollTimer(ServesWithin, Time);
+        await poll.WaitUntilAsync(async () => !await _processes.IsOutdatedMemberNeededAsync(cancel), cancel);
 
         await _processes.RestartAsync(cancel, alsoCurrentServers: RestartsAll);
     }
@@ -79,16 +102,10 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     private async Task AwaitServingAsync(CancellationToken cancel)
     {
         var reader = new StatusReader(layout, Time);
-        for (
-            var poll = new PollTimer(ServesWithin, Time);
-            await reader.ReadOwnAsync(cancel) is not { IsServing: true, ServersServe: true };
-            await poll.PauseAsync(cancel)
-        )
+        var poll = new PollTimer(ServesWithin, Time);
+        if (!await poll.WaitUntilAsync(async () => await reader.ReadOwnAsync(cancel) is { IsServing: true, ServersServe: true }, cancel))
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException("This machine does not serve after its restart.", OwnCommand.In(layout, "status"));
-            }
+            throw new RefusalException("This machine does not serve after its restart.", OwnCommand.In(layout, "status"));
         }
 
         if (await _processes.FindAsync(cancel) is [_, ..] left)

@@ -9,7 +9,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
 
-/// <summary>The job of <c>strongroom audit add-receiver</c>. Its arguments are an element of "audit.forward" in hsm.json, with the CA's certificate in place of its path.</summary>
+/// <summary>The job of <c>strongroom audit receiver create</c>. Its arguments are an element of "audit.forward" in hsm.json, with the CA's certificate in place of its path.</summary>
 public static class ReceiverJob
 {
     private const int MaxReceivers = 8;
@@ -51,10 +51,10 @@ public static class ReceiverJob
 
         // Admins should not be asked to approve a receiver that does not work.
         var stored = run.Records.Read().Find(SharedValue.Kind, Setting);
-        var isRepeated = ReferenceEquals(With(stored, arguments), stored) && run.IsDone(JobNames.Receiver, arguments);
+        var isRepeated = ReferenceEquals(WithReceiver(stored, arguments), stored) && run.IsDone(JobNames.Receiver, arguments);
         await ProbeAsync(receiver, cancel);
         await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Receiver, arguments, cancel));
-        if (!Has(run.Records.Read(), arguments))
+        if (!HasReceiver(run.Records.Read(), arguments))
         {
             throw new RefusalException($"The receiver {name} was deleted or changed while its job was open.", "To add it again, repeat the command.");
         }
@@ -86,7 +86,9 @@ public static class ReceiverJob
     private static void AddToSettings(JobTurn turn)
     {
         new ClusterRecords(turn.Layout, turn.Cluster.Cluster).Change(records =>
-            IsWithdrawn(turn, records) ? records : records.With(SharedValue.Kind, With(records.Find(SharedValue.Kind, Setting), turn.Job.ParseArguments()))
+            IsWithdrawn(turn, records)
+                ? records
+                : records.With(SharedValue.Kind, WithReceiver(records.Find(SharedValue.Kind, Setting), turn.Job.ParseArguments()))
         );
         new SharedSettings(turn.Layout).UpdateHsms(turn.Cluster.Cluster);
     }
@@ -97,29 +99,33 @@ public static class ReceiverJob
     private static bool IsWithdrawn(JobTurn turn, RecordSet records)
     {
         var members = new JobRecords(turn.Layout, turn.Cluster).ProgressOf(turn.Job, records).Members;
-        return members.Any(member => member.Part.State == PartState.Finished) && !Has(records, turn.Job.ParseArguments());
+        return members.Any(member => member.Part.State == PartState.Finished) && !HasReceiver(records, turn.Job.ParseArguments());
     }
 
-    private static bool Has(RecordSet records, JsonNode receiver) =>
-        JsonNode.Parse(records.Find(SharedValue.Kind, Setting)?.Json ?? "{}")!["forward"] is JsonArray all
-        && all.Any(one => JsonNode.DeepEquals(one, receiver));
+    private static bool HasReceiver(RecordSet records, JsonNode receiver) =>
+        JsonNode.Parse(records.Find(SharedValue.Kind, Setting)?.Json ?? "{}")!["forward"] is JsonArray receivers
+        && receivers.Any(stored => JsonNode.DeepEquals(stored, receiver));
 
-    private static SharedValue With(SharedValue? stored, JsonNode receiver)
+    private static SharedValue WithReceiver(SharedValue? stored, JsonNode receiver)
     {
         var audit = JsonNode.Parse(stored?.Json ?? "{}")!;
-        var all = (audit["forward"] ??= new JsonArray()).AsArray();
-        if (all.FirstOrDefault(one => (string?)one?["name"] == (string?)receiver["name"]) is { } known)
+        var receivers = (audit["forward"] ??= new JsonArray()).AsArray();
+        if (receivers.FirstOrDefault(other => (string?)other?["name"] == (string?)receiver["name"]) is { } sameName)
         {
-            return JsonNode.DeepEquals(known, receiver)
-                ? stored!
-                : throw new RefusalException($"The cluster already has another receiver named {receiver["name"]}.", "Choose another name.");
+            if (JsonNode.DeepEquals(sameName, receiver))
+            {
+                return stored!;
+            }
+
+            throw new RefusalException($"The cluster already has another receiver named {receiver["name"]}.", "Choose another name.");
         }
 
-        all.Add(
-            all.Count < MaxReceivers
-                ? receiver.DeepClone()
-                : throw new RefusalException($"The cluster already has {MaxReceivers} receivers, which is the limit.")
-        );
+        if (receivers.Count >= MaxReceivers)
+        {
+            throw new RefusalException($"The cluster already has {MaxReceivers} receivers, which is the limit.");
+        }
+
+        receivers.Add(receiver.DeepClone());
         return SharedValue.After(stored, known: 0, isNew: true, Setting, SharedValue.JsonOf(audit));
     }
 

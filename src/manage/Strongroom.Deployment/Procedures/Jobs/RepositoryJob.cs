@@ -15,6 +15,7 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 public static class RepositoryJob
 {
     private static readonly TimeSpan LogsCopiedWithin = TimeSpan.FromHours(1);
+    private static readonly TimeSpan CheckFormerEvery = TimeSpan.FromSeconds(30);
 
     public static async Task RunAsync(JobRun run, string region, RegionRecord repository, CancellationToken cancel)
     {
@@ -22,7 +23,7 @@ public static class RepositoryJob
         var former = files.Read(region)
             ?? throw new RefusalException(
                 $"{region} has no backup repository that could be moved.",
-                $"{OwnCommand.In(run.Layout, "backup region store")} --store STORE --key FILE"
+                $"{OwnCommand.In(run.Layout, "backup region set", region)} --repository LOCATION --region-key FILE"
             );
         if (repository.Store.TrimEnd('/') == former.Store.TrimEnd('/'))
         {
@@ -42,43 +43,80 @@ public static class RepositoryJob
         // Admins should not be asked to approve a repository that does not work.
         await ProbeAsync(run.Layout, region, shared, cancel);
         var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) };
-        var isRepeated = former.Store == repository.Store && run.IsDone(JobNames.Repository, arguments);
-        await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Repository, arguments, cancel));
-        run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
-        await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
-        if (former.Store != repository.Store)
+        var isRepeated = former == shared && run.IsDone(JobNames.Repository, arguments);
+        if (!isRepeated)
         {
-            run.Progress.Line($"Correct your checklist: a restore now needs --from {repository.Store}.");
+            await run.RunAsync(JobNames.Repository, arguments, cancel);
         }
 
-        if (former.Store != repository.Store && !IsSameFolder(run, former))
+        run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
+        await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
+        if (PlaceOf(former) == PlaceOf(repository))
         {
-            run.Progress.Line($"{former.Store} gets no new backups. Those of lost or removed machines are not copied. Keep it while you need them.");
+            return;
         }
+
+        AdviseChecklist(run, repository);
+        if (!IsSameFolder(run, former))
+        {
+            run.Progress.Line($"{PlaceOf(former)} gets no new backups. Those of lost or removed machines are not copied. Keep it while you need them.");
+        }
+    }
+
+    internal static async Task CloseAsync(JobRun run, Job job, CancellationToken cancel)
+    {
+        await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
+        AdviseChecklist(run, ArgumentsOf(job).Store);
     }
 
     internal static ProcedureStep[] Probe(JobTurn turn)
     {
-        var (region, repository) = ArgumentsOf(turn);
+        var (region, repository) = ArgumentsOf(turn.Job);
         return [RequireSameFolder(turn, repository), Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, repository, cancel))];
     }
 
     internal static ProcedureStep[] Move(JobTurn turn)
     {
-        var (region, repository) = ArgumentsOf(turn);
+        var (region, repository) = ArgumentsOf(turn.Job);
         var files = new RegionFiles(turn.Layout);
         return
         [
             RequireSameFolder(turn, repository),
-            Change("copy the backups", cancel => new RepositoryChange(turn.Layout).ApplyAsync(region, repository, files.ReadKeyText(region), cancel))
-                .WithoutLock(),
+            Change("mark the folder", () => FolderRepository.Mark(repository.Store)).Unless(() => !repository.IsMarked),
+            Change("copy the backups", CopyAsync).WithoutLock(),
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
         ];
 
+        // If the former repository is the new one under another name, the change withdraws the notice again.
+        async Task CopyAsync(CancellationToken cancel)
+        {
+            if (files.Read(region) is { } former && PlaceOf(former) != PlaceOf(repository))
+            {
+                foreach (var cluster in files.ListClustersOf(region))
+                {
+                    await MoveNotice.LeaveAsync(former, cluster, PlaceOf(repository), cancel);
+                }
+            }
+
+            await new RepositoryChange(turn.Layout).ApplyAsync(region, repository, files.ReadKeyText(region), cancel);
+        }
+
         async Task AwaitLogsAsync(CancellationToken cancel)
         {
+            PollTimer? nextCheck = null;
             for (var poll = new PollTimer(LogsCopiedWithin); files.ListUncopied(region).Any(); await poll.PauseAsync(cancel))
             {
+                if (nextCheck is { IsOver: true })
+                {
+                    turn.Progress.Line("The servers are still copying the logs. If that fails, `strongroom status` says why.");
+                }
+
+                if (nextCheck is not { IsOver: false })
+                {
+                    await RequireFormerLogsAsync(turn.Layout, region, cancel);
+                    nextCheck = new(CheckFormerEvery);
+                }
+
                 if (poll.IsOver)
                 {
                     throw new RefusalException("The logs are not copied yet.", "`strongroom status` on that machine says why.");
@@ -87,42 +125,76 @@ public static class RepositoryJob
         }
     }
 
+    // The servers never give up on a lost repository, so waiting for them would not end.
+    private static async Task RequireFormerLogsAsync(Layout layout, string region, CancellationToken cancel)
+    {
+        foreach (var logs in FormerLogFiles.In(layout, region))
+        {
+            if (logs.TryRead()?.Record is not { } former)
+            {
+                continue;
+            }
+
+            try
+            {
+                using var opened = BackupRepositories.Open(former);
+                await opened.ListAsync(withVersions: false, cancel);
+            }
+            catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+            {
+                throw new RefusalException(
+                    $"The logs were not copied from {former.Store}: {failed.Message}",
+                    $"Repair that. If {former.Store} is permanently lost, delete the folder {logs.Folder}.",
+                    failed
+                );
+            }
+        }
+    }
+
+    private static void AdviseChecklist(JobRun run, RegionRecord repository) =>
+        run.Progress.Line($"Correct your checklist: a restore now needs --repository {PlaceOf(repository)}.");
+
+    internal static string PlaceOf(RegionRecord repository) =>
+        repository.S3Endpoint is { } endpoint ? $"{repository.Store} --s3-endpoint {endpoint}" : repository.Store;
+
     // A link or a second mount gives the new folder another name. Then the job's sign is there too.
-    private static bool IsSameFolder(JobRun run, RegionRecord former) =>
+    internal static bool IsSameFolder(JobRun run, RegionRecord former) =>
         former.Bucket is null
         && JobRecords.Find(run.Records.Read(), Job.Kind, JobNames.Repository) is { } job
         && new FolderRepository(former.Store).HasSign(job.Id);
 
     // An empty mount point passes the probe. So the job's first machine leaves a sign, which each machine must find.
-    private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord repository) => Check("check that all machines have the same folder", _ =>
-        {
-            var folder = new FolderRepository(repository.Store);
-            if (repository.Bucket is null && turn.Hsm.Hsm == turn.Job.First)
-            {
-                folder.LeaveSign(turn.Job.Id);
-            }
+    private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord repository) =>
+        Check("check that all machines have the same folder", () => RequireSign(turn, repository));
 
-            if (repository.Bucket is null && !folder.HasSign(turn.Job.Id))
-            {
-                throw new RefusalException(
-                    $"{repository.Store} is not the same folder here as on the machine that has begun the job, or that machine has not done its part yet.",
-                    "Mount the repository on both."
-                );
-            }
-
-            return Task.CompletedTask;
-        });
-
-    private static (string Region, RegionRecord Store) ArgumentsOf(JobTurn turn)
+    private static void RequireSign(JobTurn turn, RegionRecord repository)
     {
-        var arguments = turn.Job.ParseArguments();
+        var folder = new FolderRepository(repository.Store);
+        if (repository.Bucket is null && turn.Hsm.Hsm == turn.Job.First)
+        {
+            folder.LeaveSign(turn.Job.Id);
+        }
+
+        if (repository.Bucket is null && !folder.HasSign(turn.Job.Id))
+        {
+            throw new RefusalException(
+                $"{repository.Store} is not the same folder here as on the machine that has begun the job, or that machine has not done its part yet.",
+                "Mount the repository on both."
+            );
+        }
+    }
+
+    private static (string Region, RegionRecord Store) ArgumentsOf(Job job)
+    {
+        var arguments = job.ParseArguments();
         return ((string)arguments["region"]!, arguments["store"].Deserialize(RegionJson.Default.RegionRecord)!);
     }
 
+    // The folder may still be an empty mount point. A mark in it would later hide that the mount is missing.
     private static Task ProbeAsync(Layout layout, string region, RegionRecord repository, CancellationToken cancel)
     {
         var files = new RegionFiles(layout);
         ServiceFolders.Require(layout, repository);
-        return RepositoryProbe.RunAsync(repository, files.ReadKey(region), files.KeyFile(region), cancel);
+        return RepositoryProbe.RunAsync(repository with { IsMarked = false }, files.ReadKey(region), files.KeyFile(region), cancel);
     }
 }

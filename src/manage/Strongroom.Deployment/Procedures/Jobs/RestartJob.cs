@@ -11,11 +11,13 @@ public static class RestartJob
     public static async Task RunAsync(JobRun run, CancellationToken cancel)
     {
         DevelopmentMode.Refuse(run.Layout);
-        if (run.FindOpen(JobNames.Restart) is not { } open)
+        var open = run.FindOpen(JobNames.Restart);
+        if (open is null || IsNewVersion(await run.Records.ObserveAsync(run.Records.ListMembers(), cancel)))
         {
             await BackUpAsync(run, cancel);
         }
-        else if (run.Records.ProgressOf(open, run.Records.Read()).Members.Any(member => member.Part.State == PartState.Finished))
+
+        if (open is not null && run.Records.ProgressOf(open, run.Records.Read()).Members.Any(member => member.Part.State == PartState.Finished))
         {
             // Machines that have done their parts may have got other updates since. So a new job follows this one.
             await run.RunAsync(JobNames.Restart, new JsonObject(), cancel);
@@ -23,7 +25,17 @@ public static class RestartJob
         }
 
         await run.RunAsync(JobNames.Restart, new JsonObject(), cancel);
-        var members = await run.Records.ObserveAsync(run.Records.ListMembers(), cancel);
+        var newest = RequireOneVersion(run.Layout, await run.Records.ObserveAsync(run.Records.ListMembers(), cancel));
+        run.Progress.Done($"every machine of {run.Cluster.Cluster} runs {newest}, with the code that is installed");
+    }
+
+    internal static Version? RequireOneVersion(Layout layout, JobMember[] members)
+    {
+        if (Array.FindAll(members, member => member.Version is null) is [_, ..] silent)
+        {
+            throw new RefusalException($"{JobProgress.TitlesOf(silent)} has done its part, but does not answer now.", OwnCommand.In(layout, "status"));
+        }
+
         var newest = members.Max(member => member.Version);
         if (Array.FindAll(members, member => member.Version < newest) is [_, ..] older)
         {
@@ -33,10 +45,14 @@ public static class RestartJob
             );
         }
 
-        run.Progress.Done($"every machine of {run.Cluster.Cluster} runs {newest}, with the code that is installed");
+        return newest;
     }
 
-    internal static ProcedureStep[] Restart(JobTurn turn) => new MachineRestart(turn.Layout, turn.Commands, turn.Progress).ListSteps([turn.Hsm]);
+    internal static ProcedureStep[] Restart(JobTurn turn) =>
+        new MachineRestart(turn.Layout, turn.Commands, turn.Progress, maySeal: turn.IsPersonReady).ListSteps([turn.Hsm]);
+
+    // A job that was opened for a patch may be continued weeks later, with another release.
+    internal static bool IsNewVersion(JobMember[] members) => members.All(member => member.Serves && member.Version < Version.Parse(InstalledPrograms.Version));
 
     // A repository that fails must not hold up a security update.
     private static async Task BackUpAsync(JobRun run, CancellationToken cancel)

@@ -22,26 +22,31 @@ public static class SharesJob
     public static async Task RunAsync(JobRun run, string setFile, CancellationToken cancel)
     {
         var (set, id) = RootOfTrustFiles.ReadSet(setFile);
-        if (
-            run.Records.OwnHsms.FirstOrDefault(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is null || RootsOfTrust.HasPassphrase(hsm.RootOfTrust)) is
-            { } unfit
-        )
+        var unfit = run.Records.OwnHsms.FirstOrDefault(hsm =>
+            RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is null || RootsOfTrust.HasPassphrase(hsm.RootOfTrust)
+        );
+        if (unfit is not null)
         {
             throw new RefusalException(
                 $"The root of trust of {unfit.Hsm} is {unfit.RootOfTrust}, so only its own machine can change it.",
-                OwnCommand.In(run.Layout, "hsm set-root-of-trust", "--hsm", unfit.Hsm, "--share-set", setFile)
+                OwnCommand.In(run.Layout, "hsm set-root-of-trust", unfit.Hsm, "--share-set", setFile)
             );
         }
 
-        if (run.FindOpen(JobNames.Shares) is null && await HaveAllAsync(run, id, cancel))
+        if (run.FindOpen(JobNames.Shares) is null && await DoAllHsmsHaveSetAsync(run, id, cancel))
         {
             run.Progress.Warning($"Nothing was replaced, because every HSM already has set {id}. Its shares still open the cluster. To create other shares:");
-            run.Progress.Command(OwnCommand.Of("ceremony shares --help"));
+            run.Progress.Command(OwnCommand.Of("shares create --help"));
             return;
         }
 
         await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = set }, cancel);
         run.Progress.Done($"every HSM of {run.Cluster.Cluster} has set {id}, and the cluster key is replaced");
+        await CloseAsync(run, cancel);
+    }
+
+    internal static async Task CloseAsync(JobRun run, CancellationToken cancel)
+    {
         await new ManualBackups(run.Layout).TryStoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
         run.Progress.Line("Earlier backups open only with the old shares. If those have leaked, see docs/operate/roots-of-trust.md.");
     }
@@ -49,7 +54,7 @@ public static class SharesJob
     internal static ProcedureStep[] Replace(JobTurn turn)
     {
         var set = (string)turn.Job.ParseArguments()[SetMember]!;
-        var state = turn.Layout.Hsm(turn.Hsm.Id);
+        var stateFolder = turn.Layout.Hsm(turn.Hsm.Id);
         return
         [
             Change("ask the share holders", cancel => AskHoldersAsync("", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),
@@ -59,7 +64,7 @@ public static class SharesJob
             ),
         ];
 
-        bool HasSet() => RootOfTrustFiles.SetOf(state) == (string?)JsonNode.Parse(set)!["id"];
+        bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(set)!["id"];
 
         // The first HSM has not asked the holders if it had the set from a cancelled job, or if its machine was removed.
         async Task ReplaceAsync(CancellationToken cancel)
@@ -82,7 +87,7 @@ public static class SharesJob
                 throw new RefusalException($"{cause}The holders of both sets must enter their shares.", Problem.NeedsPerson);
             }
 
-            string[] arguments = ["set-root-of-trust", "--state", state, "--shares", "--share-set", RootOfTrustFiles.WriteNextSet(turn.Layout, set)];
+            string[] arguments = ["set-root-of-trust", "--state", stateFolder, "--shares", "--share-set", RootOfTrustFiles.WriteNextSet(turn.Layout, set)];
             if (!await turn.Commands.RunAsync(arguments, takesPassphrase: true, cancel))
             {
                 throw new RefusalException($"{turn.Hsm.Hsm} has not accepted the shares.", Problem.NeedsPerson);
@@ -90,7 +95,7 @@ public static class SharesJob
         }
     }
 
-    private static async Task<bool> HaveAllAsync(JobRun run, string id, CancellationToken cancel)
+    private static async Task<bool> DoAllHsmsHaveSetAsync(JobRun run, string id, CancellationToken cancel)
     {
         var elsewhere = (await new StatusReader(run.Layout, TimeProvider.System).ReadAsync(cancel)).Elsewhere;
         var others = elsewhere.Where(hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster).Select(hsm => hsm.Probe?.ShareSet);

@@ -6,6 +6,7 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 public static class UpgradeCheck
 {
     private const string Steps = "docs/reference/upgrade-steps.md";
+    private const string AnyVersion = "1000.0.0";
 
     // Each step applies to deployments below a version. It returns null if it does not concern this one.
     private static readonly (string Below, Func<UpgradeFacts, string?> Find)[] Table =
@@ -21,8 +22,11 @@ public static class UpgradeCheck
                 $"You have copied {files}. Copy the new units again, together with run-strongroom.secrets.mount. Then delete your drop-in for the passphrase."
             )
         ),
-        ("0.11.0", facts =>
-            If(facts.NeedsPerson, "The running HSMs can't hand their keys over. Run the upgrade on each machine, and have the passphrase or shares ready.")
+        (AnyVersion, facts =>
+            If(
+                facts.NeedsPerson && !facts.Settings.Contains("restart-unsealed"),
+                "The running HSMs can't hand their keys over. Run the upgrade on each machine, and have the passphrase or shares ready."
+            )
         ),
         ("0.11.0", facts =>
             For(facts.TagTesters, names =>
@@ -79,6 +83,11 @@ public static class UpgradeCheck
         if (facts.Away is not "")
         {
             throw new RefusalException($"The upgrade would wait, because {facts.Away} does not serve.", OwnCommand.In(layout, "status"));
+        }
+
+        if (facts.MissingVoters is not "")
+        {
+            throw new RefusalException($"The upgrade would wait, because {facts.MissingVoters} does not vote in etcd.", OwnCommand.In(layout, "status"));
         }
 
         progress.Done(

@@ -19,6 +19,9 @@ internal sealed record UpgradeFacts(Version Oldest)
     /// <summary>The names of the machines that don't serve.</summary>
     public string Away { get; init; } = "";
 
+    /// <summary>The names of the machines that must vote in etcd again before the others can restart.</summary>
+    public string MissingVoters { get; init; } = "";
+
     /// <summary>Whether an HSM of this machine needs a passphrase or shares after a start.</summary>
     public bool NeedsPerson { get; init; }
 
@@ -49,7 +52,7 @@ internal sealed record UpgradeFacts(Version Oldest)
     {
         var records = new JobRecords(layout, cluster);
         var members = await records.ObserveAsync(records.ListMembers(), cancel);
-        var own = records.OwnHsms;
+        var ownHsms = records.OwnHsms;
         if (!members.Any(member => member is { IsHere: true, Serves: true }))
         {
             throw new RefusalException(
@@ -59,30 +62,30 @@ internal sealed record UpgradeFacts(Version Oldest)
         }
 
         await using var client = await new ClusterControl(layout).ConnectAsync(cluster, cancel);
+        var receivers = ownHsms.SelectMany(hsm => ForwardingFiles.ReadAll(layout, hsm));
         var facts = new UpgradeFacts(members.Min(member => member.Version)!)
         {
             Newest = members.Max(member => member.Version)!,
             Away = JobProgress.TitlesOf(members.Where(member => !member.Serves)),
-            NeedsPerson = own.Any(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)),
+            MissingVoters = members.Any(member => member.IsNeededByEtcd) ? JobProgress.TitlesOf(members.Where(member => member.IsOutsideEtcd)) : "",
+            NeedsPerson = ownHsms.Any(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)),
             IsInFipsMode = cluster.Mode == "FIPS",
             HasRepository = new RegionFiles(layout).Stored is not [],
-            SyslogReceivers =
-            [
-                .. own.SelectMany(hsm => ForwardingFiles.ReadAll(layout, hsm)).Where(one => one.Kind == ForwardKind.Syslog).Select(one => one.Name).Distinct(),
-            ],
-            TagTesters = new EndpointFiles(layout) is { Exist: true } endpoint && endpoint.Records.Read().Identities() is { } all ? FindTagTesters(all) : [],
-            WithoutRoom = [.. own.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
+            SyslogReceivers = [.. receivers.Where(receiver => receiver.Kind == ForwardKind.Syslog).Select(receiver => receiver.Name).Distinct()],
+            TagTesters = new EndpointFiles(layout) is { Exist: true } endpoint && endpoint.Records.Read().Identities() is { } iam ? FindTagTesters(iam) : [],
+            WithoutRoom = [.. ownHsms.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
             Settings = [.. (await client.ListSettingsAsync(cancel)).Where(setting => setting.Value == "on").Select(setting => setting.Name)],
         };
         return ServiceUnit.Installed(layout) is { } service ? facts.With(new UnitOverrides(service)) : facts;
     }
 
-    private static string[] FindTagTesters(IdentityRecord all)
+    private static string[] FindTagTesters(IdentityRecord iam)
     {
-        var holders = all.Users.Concat<IPolicyHolder>(all.AllGroups()).Concat(all.AllRoles());
+        var holders = iam.Users.Concat<IPolicyHolder>(iam.AllGroups()).Concat(iam.AllRoles());
         var inline = holders.SelectMany(holder => holder.Policies, (holder, policy) => (holder.Name, policy.Document));
-        var policies = inline.Concat((all.ManagedPolicies ?? []).Select(policy => (policy.Name, policy.Document)));
-        return [.. policies.Where(one => one.Document.Contains("aws:ResourceTag", StringComparison.OrdinalIgnoreCase)).Select(one => one.Name).Distinct()];
+        var policies = inline.Concat((iam.ManagedPolicies ?? []).Select(policy => (policy.Name, policy.Document)));
+        var testingTags = policies.Where(policy => policy.Document.Contains("aws:ResourceTag", StringComparison.OrdinalIgnoreCase));
+        return [.. testingTags.Select(policy => policy.Name).Distinct()];
     }
 
     public UpgradeFacts With(UnitOverrides units)
@@ -92,16 +95,15 @@ internal sealed record UpgradeFacts(Version Oldest)
         {
             CopiedUnits = units.Copies,
             UnusedCredential = units.Credential is { } file && !settings.Any(setting => setting.Value.EndsWith(file, StringComparison.Ordinal)) ? file : null,
-            FragileDropIns =
-            [
-                .. settings
-                    .Where(setting =>
-                        setting is { Name: "SetCredentialEncrypted", Value: not "" }
-                        || (setting is { Name: "LoadCredentialEncrypted", Value: not "" } && !setting.Value.Contains(":/", StringComparison.Ordinal))
-                    )
-                    .Select(setting => setting.File)
-                    .Distinct(),
-            ],
+            FragileDropIns = [.. settings.Where(setting => IsFragile(setting.Name, setting.Value)).Select(setting => setting.File).Distinct()],
         };
     }
+
+    private static bool IsFragile(string name, string value) =>
+        name switch
+        {
+            "SetCredentialEncrypted" => value != "",
+            "LoadCredentialEncrypted" => value != "" && !value.Contains(":/", StringComparison.Ordinal),
+            _ => false,
+        };
 }

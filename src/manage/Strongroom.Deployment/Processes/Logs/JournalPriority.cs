@@ -11,6 +11,6 @@ public static class JournalPriority
     public static string PrefixOf(string line)
     {
         var rest = line[(line.IndexOf(' ') + 1)..];
-        return Array.Find(Levels, one => rest.StartsWith(one.Level, StringComparison.Ordinal)).Prefix ?? "<6>";
+        return Array.Find(Levels, row => rest.StartsWith(row.Level, StringComparison.Ordinal)).Prefix ?? "<6>";
     }
 }

@@ -12,7 +12,7 @@ public static class ServiceFolders
     /// <exception cref="RefusalException">The service that runs the deployment can't use the store.</exception>
     public static void Require(Layout layout, RegionRecord record)
     {
-        if (Fault(layout, record) is { Remedy: { } remedy } fault)
+        if (FindFault(layout, record) is { Remedy: { } remedy } fault)
         {
             throw new RefusalException($"{fault.Text}.", remedy);
         }
@@ -22,10 +22,10 @@ public static class ServiceFolders
     public static IEnumerable<Finding> Check(Layout layout)
     {
         var regions = new RegionFiles(layout);
-        return regions.Stored.Select(region => Fault(layout, regions.Read(region)!)).OfType<Finding>();
+        return regions.Stored.Select(region => FindFault(layout, regions.Read(region)!)).OfType<Finding>();
     }
 
-    private static Finding? Fault(Layout layout, RegionRecord record)
+    private static Finding? FindFault(Layout layout, RegionRecord record)
     {
         if (ServiceUnit.Running(layout) is not { } service)
         {
@@ -39,7 +39,7 @@ public static class ServiceFolders
                 FindingKind.BackupsNotStored,
                 service,
                 $"the service {service} can't write to {record.Store}, because its sandbox protects that folder",
-                "Mount the repository at another path, such as /mnt/backups, and name it with `strongroom backup region store`."
+                "Mount the repository at another path, such as /mnt/backups, and name it with `strongroom backup move`."
             );
         }
 

@@ -8,19 +8,19 @@ namespace Strongroom.Deployment.Processes.Supervision;
 internal sealed class LeftProcesses(Layout layout, TimeProvider time)
 {
     /// <summary>Ends these processes.</summary>
-    /// <param name="isMeant">Selects processes by their names in a supervisor's reports.</param>
+    /// <param name="isSelected">Selects processes by their names in a supervisor's reports.</param>
     /// <returns>Whether there were any.</returns>
-    public async Task<bool> StopAsync(Func<string, bool> isMeant)
+    public async Task<bool> StopAsync(Func<string, bool> isSelected)
     {
         var hsms = new HsmStateFolders(layout).ListConfigured();
         ChildProgram[] servers = [ServersProgram.Program(layout), ConsoleProgram.Program(layout)];
 
         // The servers need an HSM to sign the end of the trail.
-        var stopped = await StopAsync(servers.Where(program => isMeant(program.Name)));
-        stopped |= await StopAsync(hsms.Select(Hsm).OfType<ChildProgram>().Where(program => isMeant(program.Name)));
+        var stopped = await StopAsync(servers.Where(program => isSelected(program.Name)));
+        stopped |= await StopAsync(hsms.Select(FindHsmProgram).OfType<ChildProgram>().Where(program => isSelected(program.Name)));
 
         // HSMs and servers write until they end, so their etcd must end after them.
-        return await StopAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)).Where(program => isMeant(program.Name))) || stopped;
+        return await StopAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)).Where(program => isSelected(program.Name))) || stopped;
     }
 
     private async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
@@ -38,7 +38,7 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
     }
 
     // Null if the folder is a draft of an HSM that is still being created.
-    private ChildProgram? Hsm(string folder)
+    private ChildProgram? FindHsmProgram(string folder)
     {
         try
         {

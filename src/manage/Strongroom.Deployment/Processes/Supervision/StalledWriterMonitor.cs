@@ -12,35 +12,35 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxStall = TimeSpan.FromMilliseconds(300);
 
-    private readonly Dictionary<string, (TurnHolder Holder, long Since)> _seen = [];
+    private readonly Dictionary<string, (TurnHolder Holder, long Since)> _holders = [];
 
     /// <summary>Checks regularly until it is cancelled.</summary>
     /// <param name="clusters">Returns the clusters that have several HSMs on this machine.</param>
     /// <param name="children">Returns the process ids of the supervisor's HSMs. No other process is ended.</param>
     public Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
     {
-        return Background.RepeatAtOwnPaceAsync(time, _ => Task.FromResult(LookAtAll()), stop);
+        return Background.RepeatAtOwnPaceAsync(time, _ => Task.FromResult(CheckAll()), stop);
 
-        TimeSpan LookAtAll()
+        TimeSpan CheckAll()
         {
             foreach (var cluster in clusters())
             {
-                Look(cluster, children);
+                EndIfStalled(cluster, children);
             }
 
             return clusters() is [] ? IdleInterval : Interval;
         }
     }
 
-    private void Look(ClusterId cluster, Func<IReadOnlyCollection<int>> children)
+    private void EndIfStalled(ClusterId cluster, Func<IReadOnlyCollection<int>> children)
     {
         var holder = TurnHolder.Read(layout.Store(cluster) + "-lock");
         var now = time.GetTimestamp();
-        if (!_seen.TryGetValue(cluster.Value, out var seen) || seen.Holder != holder)
+        if (!_holders.TryGetValue(cluster.Value, out var previous) || previous.Holder != holder)
         {
-            _seen[cluster.Value] = (holder, now);
+            _holders[cluster.Value] = (holder, now);
         }
-        else if (holder.Pid != 0 && time.GetElapsedTime(seen.Since, now) >= MaxStall && holder.StandsStill && children().Contains((int)holder.Pid))
+        else if (holder.Pid != 0 && time.GetElapsedTime(previous.Since, now) >= MaxStall && holder.StandsStill && children().Contains((int)holder.Pid))
         {
             log.StillWriterEnded((int)holder.Pid, cluster.Value);
             using var process = ProcessHandle.Open((int)holder.Pid);

@@ -108,28 +108,28 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     // Returns how the program ended.
     private async Task<string> RunOnceAsync(CancellationToken stop)
     {
-        using var found = program.Find();
-        if (found is null)
+        using var running = program.Find();
+        if (running is null)
         {
             return await StartAsync(stop);
         }
 
         // A command or an earlier release may have started the program as the wrong user.
-        if (program.IsReplaceable || (program.StandIn is not null && !ChildProgram.IsStandIn(found)))
+        if (program.IsReplaceable || (program.StandIn is not null && !ChildProgram.IsStandIn(running)))
         {
-            await EndAsync(program, found, time, log);
-            ReapIfInherited(found);
+            await EndAsync(program, running, time, log);
+            ReapIfInherited(running);
             return await StartAsync(stop);
         }
 
-        _report = _report with { State = ChildState.Running, Pid = found.Id };
-        log.TakenOver(program.Name, found.Id);
-        if (!await found.WaitAsync(time, stop))
+        _report = _report with { State = ChildState.Running, Pid = running.Id };
+        log.TakenOver(program.Name, running.Id);
+        if (!await running.WaitAsync(time, stop))
         {
-            await EndAsync(program, found, time, log);
+            await EndAsync(program, running, time, log);
         }
 
-        ReapIfInherited(found);
+        ReapIfInherited(running);
         return Describe("ended");
     }
 
@@ -187,17 +187,10 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private ProcessStartInfo StartInfo()
     {
-        var (input, command) = program.EndsWithParent
-            ? ("", (string[])["setsid", program.File])
-            : ("exec </dev/null; ", [.. program.StandIn ?? [program.File]]);
-        var start = new ProcessStartInfo(
-            "/bin/bash",
-            ["-c", input + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments]
-        )
-        {
-            RedirectStandardInput = program.EndsWithParent,
-            WorkingDirectory = "/",
-        };
+        var redirection = program.EndsWithParent ? "" : "exec </dev/null; ";
+        string[] command = program.EndsWithParent ? ["setsid", program.File] : [.. program.StandIn ?? [program.File]];
+        string[] arguments = ["-c", redirection + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments];
+        var start = new ProcessStartInfo("/bin/bash", arguments) { RedirectStandardInput = program.EndsWithParent, WorkingDirectory = "/" };
         start.Environment.Clear();
         foreach (var (name, value) in program.Environment)
         {

@@ -12,8 +12,6 @@ namespace Strongroom.Deployment.Processes.Supervision;
 /// removed. The supervisor itself serves no clients and opens no database. If it is killed, the other processes continue, and the next supervisor takes them
 /// over.
 /// </summary>
-/// <param name="time">The clock for pauses.</param>
-/// <param name="log">Receives the starts and ends of processes.</param>
 /// <param name="beside">Other work that runs until the supervisor stops; null if there is none.</param>
 public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Func<CancellationToken, Task>? beside = null)
 {
@@ -27,12 +25,12 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     private readonly ChildLog _ownLog = new(layout.SupervisorLog);
 
     // The clusters with several HSMs. The array is replaced as a whole.
-    private volatile ClusterId[] _shared = [];
+    private volatile ClusterId[] _sharedClusters = [];
 
     // Why strongroom.json could not be applied; null if it could. Written under _lock.
-    private volatile string? _trouble;
+    private volatile string? _reloadFailure;
 
-    private volatile string _cause = "its program ends";
+    private volatile string _stopCause = "its program ends";
     private volatile bool _isRenewalAsked;
 
     /// <summary>For <c>strongroom dev</c>, which runs the servers in this process. Its HSMs end with this process.</summary>
@@ -40,6 +38,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
     /// <summary>Returns <see cref="ChildReport.PassphraseFault"/> for a child's name.</summary>
     public Func<string, string?> FindPassphraseFault { get; init; } = _ => null;
+
+    /// <summary>Returns <see cref="ChildReport.HaveUnitsChanged"/>.</summary>
+    public Func<bool> HaveUnitsChanged { get; init; } = () => false;
 
     /// <summary>Whether an earlier supervisor has run in this process.</summary>
     public bool IsRenewed { get; init; }
@@ -59,7 +60,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         void Stop(PosixSignalContext context)
         {
             context.Cancel = true;
-            _cause = context.Signal.ToString();
+            _stopCause = context.Signal.ToString();
             stop.Cancel();
         }
     }
@@ -77,28 +78,28 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var stopHsms = new CancellationTokenSource();
         using var stopEtcd = new CancellationTokenSource();
-        var ends = new Ends(stop.Token, stopHsms.Token, stopEtcd.Token);
+        var stops = new StopTokens(stop.Token, stopHsms.Token, stopEtcd.Token);
 
         log.SupervisorStarted(Environment.ProcessId, layout.Root);
         FollowMove();
-        Reload(ends);
-        using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, ends)), log);
+        Reload(stops);
+        using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, stops)), log);
         var serving = socket.ServeAsync(stop.Token);
-        var other = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
-        var looking = new StalledWriterMonitor(layout, time, log).RunAsync(
-            () => _shared,
+        var sideWork = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
+        var monitoring = new StalledWriterMonitor(layout, time, log).RunAsync(
+            () => _sharedClusters,
             () => [.. Children().Select(child => child.Process.Report.Pid)],
             stop.Token
         );
         await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
-        log.SupervisorStops(_cause);
+        log.SupervisorStops(_stopCause);
 
         // The servers need an HSM to finish their calls, and to sign the end of the trail.
         var servers = Task.WhenAll(Children().Where(child => child.Process.Report.Name == ServersProgram.Name).Select(child => child.Run));
         await servers.WaitAsync(ServersEndWithin, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_isRenewalAsked && !cancellation.IsCancellationRequested)
         {
-            await Task.WhenAll(servers, serving, other);
+            await Task.WhenAll(servers, serving, sideWork);
             MustRenew = !cancellation.IsCancellationRequested;
             if (MustRenew)
             {
@@ -107,7 +108,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         await stopHsms.CancelAsync();
-        await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
+        await Task.WhenAll([serving, monitoring, sideWork, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
 
         // HSMs write until they end, so their etcd must end after them.
         await stopEtcd.CancelAsync();
@@ -118,14 +119,14 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         {
             if (!pidFile.IsInPlace())
             {
-                _cause = $"{layout.Root} was removed";
+                _stopCause = $"{layout.Root} was removed";
                 await stop.CancelAsync();
                 return;
             }
 
             if (_isRenewalAsked)
             {
-                _cause = "it restarts into the installed program";
+                _stopCause = "it restarts into the installed program";
                 await stop.CancelAsync();
                 return;
             }
@@ -136,9 +137,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
                 child.Process.RotateLog();
             }
 
-            if (_trouble is not null)
+            if (_reloadFailure is not null)
             {
-                Reload(ends);
+                Reload(stops);
             }
         }
     }
@@ -171,43 +172,53 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
     }
 
-    private ChildReport[] Answer(SupervisorVerb verb, Ends ends)
+    private ChildReport[] Answer(SupervisorVerb verb, StopTokens stops)
     {
         _isRenewalAsked |= verb == SupervisorVerb.Renew && !IsEmbedded;
         if (verb == SupervisorVerb.Reload)
         {
-            Reload(ends);
+            Reload(stops);
         }
 
-        return [.. Children().Select(child => child.Process.Report).Select(report => report with { PassphraseFault = FindPassphraseFault(report.Name) })];
+        var haveUnitsChanged = verb == SupervisorVerb.Reload && HaveUnitsChanged();
+        return
+        [
+            .. from child in Children()
+            let report = child.Process.Report
+            select report with
+            {
+                PassphraseFault = FindPassphraseFault(report.Name),
+                HaveUnitsChanged = haveUnitsChanged,
+            },
+        ];
     }
 
     // Starts the programs that strongroom.json requires and that do not run yet. Stops those that it no longer requires.
-    private void Reload(Ends ends)
+    private void Reload(StopTokens stops)
     {
         lock (_lock)
         {
             try
             {
-                Follow(DeploymentFile.Read(layout), ends);
-                _trouble = null;
+                Follow(DeploymentFile.Read(layout), stops);
+                _reloadFailure = null;
             }
 #pragma warning disable CA1031 // Whatever is wrong with the file, running programs continue.
             catch (Exception error)
 #pragma warning restore CA1031
             {
-                if (_trouble != error.Message)
+                if (_reloadFailure != error.Message)
                 {
                     log.ReloadFailed(error.Message);
                 }
 
-                _trouble = error.Message;
+                _reloadFailure = error.Message;
             }
         }
     }
 
     // Called under _lock. Everything that can fail is done first, so that an invalid file changes nothing.
-    private void Follow(DeploymentRecord record, Ends ends)
+    private void Follow(DeploymentRecord record, StopTokens stops)
     {
         if (!IsEmbedded)
         {
@@ -215,27 +226,27 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
-        ChildProgram[] etcd = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
-        var paused = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
+        ChildProgram[] etcdPrograms = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
+        var pausedClusters = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
         ChildProgram[] programs =
         [
-            .. etcd,
-            .. record.Hsms.Where(hsm => !paused.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
-            .. IsEmbedded || paused is not [] ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
+            .. etcdPrograms,
+            .. record.Hsms.Where(hsm => !pausedClusters.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
+            .. IsEmbedded || pausedClusters is not [] ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
             .. ConsoleProgram.IfWanted(layout),
         ];
-        var named = programs.Select(program => program.Name).ToHashSet();
-        _shared = shared;
+        var wantedNames = programs.Select(program => program.Name).ToHashSet();
+        _sharedClusters = shared;
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
         {
-            var isEtcd = etcd.Contains(program);
+            var isEtcd = etcdPrograms.Contains(program);
             var process = new SupervisedProcess(isEtcd ? EtcdUser.Apply(layout, program) : program, time, log) { MayBeInherited = IsRenewed };
-            var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Of(program));
-            var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(own.Token)), CancellationToken.None);
-            _children.Add(program.Name, new Child(process, run, own, isEtcd));
+            var stop = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? stops.Etcd : stops.Of(program));
+            var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(stop.Token)), CancellationToken.None);
+            _children.Add(program.Name, new Child(process, run, stop, isEtcd));
         }
 
-        foreach (var (name, child) in _children.Where(child => !named.Contains(child.Key)).ToArray())
+        foreach (var (name, child) in _children.Where(child => !wantedNames.Contains(child.Key)).ToArray())
         {
             if (!child.Run.IsCompleted)
             {
@@ -251,7 +262,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     private sealed record Child(SupervisedProcess Process, Task Run, CancellationTokenSource Stop, bool IsEtcd);
 
     // When the programs must end, in this order.
-    private sealed record Ends(CancellationToken Servers, CancellationToken Hsms, CancellationToken Etcd)
+    private sealed record StopTokens(CancellationToken Servers, CancellationToken Hsms, CancellationToken Etcd)
     {
         public CancellationToken Of(ChildProgram program) => program.Name is ServersProgram.Name or ConsoleProgram.Name ? Servers : Hsms;
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Processes.Supervision;
@@ -24,6 +25,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         {
             OwnEtcd.RequireInstalled();
         }
+
+        await TakeOverIfGoneAsync(cancel);
 
         // HSMs that a command starts would run outside the service's sandbox.
         if (RootCaller.StartsService && DeploymentFile.Exists(layout) && ServiceUnit.Running(layout) is null)
@@ -59,17 +62,26 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             started?.Dispose();
         }
 
-        throw new RefusalException(
-            $"The supervisor of {layout.Root} did not start. The end of {layout.SupervisorLog}:\n{string.Join('\n', LogTail.Read(layout.SupervisorLog, 10))}"
-        );
+        throw SupervisorFailure("did not start");
+    }
+
+    /// <summary>Renews only a supervisor that runs replaced code, because a renewal interrupts the KMS.</summary>
+    public async Task RenewIfOutdatedAsync(CancellationToken cancel)
+    {
+        await TakeOverIfGoneAsync(cancel);
+        if (PidFile.Holder(layout) is { } supervisor && ReplacedCode.Of(supervisor) is not [])
+        {
+            await ReplaceServersAsync(() => RenewAsync(cancel), cancel);
+        }
     }
 
     /// <summary>Makes the supervisor and the servers run the installed programs. The HSMs and etcd continue meanwhile.</summary>
     public async Task RenewAsync(CancellationToken cancel)
     {
+        await TakeOverIfGoneAsync(cancel);
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
-        var before = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
-        if (Array.Find(before, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
+        var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
+        if (Array.Find(children, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
         {
             return; // The HSMs of the first releases would end with their supervisor.
         }
@@ -93,7 +105,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         // systemd starts its service again itself. Wait for that. A supervisor that is started by a command would take the service's place.
         for (var poll = new PollTimer(StartWithin, _time); isService && !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            isService = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is null;
+            isService = await AskForReportAsync(cancel) is null;
         }
     }
 
@@ -104,13 +116,13 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public async Task<RefusalException?> TakeOverAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
-        if (
-            supervisor is null
-            || supervisor.Id == Environment.ProcessId
-            || Path.GetDirectoryName(ProcFiles.FindProgram(supervisor.Id)) is not { } folder
-            || folder == InstalledPrograms.Folder
-            || await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not [var report, ..]
-        )
+        if (supervisor is null || supervisor.Id == Environment.ProcessId || Path.GetDirectoryName(ProcFiles.FindProgram(supervisor.Id)) is not { } folder)
+        {
+            return null;
+        }
+
+        var runsInstalledProgram = folder == InstalledPrograms.Folder && !ProcFiles.IsProgramGone(supervisor.Id);
+        if (runsInstalledProgram || ProcFiles.IsProgramGone(Environment.ProcessId) || await AskForReportAsync(cancel) is not [var report, ..])
         {
             return null;
         }
@@ -132,8 +144,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
     /// <summary>Whether a supervisor of a later version runs.</summary>
     public async Task<bool> IsNewerAsync(CancellationToken cancel) =>
-        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is [{ SenderVersion: { } version }, ..]
-        && Version.Parse(version) > Version.Parse(InstalledPrograms.Version);
+        await AskForReportAsync(cancel) is [{ SenderVersion: { } version }, ..] && Version.Parse(version) > Version.Parse(InstalledPrograms.Version);
 
     /// <summary>Ends a supervisor that a command has started, so that a service can run DIR. The HSMs continue, and the service takes them over.</summary>
     /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs would end with it.</returns>
@@ -150,17 +161,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     }
 
     /// <summary>Whether a supervisor answers now or within <paramref name="within"/>. systemd needs a moment to start one again.</summary>
-    public async Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel)
-    {
-        for (var poll = new PollTimer(within, _time); ; await poll.PauseAsync(cancel))
-        {
-            var answers = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not null;
-            if (answers || poll.IsOver)
-            {
-                return answers;
-            }
-        }
-    }
+    public Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel) =>
+        new PollTimer(within, _time).WaitUntilAsync(async () => await AskForReportAsync(cancel) is not null, cancel);
 
     /// <summary>
     /// Makes the supervisor apply strongroom.json. This is for processes that the supervisor itself has started, because they must not start another
@@ -173,12 +175,12 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <summary>Stops the supervisor and everything that it runs, and processes that a killed supervisor has left. Returns false if nothing ran.</summary>
     public async Task<bool> StopAsync(CancellationToken cancel)
     {
-        var ran = false;
-        if (await FindAsync(cancel) is { } supervisor)
+        var wasRunning = false;
+        using (var supervisor = await FindAsync(cancel))
         {
-            using (supervisor)
+            if (supervisor is not null)
             {
-                ran = true;
+                wasRunning = true;
                 supervisor.AskToEnd();
                 using var timeout = new CancellationTokenSource(StopWithin, _time);
                 using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
@@ -191,7 +193,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             }
         }
 
-        return await new LeftProcesses(layout, _time).StopAsync(_ => true) || ran;
+        return await new LeftProcesses(layout, _time).StopAsync(_ => true) || wasRunning;
     }
 
     /// <summary>
@@ -224,7 +226,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         ChildReport Find(ChildReport[] children) =>
             Array.Find(children, child => child.Name == hsm) ?? throw new RefusalException($"The supervisor of {layout.Root} does not run {hsm}.");
 
-        async Task<ChildReport[]> ReportAsync() => await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? await StartAsync(cancel);
+        async Task<ChildReport[]> ReportAsync() => await AskForReportAsync(cancel) ?? await StartAsync(cancel);
     }
 
     /// <summary>Waits until HSMs or members of etcd that strongroom.json no longer lists have stopped.</summary>
@@ -256,23 +258,61 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         await StartAsync(cancel);
     }
 
+    private Task<ChildReport[]?> AskForReportAsync(CancellationToken cancel) => SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel);
+
+    private RefusalException SupervisorFailure(string failure)
+    {
+        var lastLines = string.Join('\n', LogTail.Read(layout.SupervisorLog, 10));
+        return new($"The supervisor of {layout.Root} {failure}. The end of {layout.SupervisorLog}:\n{lastLines}");
+    }
+
+    // A supervisor whose folder was deleted or moved can start no program. It could only stop those that run.
+    private async Task TakeOverIfGoneAsync(CancellationToken cancel)
+    {
+        if (PidFile.Holder(layout) is { } supervisor && ProcFiles.IsProgramGone(supervisor))
+        {
+            await ReplaceServersAsync(() => TakeOverAsync(cancel), cancel);
+        }
+    }
+
+    // A new supervisor replaces the servers. If they served before, the command must not end until they serve again.
+    private async Task ReplaceServersAsync(Func<Task> replaceSupervisor, CancellationToken cancel)
+    {
+        var wereServing = await DoServersServeAsync(cancel);
+        await replaceSupervisor();
+        if (wereServing && !await new PollTimer(StartWithin, _time).WaitUntilAsync(() => DoServersServeAsync(cancel), cancel))
+        {
+            throw new RefusalException($"The servers of {layout.Root} don't serve after their restart.", Procedures.Reporting.OwnCommand.In(layout, "status"));
+        }
+    }
+
+    // Only servers that the running supervisor has started count.
+    private async Task<bool> DoServersServeAsync(CancellationToken cancel)
+    {
+        var children = await AskForReportAsync(cancel) ?? [];
+        if (!children.Any(child => child is { Name: ServersProgram.Name, Starts: > 0 }))
+        {
+            return false;
+        }
+
+        return ChildReport.DoServersServe(await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel));
+    }
+
     private async Task AwaitRenewalAsync(ChildReport former, CancellationToken cancel)
     {
         for (var poll = new PollTimer(StartWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is [{ SenderStart: var start }, ..] && start != former.SenderStart)
+            if (await AskForReportAsync(cancel) is [{ SenderStart: var start }, ..] && start != former.SenderStart)
             {
                 return;
             }
         }
 
-        throw new RefusalException(
-            $"The supervisor of {layout.Root} did not restart. The end of {layout.SupervisorLog}:\n{string.Join('\n', LogTail.Read(layout.SupervisorLog, 10))}"
-        );
+        throw SupervisorFailure("did not restart");
     }
 
     // Returns what the operator must do if this process can't replace the supervisor. Null if it can.
-    private async Task<string?> FindManualStepAsync(int supervisor, CancellationToken cancel)
+    internal async Task<string?> FindManualStepAsync(int supervisor, CancellationToken cancel)
     {
         if (supervisor == 1)
         {
@@ -295,7 +335,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     // Whether the HSMs continue when the supervisor is ended. In earlier releases, the supervisor has no separate process for its servers, and its HSMs would
     // end with it.
     private async Task<bool> LeavesItsHsmsAsync(CancellationToken cancel) =>
-        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
+        await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
 
     // The servers must read changed files again too. If they do not answer because they are just starting, they have not read any files yet.
     private async Task<ChildReport[]?> AskToReloadAsync(CancellationToken cancel)
@@ -315,15 +355,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     {
         for (var poll = new PollTimer(StartWithin, _time); ; await poll.PauseAsync(cancel))
         {
-            if (
-                (
-                    ProcessHandle.Listening(layout.SupervisorSocket)
-                    ?? ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Strongroom), ["supervise", "--dir", layout.Root])
-                ) is
-                { } found
-            )
+            var supervisor = ProcessHandle.Listening(layout.SupervisorSocket)
+                ?? ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Strongroom), ["supervise", "--dir", layout.Root]);
+            if (supervisor is not null)
             {
-                return found;
+                return supervisor;
             }
 
             if (PidFile.Holder(layout) is not { } holder)
@@ -346,11 +382,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         DevelopmentMode.Refuse(layout);
         const string Script =
             """exec </dev/null >>"$1" 2>&1; for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done; shift; exec "$0" "$@" """;
-        return ChildProcess.Start(
-            new ProcessStartInfo("bash", ["-c", "umask 077; " + Script, InstalledPrograms.Strongroom, layout.SupervisorLog, "supervise", "--dir", layout.Root])
-            {
-                WorkingDirectory = "/",
-            }
-        );
+        string[] command = [InstalledPrograms.Strongroom, layout.SupervisorLog, "supervise", "--dir", layout.Root];
+        var start = new ProcessStartInfo("bash", ["-c", "umask 077; " + Script, .. command]) { WorkingDirectory = "/" };
+        return ChildProcess.Start(start);
     }
 }

@@ -15,7 +15,7 @@ public static class LaunchedEtcd
     public static async Task<bool> RunAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
     {
         // A member that keeps ending counts as damaged, and is replaced. So the stand-in does not end when it can't start etcd.
-        string? logged = null;
+        string? lastFailure = null;
         while (!stop.IsCancellationRequested)
         {
             try
@@ -24,9 +24,10 @@ public static class LaunchedEtcd
             }
             catch (Exception failed) when (failed is RefusalException or IOException or UnauthorizedAccessException)
             {
-                if (logged != failed.Message)
+                if (lastFailure != failed.Message)
                 {
-                    log.LaunchFailed(logged = failed.Message);
+                    lastFailure = failed.Message;
+                    log.LaunchFailed(lastFailure);
                 }
             }
 
@@ -42,7 +43,7 @@ public static class LaunchedEtcd
     /// <summary>Shares files repeatedly while etcd runs, and once more after its end. A failure does not stop etcd.</summary>
     internal static async Task KeepSharedAsync(Action share, TimeSpan interval, Task etcd, ILogger log)
     {
-        string? logged = null;
+        string? lastFailure = null;
         bool hasEnded;
         do
         {
@@ -53,9 +54,10 @@ public static class LaunchedEtcd
             }
             catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
             {
-                if (logged != failed.Message)
+                if (lastFailure != failed.Message)
                 {
-                    log.NotShared(logged = failed.Message);
+                    lastFailure = failed.Message;
+                    log.NotShared(lastFailure);
                 }
             }
         } while (!hasEnded);
@@ -78,19 +80,18 @@ public static class LaunchedEtcd
         if (!ChildProgram.IsStandIn(process))
         {
             var step = EtcdFolders.FindObstacle(layout) ?? $"Use the units of the packages, which set {EtcdUser.Variable}";
-            return
-            [
-                new(
-                    FindingKind.HostAdvice,
-                    "etcd",
-                    "etcd runs as the HSMs' user, so a fault in etcd can expose the HSMs' files",
-                    $"{step}, and restart the service."
-                ),
-            ];
+            const string Text = "etcd runs as the HSMs' user, so a fault in etcd can expose the HSMs' files";
+            return [new(FindingKind.HostAdvice, "etcd", Text, $"{step}, and restart the service.")];
         }
 
+        return CheckUnit(layout, UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath), isMemberRunning);
+    }
+
+    /// <param name="listener">The user who listens on the unit's socket. Null if nobody does.</param>
+    internal static IEnumerable<Finding> CheckUnit(Layout layout, uint? listener, bool isMemberRunning)
+    {
         var unit = LauncherUnit.OfEtcd(layout);
-        if (UnixUser.Listening(unit.SocketPath) is null)
+        if (listener is null)
         {
             return [new(FindingKind.HostAdvice, "etcd", $"{unit.Title} does not run", $"As root, run:\n{unit.StartCommand(layout)}")];
         }
@@ -127,9 +128,9 @@ public static class LaunchedEtcd
     }
 
     // An option's value follows it after "=", or is the next argument.
-    private static IEnumerable<string> ValuesOf(string ending, string[] arguments)
+    private static IEnumerable<string> ValuesOf(string optionEnding, string[] arguments)
     {
         string[] words = [.. arguments.SelectMany(argument => argument.StartsWith('-') ? argument.Split('=', 2) : [argument])];
-        return words.Skip(1).Where((_, before) => words[before].StartsWith('-') && words[before].EndsWith(ending, StringComparison.Ordinal));
+        return words.Skip(1).Where((_, previous) => words[previous].StartsWith('-') && words[previous].EndsWith(optionEnding, StringComparison.Ordinal));
     }
 }

@@ -59,10 +59,8 @@ public static class LaunchedProgram
 
         using var stream = new NetworkStream(socket);
 
-        await stream.WriteAsync(
-            Encoding.UTF8.GetBytes($"{name}\n{JsonSerializer.Serialize(variables, ControlJson.Default.DictionaryStringString)}\n"),
-            CancellationToken.None
-        );
+        var json = JsonSerializer.Serialize(variables, ControlJson.Default.DictionaryStringString);
+        await stream.WriteAsync(Encoding.UTF8.GetBytes($"{name}\n{json}\n"), CancellationToken.None);
         await using (stop.Register(() => socket.Shutdown(SocketShutdown.Send)))
         {
             return await CopyAsync(stream, output);

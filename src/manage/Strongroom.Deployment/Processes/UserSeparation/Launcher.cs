@@ -90,52 +90,48 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         using var stream = new NetworkStream(connection);
         using var reader = new StreamReader(stream);
         var part = await reader.ReadLineAsync(stop);
-        var line = await reader.ReadLineAsync(stop);
+        var variablesJson = await reader.ReadLineAsync(stop);
         if (part == OutdatedQuestion)
         {
-            var all = _running.Select(process => new OutdatedProcess(process.Value, ReplacedCode.Of(process.Key)));
-            await JsonSerializer.SerializeAsync(stream, [.. all.Where(process => process.Files is not [])], ChildJson.Default.OutdatedProcessArray, stop);
+            var running = _running.Select(process => new OutdatedProcess(process.Value, ReplacedCode.Of(process.Key)));
+            await JsonSerializer.SerializeAsync(stream, [.. running.Where(process => process.Files is not [])], ChildJson.Default.OutdatedProcessArray, stop);
             return;
         }
 
-        if (part is null || !unit.Parts.Contains(part) || line is null)
+        if (part is null || !unit.Parts.Contains(part) || variablesJson is null)
         {
             return;
         }
 
-        var variables = JsonSerializer.Deserialize(line, ControlJson.Default.DictionaryStringString)!;
-        var arguments = variables.Remove(ArgumentsVariable, out var list) ? JsonSerializer.Deserialize(list, ControlJson.Default.StringArray)! : [];
+        var variables = JsonSerializer.Deserialize(variablesJson, ControlJson.Default.DictionaryStringString)!;
+        var arguments = variables.Remove(ArgumentsVariable, out var json) ? JsonSerializer.Deserialize(json, ControlJson.Default.StringArray)! : [];
         var name = part == LauncherUnit.EtcdPart ? LaunchedEtcd.DataIn(arguments) : part;
 
-        var before = Task.CompletedTask;
-        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var predecessor = Task.CompletedTask;
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_newest)
         {
-            before = _newest.GetValueOrDefault(name, before);
-            _newest[name] = own.Task;
+            predecessor = _newest.GetValueOrDefault(name, predecessor);
+            _newest[name] = ended.Task;
         }
 
         try
         {
-            await before;
-            var unwanted = reader.ReadLineAsync(stop).AsTask();
+            await predecessor;
+            var callerLeft = reader.ReadLineAsync(stop).AsTask();
             if (part == LauncherUnit.EtcdPart)
             {
-                await RunEtcdAsync(arguments, stream, unwanted);
+                await RunEtcdAsync(arguments, stream, callerLeft);
             }
             else
             {
-                await RunAsync(
-                    part,
-                    Describe([InstalledPrograms.Strongroom, "serve", "--part", part, "--dir", layout.Root, .. arguments], variables),
-                    stream,
-                    unwanted
-                );
+                string[] command = [InstalledPrograms.Strongroom, "serve", "--part", part, "--dir", layout.Root, .. arguments];
+                await RunAsync(part, StartInfo(command, variables), stream, callerLeft);
             }
         }
         finally
         {
-            own.SetResult();
+            ended.SetResult();
         }
 
         if (part is LauncherUnit.EtcdPart or ServersProgram.Name)
@@ -145,11 +141,11 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     }
 
     // etcd creates its files with the mode 0600, which turns the inherited ACL off. DIR's owner must be able to copy and delete them.
-    private async Task RunEtcdAsync(string[] arguments, NetworkStream caller, Task unwanted)
+    private async Task RunEtcdAsync(string[] arguments, NetworkStream caller, Task callerLeft)
     {
         var data = LaunchedEtcd.DataIn(arguments);
         var owner = UnixUser.OfPeer(caller.Socket);
-        var running = RunAsync(LauncherUnit.EtcdPart, Describe(["etcd", .. arguments], OwnEtcd.Environment), caller, unwanted);
+        var running = RunAsync(LauncherUnit.EtcdPart, StartInfo(["etcd", .. arguments], OwnEtcd.Environment), caller, callerLeft);
         await LaunchedEtcd.KeepSharedAsync(() => SharedFolder.Share(data, owner, UnixUser.Own, canWrite: true), Interval, running, log);
         if (await running == 0)
         {
@@ -157,7 +153,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         }
     }
 
-    private static ProcessStartInfo Describe(string[] command, Dictionary<string, string> variables)
+    internal static ProcessStartInfo StartInfo(string[] command, Dictionary<string, string> variables)
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", """exec "$0" "$@" </dev/null 2>&1""", .. command]) { RedirectStandardOutput = true };
         foreach (var (name, value) in variables)
@@ -169,14 +165,14 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     }
 
     // Returns the exit code.
-    private async Task<int> RunAsync(string part, ProcessStartInfo start, NetworkStream caller, Task unwanted)
+    internal async Task<int> RunAsync(string part, ProcessStartInfo start, NetworkStream caller, Task callerLeft)
     {
         using var process = ChildProcess.Start(start);
         using var handle = ProcessHandle.Open(process.Id);
         _running[process.Id] = part;
         var output = CopyAsync(process.StandardOutput.BaseStream, caller);
         var ended = process.WaitForExitAsync(CancellationToken.None);
-        if (await Task.WhenAny(ended, unwanted) != ended)
+        if (await Task.WhenAny(ended, callerLeft) != ended)
         {
             // etcd stops by SIGKILL, as it does under the supervisor.
             if (part != LauncherUnit.EtcdPart)
@@ -191,7 +187,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         await ended;
         _running.TryRemove(process.Id, out _);
         await output;
-        var isOrdinaryStop = part == LauncherUnit.EtcdPart && unwanted.IsCompleted;
+        var isOrdinaryStop = part == LauncherUnit.EtcdPart && callerLeft.IsCompleted;
         if (process.ExitCode > 128 && !isOrdinaryStop)
         {
             using var line = new MemoryStream(Encoding.ASCII.GetBytes($"the process of the {part} was ended by signal {process.ExitCode - 128}\n"));

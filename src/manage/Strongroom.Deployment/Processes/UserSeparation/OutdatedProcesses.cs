@@ -2,6 +2,7 @@ using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
@@ -14,9 +15,9 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     public async Task<OutdatedProcess[]> FindAsync(CancellationToken cancel)
     {
         var children = FindChildrenAsync(cancel);
-        var ofUnits = FindInUnitsAsync(cancel);
-        OutdatedProcess[] own = PidFile.Holder(layout) is { } supervisor ? [new("supervisor", ReplacedCode.Of(supervisor))] : [];
-        return [.. own.Where(process => process.Files is not []), .. await children, .. await ofUnits];
+        var inUnits = FindInUnitsAsync(cancel);
+        OutdatedProcess[] supervisors = PidFile.Holder(layout) is { } supervisor ? [new("supervisor", ReplacedCode.Of(supervisor))] : [];
+        return [.. supervisors.Where(process => process.Files is not []), .. await children, .. await inUnits];
     }
 
     private bool RunsEtcd(string unit) => unit == LauncherUnit.OfEtcd(layout).NameIn(layout);
@@ -26,7 +27,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     {
         LauncherUnit[] units = ServiceUnit.Installed(layout) is null ? [] : [LauncherUnit.OfServers(layout), LauncherUnit.OfEtcd(layout)];
         var answers = await Task.WhenAll(units.Select(unit => LaunchedProgram.FindOutdatedAsync(unit, cancel)));
-        return [.. units.Zip(answers).SelectMany(one => one.Second.Select(process => process with { Unit = one.First.NameIn(layout) }))];
+        return [.. units.Zip(answers).SelectMany(pair => pair.Second.Select(process => process with { Unit = pair.First.NameIn(layout) }))];
     }
 
     /// <summary>Restarts the outdated processes. It leaves out a member that etcd needs for its majority.</summary>
@@ -48,7 +49,8 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
         // A new supervisor replaces the servers, but takes etcd over. It needs a moment to find the running processes.
         await supervisor.StartAsync(cancel);
-        for (var poll = new PollTimer(SupervisedProcess.StopWithin, time); !poll.IsOver && await IsSearchingAsync(cancel); )
+        var poll = new PollTimer(SupervisedProcess.StopWithin, time);
+        while (!poll.IsOver && await IsSupervisorSearchingAsync(cancel))
         {
             await poll.PauseAsync(cancel);
         }
@@ -60,17 +62,17 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
         (await FindAsync(cancel)).Any(IsOfEtcd) && await IsMemberNeededAsync(cancel);
 
-    /// <summary>Whether etcd serves now, but would stop without this machine's member. With fewer than three voters, a restart can't avoid that.</summary>
+    /// <summary>Whether etcd serves now, but would stop without this machine's member. With fewer than three machines, a restart can't avoid that.</summary>
     public async Task<bool> IsMemberNeededAsync(CancellationToken cancel)
     {
-        if (MachineList.Find(layout) is not { } list || Array.Find(list.Known, machine => machine.Name == list.Member.Name) is not { } own)
+        if (MachineList.Find(layout) is not { Own: { } own } list)
         {
             return false;
         }
 
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
-        return view is { Voters: >= 3, Spare: 0 } && view.Votes(own);
+        return (view.Voters >= 3 || list.HasThreeMachines) && view.Spare == 0 && view.Votes(own);
     }
 
     private bool IsOfEtcd(OutdatedProcess process) =>
@@ -81,32 +83,43 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         // The launchers of release 0.10.0 don't end by themselves, so only root can restart them.
         foreach (var unit in (await FindInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct().Where(_ => RootCaller.IsWaiting))
         {
-            if (!RunsEtcd(unit) || !await IsMemberNeededAsync(cancel))
+            var isEtcd = RunsEtcd(unit);
+            if (!isEtcd || !await IsMemberNeededAsync(cancel))
             {
-                await RestartAsync(
-                    unit,
-                    RunsEtcd(unit),
-                    () => RootCaller.AskAsync(RunsEtcd(unit) ? RootRequest.RestartEtcd : RootRequest.RestartServers, cancel),
-                    cancel
-                );
+                var request = isEtcd ? RootRequest.RestartEtcd : RootRequest.RestartServers;
+                await RestartAsync(unit, isEtcd, () => RootCaller.AskAsync(request, cancel), cancel);
             }
         }
 
         // etcd's launcher ends with etcd if it is outdated.
-        string[] launched = MachineList.Find(layout) is not null && (await FindInUnitsAsync(cancel)).Any(IsOfEtcd) ? [MemberProgram.Name] : [];
+        var isEtcdOutdated = MachineList.Find(layout) is not null && (await FindInUnitsAsync(cancel)).Any(IsOfEtcd);
+        string[] launched = isEtcdOutdated ? [MemberProgram.Name] : [];
         foreach (var name in (await FindChildrenAsync(cancel)).Select(child => child.Name).Union(launched))
         {
             if (name != MemberProgram.Name || !await IsMemberNeededAsync(cancel))
             {
                 await RestartAsync(name, name == MemberProgram.Name, () => supervisor.RestartAsync(name, cancel), cancel);
+                await AwaitOwnEtcdAsync(name, cancel);
+            }
+        }
+    }
+
+    // Quickstart's etcd has three members on this machine. Each must vote again before the next one restarts.
+    private async Task AwaitOwnEtcdAsync(string name, CancellationToken cancel)
+    {
+        foreach (var etcd in OwnEtcd.Of(layout, DeploymentFile.Read(layout)))
+        {
+            if (etcd.Members.FirstOrDefault(member => member.Name == name) is { } restarted)
+            {
+                await new PollTimer(TimeSpan.FromMinutes(1), time).WaitUntilAsync(() => etcd.IsHealthyAsync(restarted, cancel), cancel);
             }
         }
     }
 
     // A member of etcd gives up its leadership first. Afterwards it must answer, so that the next machine can restart.
-    private async Task RestartAsync(string name, bool isEtcd, Func<Task> restart, CancellationToken cancel)
+    internal async Task RestartAsync(string name, bool isEtcd, Func<Task> restart, CancellationToken cancel)
     {
-        if (!isEtcd || MachineList.Find(layout) is not { } list || Array.Find(list.Known, machine => machine.Name == list.Member.Name) is not { } own)
+        if (!isEtcd || MachineList.Find(layout) is not { Own: { } own } list)
         {
             await restart();
             return;
@@ -116,33 +129,30 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         var before = await MemberView.ReadAsync(etcd, list.Known, cancel);
         await before.HandOverAsync(etcd, own, cancel);
         await restart();
-        for (
-            var poll = new PollTimer(TimeSpan.FromMinutes(2), time);
-            before.HasCaughtUp(own) && !(await MemberView.ReadAsync(etcd, list.Known, cancel)).HasCaughtUp(own);
-
-        )
+        var poll = new PollTimer(TimeSpan.FromMinutes(2), time);
+        if (before.HasCaughtUp(own) && !await poll.WaitUntilAsync(HasCaughtUpAsync, cancel))
         {
-            await (
-                poll.IsOver
-                    ? throw new RefusalException($"{name} does not follow the other members after its restart. See {list.Files.Log}")
-                    : poll.PauseAsync(cancel)
-            );
+            throw new RefusalException($"{name} does not follow the other members after its restart. See {list.Files.Log}");
         }
+
+        async Task<bool> HasCaughtUpAsync() => (await MemberView.ReadAsync(etcd, list.Known, cancel)).HasCaughtUp(own);
     }
 
-    private async Task<bool> IsSearchingAsync(CancellationToken cancel) =>
-        (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).Any(child => child is { Pid: 0, Cause: "" });
+    private async Task<bool> IsSupervisorSearchingAsync(CancellationToken cancel) =>
+        (await ListChildrenAsync(cancel)).Any(child => child is { Pid: 0, Cause: "" });
 
     private async Task<OutdatedProcess[]> FindChildrenAsync(CancellationToken cancel)
     {
         var hsms = DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm).ToHashSet();
-        return
-        [
-            .. from child in await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []
+        var outdated =
+            from child in await ListChildrenAsync(cancel)
             where child.Pid != 0 && !hsms.Contains(child.Name)
             let files = ReplacedCode.Of(child.Pid)
             where files is not []
-            select new OutdatedProcess(child.Name, files),
-        ];
+            select new OutdatedProcess(child.Name, files);
+        return [.. outdated];
     }
+
+    private async Task<ChildReport[]> ListChildrenAsync(CancellationToken cancel) =>
+        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? [];
 }

@@ -41,17 +41,11 @@ public static class ServersUser
             return [Finding.Passed("the servers run as another user than the HSMs")];
         }
 
-        return
-        [
-            new Finding(
-                FindingKind.HostAdvice,
-                "servers",
-                "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
-                FindObstacle(layout) is { } obstacle
-                    ? $"{obstacle}, and restart the service."
-                    : "Run the deployment as a service of the packages: docs/start/installing.md"
-            ),
-        ];
+        const string Text = "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files";
+        var remedy = FindObstacle(layout) is { } obstacle
+            ? $"{obstacle}, and restart the service."
+            : "Run the deployment as a service of the packages: docs/start/installing.md";
+        return [new(FindingKind.HostAdvice, "servers", Text, remedy)];
     }
 
     private static string? FindObstacle(Layout layout) => layout.HasServersUser ? null : ServersFolders.FindObstacle(layout);

@@ -42,16 +42,14 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
 
     internal static string? ReadClientCertificate(Layout layout, string cluster)
     {
-        if (ClientConfiguration.CertificateFor(layout, cluster) is not { TargetCertificate: var own } context)
+        if (ClientConfiguration.CertificateFor(layout, cluster) is not { TargetCertificate: var certificate } context)
         {
             return null;
         }
 
-        using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey();
-        return string.Join(
-            '\n',
-            [own.ExportCertificatePem(), .. context.IntermediateCertificates.Select(one => one.ExportCertificatePem()), key?.ExportPkcs8PrivateKeyPem()]
-        );
+        using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
+        var issuers = context.IntermediateCertificates.Select(issuer => issuer.ExportCertificatePem());
+        return string.Join('\n', [certificate.ExportCertificatePem(), .. issuers, key?.ExportPkcs8PrivateKeyPem()]);
     }
 
     private ClusterTrust ToTrust()

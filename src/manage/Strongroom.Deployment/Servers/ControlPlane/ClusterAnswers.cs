@@ -32,7 +32,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
 
     private async Task<ClusterZones?> DescribeAsync(string id, CancellationToken cancel)
     {
-        if (DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == id) is not { } cluster)
+        if (DeploymentFile.Read(layout).Clusters.FirstOrDefault(entry => entry.Cluster == id) is not { } cluster)
         {
             return ListedClusters.Contains(layout, id) ? new(IsActive: false, []) : null;
         }

@@ -19,10 +19,8 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
     public TOutput Ask<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(input, request.Input);
-        return Read(
-            request,
-            answers?.RunAsync(request.Name, json, CancellationToken.None).GetAwaiter().GetResult() ?? ControlPlaneSocket.Ask(SocketPath, request.Name, json)
-        );
+        var localAnswer = answers?.RunAsync(request.Name, json, CancellationToken.None).GetAwaiter().GetResult();
+        return Read(request, localAnswer ?? ControlPlaneSocket.Ask(SocketPath, request.Name, json));
     }
 
     public TOutput Ask<TOutput>(ControlRequest<string, TOutput> request) => Ask(request, "");

@@ -15,8 +15,8 @@ public static class ControlPlaneSocket
     internal const int MaxRequest = 1 << 20;
     private const int MaxConnections = 256;
     private const string Unreachable = "unreachable";
-    private const string OfDisk = "disk";
-    private const string OfApi = "aws:";
+    private const string DiskFailure = "disk";
+    private const string ApiErrorPrefix = "aws:";
     private const string Failed = "failed";
     private static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan BlocksAtMost = TimeSpan.FromSeconds(30);
@@ -48,7 +48,7 @@ public static class ControlPlaneSocket
             throw Silent(lost);
         }
 
-        return Open(answer);
+        return Unwrap(answer);
     }
 
     internal static byte[] Ask(string socket, string name, byte[] input)
@@ -63,7 +63,7 @@ public static class ControlPlaneSocket
             throw Silent(lost);
         }
 
-        return Open(answer);
+        return Unwrap(answer);
     }
 
     internal static RefusalException Silent(Exception? cause) =>
@@ -71,53 +71,53 @@ public static class ControlPlaneSocket
 
     private static byte[] LineOf(string name, byte[] input) => [.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n'];
 
-    private static byte[] Open(byte[] answer)
+    private static byte[] Unwrap(byte[] answer)
     {
-        var end = Array.IndexOf(answer, (byte)'\n');
-        if (end < 0)
+        var endOfKind = Array.IndexOf(answer, (byte)'\n');
+        if (endOfKind < 0)
         {
             throw Silent(null);
         }
 
-        if (end == 0)
+        if (endOfKind == 0)
         {
             return answer[1..];
         }
 
-        var kind = Encoding.UTF8.GetString(answer, 0, end);
-        var message = Encoding.UTF8.GetString(answer.AsSpan(end + 1));
+        var kind = Encoding.UTF8.GetString(answer, 0, endOfKind);
+        var message = Encoding.UTF8.GetString(answer.AsSpan(endOfKind + 1));
         throw kind switch
         {
             Unreachable => new HsmUnreachableException(message, mayHaveTakenEffect: false),
-            OfDisk => new IOException(message),
+            DiskFailure => new IOException(message),
             Failed => new RefusalException(message),
-            _ => new AwsException(kind[OfApi.Length..], message),
+            _ => new AwsException(kind[ApiErrorPrefix.Length..], message),
         };
     }
 
     private static async Task AnswerAsync(Socket connection, ControlAnswers answers, CancellationToken stop)
     {
         using var stream = new NetworkStream(connection);
-        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var callDeadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
-            leaving.CancelAfter(ArrivesWithin);
-            if (await ReadLineAsync(stream, leaving.Token) is not { } line)
+            callDeadline.CancelAfter(ArrivesWithin);
+            if (await ReadLineAsync(stream, callDeadline.Token) is not { } line)
             {
                 return;
             }
 
-            leaving.CancelAfter(Timeout.InfiniteTimeSpan);
-            var left = stream.ReadAsync(new byte[1], stop).AsTask();
-            var answering = RunAsync(answers, line, leaving.Token);
-            if (await Task.WhenAny(answering, left) == left)
+            callDeadline.CancelAfter(Timeout.InfiniteTimeSpan);
+            var callerLeft = stream.ReadAsync(new byte[1], stop).AsTask();
+            var answering = RunAsync(answers, line, callDeadline.Token);
+            if (await Task.WhenAny(answering, callerLeft) == callerLeft)
             {
-                await leaving.CancelAsync();
+                await callDeadline.CancelAsync();
             }
 
-            await stream.WriteAsync(await answering, leaving.Token);
+            await stream.WriteAsync(await answering, callDeadline.Token);
             connection.Shutdown(SocketShutdown.Send);
-            await left;
+            await callerLeft;
         }
         catch (Exception gone) when (gone is SocketException or IOException or OperationCanceledException)
         {
@@ -156,9 +156,9 @@ public static class ControlPlaneSocket
         {
             var kind = failure switch
             {
-                AwsException refusal => OfApi + refusal.Code,
+                AwsException refusal => ApiErrorPrefix + refusal.Code,
                 HsmUnreachableException => Unreachable,
-                IOException => OfDisk,
+                IOException => DiskFailure,
                 _ => Failed,
             };
             return Encoding.UTF8.GetBytes($"{kind}\n{failure.Message}");

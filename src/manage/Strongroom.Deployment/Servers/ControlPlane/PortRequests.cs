@@ -15,5 +15,4 @@ internal static class PortRequests
 /// <param name="Body">Empty if it is missing or too long.</param>
 internal sealed record PortCall(string? Path, string? MachineName, string From, byte[] Body);
 
-/// <param name="Status">The HTTP status.</param>
 internal sealed record PortReply(int Status, byte[] Body);

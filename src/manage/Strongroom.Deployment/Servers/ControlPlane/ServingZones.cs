@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Servers.ControlPlane;
 /// <summary>Finds the zones in which a cluster has HSMs that serve. Key stores need only two, so nobody waits for a third HSM that hangs.</summary>
 internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
 {
-    private const int Enough = 2;
+    private const int EnoughZones = 2;
     private static readonly TimeSpan AllWithin = TimeSpan.FromMilliseconds(300);
 
     private readonly ClusterControl _clusters = new(layout);
@@ -48,7 +48,7 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
         HashSet<string> zones = [];
         await foreach (var answer in Task.WhenEach([.. here.Select(AskHereAsync), .. KnownCluster.ElsewhereOf(layout, here).Select(AskElsewhereAsync)]))
         {
-            if (answer is { IsCompletedSuccessfully: true, Result: { } zone } && zones.Add(zone) && zones.Count == Enough)
+            if (answer is { IsCompletedSuccessfully: true, Result: { } zone } && zones.Add(zone) && zones.Count == EnoughZones)
             {
                 return [.. zones];
             }

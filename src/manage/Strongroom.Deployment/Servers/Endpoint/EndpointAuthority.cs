@@ -39,16 +39,16 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)
     {
-        if (IfUsable(Text) is not { } present || Renewed(present, now) != present)
+        if (IfUsable(Text) is not { } present || RenewIfDue(present, now) != present)
         {
-            Change(text => Renewed(IfUsable(text) ?? IfUsable(files.ReadCustomerAuthority()) ?? New(AuthorityGeneration.FirstName, now), now));
+            Change(text => RenewIfDue(IfUsable(text) ?? IfUsable(files.ReadCustomerAuthority()) ?? NewCa(AuthorityGeneration.FirstName, now), now));
         }
     }
 
     /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
-    public void Create(DateTimeOffset now) => Change(text => New(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
+    public void Create(DateTimeOffset now) => Change(text => NewCa(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
 
-    private static string New(string name, DateTimeOffset now)
+    private static string NewCa(string name, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA384);
@@ -64,7 +64,7 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
     {
         // A restored endpoint needs a certificate before its KMS has read the CA. No client trusts this one, and its key is not kept.
-        var text = Text ?? New(AuthorityGeneration.FirstName, now);
+        var text = Text ?? NewCa(AuthorityGeneration.FirstName, now);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var certificate = Sign(text, key, address, names, now);
         files.WriteIssued(text[..StartOfKey(text)], key.ExportPkcs8PrivateKeyPem() + "\n", certificate);
@@ -77,7 +77,8 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <summary>Issues KMIP's second certificate, if KMIP is on and lacks it.</summary>
     public void AddRsa(EndpointRecord endpoint, DateTimeOffset now)
     {
-        if (!files.HasRsaCertificate && !files.HasInstalledCertificate && files.AddressOf(ServiceSettings.Kmip) is not null && files.HasAuthority && IsInUse)
+        var lacksCertificate = !files.HasRsaCertificate && !files.HasInstalledCertificate;
+        if (lacksCertificate && files.AddressOf(ServiceSettings.Kmip) is not null && files.HasAuthority && IsInUse)
         {
             using var authority = X509Certificate2.CreateFromPem(Text);
             if (authority.NotBefore <= now && now < authority.NotAfter)
@@ -90,8 +91,8 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <summary>Whether an operator has installed a certificate for this address.</summary>
     public bool HasInstalled(string address)
     {
-        using var present = files.HasInstalledCertificate ? X509Certificate2.CreateFromPem(files.ReadCertificate()) : null;
-        return present?.MatchesHostname(address) == true;
+        using var installed = files.HasInstalledCertificate ? X509Certificate2.CreateFromPem(files.ReadCertificate()) : null;
+        return installed?.MatchesHostname(address) == true;
     }
 
     /// <summary>Replaces the endpoint's certificate with one from another CA.</summary>
@@ -121,13 +122,9 @@ internal sealed class EndpointAuthority(EndpointFiles files)
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false)
         );
         var ends = now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter;
-        using var certificate = request.Create(
-            authority.SubjectName,
-            ec is null ? X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1) : X509SignatureGenerator.CreateForECDsa(ec),
-            now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore,
-            ends,
-            CertificateSerial.Draw()
-        );
+        var begins = now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore;
+        var signer = ec is null ? X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1) : X509SignatureGenerator.CreateForECDsa(ec);
+        using var certificate = request.Create(authority.SubjectName, signer, begins, ends, CertificateSerial.Draw());
         return certificate.ExportCertificatePem() + "\n";
     }
 
@@ -135,17 +132,13 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     private static string? IfUsable(string? text)
     {
         using var authority = text is null ? null : X509Certificate2.CreateFromPem(text);
-        return
-            authority is not null
-            && authority.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true })
-            && authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension)
-            ? text
-            : null;
+        var isCa = authority?.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true }) == true;
+        return isCa && authority!.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension) ? text : null;
     }
 
     private static int StartOfKey(string text) => text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
 
-    private static string Renewed(string text, DateTimeOffset now)
+    private static string RenewIfDue(string text, DateTimeOffset now)
     {
         using var authority = X509Certificate2.CreateFromPem(text, text);
         return authority.NotAfter < now.AddYears(1) ? RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + text[StartOfKey(text)..] : text;
@@ -156,19 +149,19 @@ internal sealed class EndpointAuthority(EndpointFiles files)
 
     private static X509Extension AlternativeNames(IEnumerable<string> names)
     {
-        var all = new SubjectAlternativeNameBuilder();
+        var builder = new SubjectAlternativeNameBuilder();
         foreach (var name in names.Distinct())
         {
             if (IPAddress.TryParse(name, out var address))
             {
-                all.AddIpAddress(address);
+                builder.AddIpAddress(address);
             }
             else
             {
-                all.AddDnsName(name);
+                builder.AddDnsName(name);
             }
         }
 
-        return all.Build();
+        return builder.Build();
     }
 }

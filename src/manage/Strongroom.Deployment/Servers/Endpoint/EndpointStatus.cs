@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Servers.Endpoint;
 
 /// <summary>The state of the endpoint for AWS's APIs at one moment.</summary>
-/// <param name="Url">The endpoint URL for clients.</param>
 /// <param name="Region">The region for which clients sign their requests.</param>
 /// <param name="Cause">Why it does not answer; empty if it does.</param>
 public sealed record EndpointStatus(string Url, string Region, bool IsServing, string Cause)

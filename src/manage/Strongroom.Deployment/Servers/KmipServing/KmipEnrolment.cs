@@ -28,27 +28,27 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     public async Task<EnrolledKmipClient> CreateAsync(string user, string? scope, string? key, CancellationToken cancel)
     {
         var folder = new KmipClientFolder(Folder ?? $"kmip-{name}");
-        var old = await FindAsync(cancel);
-        if (old is not null && OwnCertificate is null && !folder.HasKey)
+        var existing = await FindAsync(cancel);
+        if (existing is not null && OwnCertificate is null && !folder.HasKey)
         {
             throw new RefusalException(
-                $"The KMIP client {name} already exists. Choose another --name, or give it a new certificate.",
-                OwnCommand.In(layout, "kmip renew-client", "--name", name)
+                $"The KMIP client {name} already exists. Choose another name, or give it a new certificate.",
+                OwnCommand.In(layout, "kmip client renew", name)
             );
         }
 
         var identities = new EndpointFiles(layout).Identities;
-        if (!identities.Read().Record.Users.Any(known => known.Name.Equals(user, StringComparison.OrdinalIgnoreCase)))
+        if (!identities.Read().Record.Users.Any(other => other.Name.Equals(user, StringComparison.OrdinalIgnoreCase)))
         {
-            throw new RefusalException($"There is no IAM user {user}.", OwnCommand.In(layout, "iam user create", "--user", user));
+            throw new RefusalException($"There is no IAM user {user}.", OwnCommand.In(layout, "iam user create", user));
         }
 
         var request = new JsonObject
         {
             ["UserName"] = user,
             ["Scope"] = scope,
-            ["KeyId"] = key ?? old?.Text("KeyId") ?? new KmipSetup(layout, time).Read().Key,
-            ["PreferKeyOfScope"] = key is null && old is null,
+            ["KeyId"] = key ?? existing?.Text("KeyId") ?? new KmipSetup(layout, time).Read().Key,
+            ["PreferKeyOfScope"] = key is null && existing is null,
         };
         return await RegisterAsync(Members.Compact(request), folder, isRenewal: false, cancel);
     }
@@ -57,7 +57,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     {
         if (await FindAsync(cancel) is null)
         {
-            throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip list-clients"));
+            throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip client list"));
         }
 
         // Admins may have approved the certificate that this command generated before midnight.
@@ -73,7 +73,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         return certificate.RawData;
     }
 
-    private static string[] Fingerprints(JsonObject? client) => [.. client?["Certificates"]!.AsArray().Select(one => $"{one!["Fingerprint"]}") ?? []];
+    private static string[] Fingerprints(JsonObject? client) =>
+        [.. client?["Certificates"]!.AsArray().Select(certificate => $"{certificate!["Fingerprint"]}") ?? []];
 
     private async Task<JsonObject?> FindAsync(CancellationToken cancel) =>
         (await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Find(client => client.Text("ClientName") == name);
@@ -89,10 +90,10 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
         if (Days is < 1 or > MaxDays || (Days is not null && OwnCertificate is not null))
         {
-            throw new RefusalException($"--days is a number from 1 to {MaxDays}. It can't be combined with --certificate.");
+            throw new RefusalException($"--days is a number from 1 to {MaxDays}. It can't be combined with --client-cert.");
         }
 
-        using var held = folder.Lock();
+        using var folderLock = folder.Lock();
         folder.WriteAuthority(endpoint.ReadAuthority());
         using var certificate = OwnCertificate is null
             ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow())
@@ -104,12 +105,12 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
         if (isRenewal && OwnCertificate is not null && Fingerprints(await FindAsync(cancel)).Contains(KmipPeer.FingerprintOf(certificate.RawData)))
         {
-            throw new RefusalException($"The client {name} already has this certificate, so nothing was renewed.", "Name a new one with --certificate.");
+            throw new RefusalException($"The client {name} already has this certificate, so nothing was renewed.", "Name a new one with --client-cert.");
         }
 
-        if (Days is { } days && Lifetime(certificate) != days)
+        if (Days is { } days && LifetimeInDays(certificate) != days)
         {
-            throw new RefusalException($"{folder.Root} already has a certificate for {Lifetime(certificate)} days.", OtherFolder);
+            throw new RefusalException($"{folder.Root} already has a certificate for {LifetimeInDays(certificate)} days.", OtherFolder);
         }
 
         request["ClientName"] = name;
@@ -118,6 +119,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         folder.MarkRegistered();
         var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
         var host = endpoint.Read()!.AllNames.FirstOrDefault(other => !other.StartsWith('*')) ?? listens.Address.ToString();
+        var (certificateFile, keyFile, bothFile) = ListFiles(folder);
         return new EnrolledKmipClient(
             name,
             client.Text("UserName"),
@@ -125,19 +127,15 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             fingerprint,
             certificate.NotAfter.ToUniversalTime(),
             [.. Fingerprints(client).TakeWhile(other => other != fingerprint)],
-            OwnCertificate is null
-                ? new KmipConfiguration(host, listens.Port, folder.Authority, folder.Certificate, folder.Key, folder.Both)
-                : new KmipConfiguration(
-                    host,
-                    listens.Port,
-                    folder.Authority,
-                    Path.GetFullPath(OwnCertificate),
-                    "YOUR_KEY_FILE",
-                    "YOUR_FILE_WITH_CERTIFICATE_AND_KEY"
-                ),
+            new KmipConfiguration(host, listens.Port, folder.Authority, certificateFile, keyFile, bothFile),
             PolicyCommand(client, folder)
         );
     }
+
+    private (string Certificate, string Key, string Both) ListFiles(KmipClientFolder folder) =>
+        OwnCertificate is null
+            ? (folder.Certificate, folder.Key, folder.Both)
+            : (Path.GetFullPath(OwnCertificate), "YOUR_KEY_FILE", "YOUR_FILE_WITH_CERTIFICATE_AND_KEY");
 
     // After other failures the key must stay: the KMS may have registered it, or admins may be about to approve its certificate.
     private static bool IsOfBadValue(KmsClientException refused) =>
@@ -163,7 +161,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
     }
 
-    private static int Lifetime(X509Certificate2 certificate) => (certificate.NotAfter.ToUniversalTime() - KmipClientFolder.CreationOf(certificate)).Days;
+    private static int LifetimeInDays(X509Certificate2 certificate) => (certificate.NotAfter.ToUniversalTime() - KmipClientFolder.CreationOf(certificate)).Days;
 
     private void RequireRepetition(KmipClientFolder folder, X509Certificate2 certificate, string[] registered, bool isRenewal)
     {
@@ -183,20 +181,21 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     // A client needs one of these actions to use a key. Narrower policies than kmip:* are intended, and cause no warning.
     private string? PolicyCommand(JsonObject client, KmipClientFolder folder)
     {
-        var key = client.Text("KeyId").Split(':');
+        var keyArn = client.Text("KeyId").Split(':');
         var scope = client.Text("Scope");
-        var objects = $"arn:{key[1]}:kmip:{key[3]}:{key[4]}:object/{scope}/*";
-        var identities = new EndpointFiles(layout).Identities;
-        var known = identities.Read();
-        var user = known.Record.Find(key[4], client.Text("UserName"));
-        if (Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => known.MayAllow(user, action, objects, key[3], time.GetUtcNow())))
+        var region = keyArn[3];
+        var account = keyArn[4];
+        var objects = $"arn:{keyArn[1]}:kmip:{region}:{account}:object/{scope}/*";
+        var identities = new EndpointFiles(layout).Identities.Read();
+        var user = identities.Record.Find(account, client.Text("UserName"));
+        if (Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => identities.MayAllow(user, action, objects, region, time.GetUtcNow())))
         {
             return null;
         }
 
         var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kmip:*","Resource":"{{objects}}"}]}""";
         folder.WritePolicy(policy);
-        return OwnCommand.In(layout, "iam policy put", "--account", key[4], "--user", user.Name, "--name", $"kmip-{scope}", "--file", folder.Policy);
+        return OwnCommand.In(layout, "iam policy create", "--account", account, "--user", user.Name, $"kmip-{scope}", "--policy-file", folder.Policy);
     }
 
     [GeneratedRegex(@"\A[A-Za-z0-9+=,.@_-]{1,64}\z")]

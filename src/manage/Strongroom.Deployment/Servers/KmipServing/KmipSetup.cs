@@ -23,7 +23,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
 
     /// <summary>Returns this machine's address for clients, and the KMS key for new scopes.</summary>
     public (IPEndPoint Listens, string Key) Read() =>
-        Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip serve"));
+        Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip enable"));
 
     /// <summary>Starts the server on the address of each endpoint, and waits until this machine's serves. A port or key that is null keeps its present value.</summary>
     public async Task<(IPEndPoint Listens, string Key)> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
@@ -31,8 +31,8 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
         new KmsFiles(layout).Require();
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        var old = Find();
-        port ??= old?.Listens.Port ?? DefaultPort;
+        var earlier = Find();
+        port ??= earlier?.Listens.Port ?? DefaultPort;
         if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)
         {
             throw new RefusalException($"A port is a number from 1 to {ushort.MaxValue}, and {endpoint.Port} is the endpoint's.");
@@ -42,23 +42,23 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         await WaitAsync(ChildReport.EndpointName, address: null, cancel);
         await WaitAsync(ChildReport.KmsName, address: null, cancel);
         var listens = new IPEndPoint(endpoint.Listens.Address, port.Value);
-        ListenAddress.RequireFree(listens, old?.Listens.ToString());
-        key ??= old?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
-        var found = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = key }, cancel))["KeyMetadata"]!.AsObject();
-        if ((found.Text("KeySpec"), found.Text("KeyState"), found.Text("Origin")) is not ("SYMMETRIC_DEFAULT", "Enabled", not "EXTERNAL"))
+        ListenAddress.RequireFree(listens, earlier?.Listens.ToString());
+        key ??= earlier?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
+        var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = key }, cancel))["KeyMetadata"]!.AsObject();
+        if ((metadata.Text("KeySpec"), metadata.Text("KeyState"), metadata.Text("Origin")) is not ("SYMMETRIC_DEFAULT", "Enabled", not "EXTERNAL"))
         {
             throw new RefusalException(
-                $"KMIP needs an enabled symmetric key that is not imported, but {key} is {found["KeySpec"]} and {found["KeyState"]}, from {found["Origin"]}.",
-                "Name another key with --key."
+                $"KMIP needs an enabled symmetric key that is not imported, but {key} is {metadata["KeySpec"]} and {metadata["KeyState"]}, from {metadata["Origin"]}.",
+                "Name another key with --kms-key."
             );
         }
 
-        var own = new ServiceSettings(ServiceSettings.Kmip, _endpoint.Records.Machine, port.Value);
+        var ownSettings = new ServiceSettings(ServiceSettings.Kmip, _endpoint.Records.Machine, port.Value);
         _endpoint.Records.Change(all =>
             all.All(ServiceSettings.Kind)
-                .Where(one => one.Service == own.Service)
-                .Append(own)
-                .Aggregate(all, (changed, one) => changed.With(ServiceSettings.Kind, one with { Key = key }))
+                .Where(service => service.Service == ownSettings.Service)
+                .Append(ownSettings)
+                .Aggregate(all, (changed, service) => changed.With(ServiceSettings.Kind, service with { Key = key }))
         );
         using (_endpoint.TakeLock())
         {
@@ -70,7 +70,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
     }
 
     /// <summary>Turns the server off on all machines.</summary>
-    public void Disable() => _endpoint.Records.Change(all => all.Without(ServiceSettings.Kind, one => one.Service == ServiceSettings.Kmip));
+    public void Disable() => _endpoint.Records.Change(all => all.Without(ServiceSettings.Kind, service => service.Service == ServiceSettings.Kmip));
 
     private (IPEndPoint Listens, string Key)? Find() =>
         _endpoint.AddressOf(ServiceSettings.Kmip) is { } listens ? (listens, ServiceSettings.Find(_endpoint.Records, ServiceSettings.Kmip)!.Key!) : null;
@@ -91,7 +91,8 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
     {
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
-            var report = Array.Find(await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [], one => one.Name == server);
+            var parts = await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [];
+            var report = Array.Find(parts, part => part.Name == server);
             if (report is { State: ChildState.Running } && (address is null || address == (report.Address ?? EarlierReleases.KmipAddressIn(report.Cause))))
             {
                 return;

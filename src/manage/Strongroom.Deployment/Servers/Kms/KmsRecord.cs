@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Servers.Kms;
 
 /// <summary>kms.json: the cluster that makes and uses the keys of this deployment's KMS, and the KMS's settings.</summary>
-/// <param name="Cluster">The cluster's id, cluster-….</param>
 /// <param name="Server">The name by which the cluster's admins know this server.</param>
 /// <param name="TrailGigabytes">The size up to which the trail keeps the uses of keys, in GiB. Null for 16 GiB.</param>
 /// <param name="ProxyAddresses">The IP addresses and ports of external key store proxies, by host name, if they differ from DNS and port 443. Null if there are
@@ -54,14 +53,14 @@ public sealed record KmsRecord(
     {
         return this with
         {
-            ProxyAuthorities = Of(ProxyAuthorities),
-            ProxyClientCertificate = Of(ProxyClientCertificate),
-            ProxyClientKey = Of(ProxyClientKey),
-            ClusterClientCertificate = Of(ClusterClientCertificate),
-            ClusterClientKey = Of(ClusterClientKey),
-            AttestationAuthorities = Of(AttestationAuthorities),
+            ProxyAuthorities = Replaced(ProxyAuthorities),
+            ProxyClientCertificate = Replaced(ProxyClientCertificate),
+            ProxyClientKey = Replaced(ProxyClientKey),
+            ClusterClientCertificate = Replaced(ClusterClientCertificate),
+            ClusterClientKey = Replaced(ClusterClientKey),
+            AttestationAuthorities = Replaced(AttestationAuthorities),
         };
 
-        string? Of(string? file) => file is null ? null : replace(file);
+        string? Replaced(string? file) => file is null ? null : replace(file);
     }
 }

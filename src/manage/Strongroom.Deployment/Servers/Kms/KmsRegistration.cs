@@ -15,9 +15,9 @@ public static class KmsRegistration
     /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
     public static async Task<KmsRecord> CreateAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
-        if (files.Read() is { } made)
+        if (files.Read() is { } existing)
         {
-            return made;
+            return existing;
         }
 
         var publicKey = files.PrepareIdentity();
@@ -47,13 +47,15 @@ public static class KmsRegistration
     {
         var publicKey = KeyToEnrol(files);
         var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
-        if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
+        if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } existing })
         {
-            return known;
+            return existing;
         }
 
         var name = KmsFiles.NameOf(publicKey);
-        return new ClusterStore(files.Layout, cluster).IsEtcd && new ClusterControl(files.Layout).Hsms(cluster) is [var hsm, ..] ? $"{name}.{hsm.Hsm}" : name;
+        var mayHaveSeveralServers = new ClusterStore(files.Layout, cluster).IsEtcd;
+        var hsm = mayHaveSeveralServers ? new ClusterControl(files.Layout).Hsms(cluster).FirstOrDefault() : null;
+        return hsm is null ? name : $"{name}.{hsm.Hsm}";
     }
 
     /// <summary>Returns the change that admins approve.</summary>

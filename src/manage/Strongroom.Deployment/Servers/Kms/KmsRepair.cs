@@ -30,7 +30,7 @@ public sealed class KmsRepair(
     /// <param name="again">The command that repeats this, for messages.</param>
     public async Task SetAsideAsync(string again, CancellationToken cancel)
     {
-        var made = _files.Require();
+        var kmsRecord = _files.Require();
         var report = await _kms.ReadAsync(cancel);
         if (report.Damaged is not { } damaged)
         {
@@ -46,8 +46,11 @@ public sealed class KmsRepair(
 
         progress.Line("It can't be verified that all other records are up to date.");
         var statement = DamagedRecords.StatementOf(damaged, isShort: !report.AcceptsLongStatements);
-        await _kms.AskAsync(new() { AcceptDamage = (await approve(made, statement)).ToArray() }, cancel);
-        for (var poll = new PollTimer(Within, time); (report = await _kms.ReadAsync(cancel)).Damaged == damaged; )
+        var approval = await approve(kmsRecord, statement);
+        await _kms.AskAsync(new() { AcceptDamage = approval.ToArray() }, cancel);
+        var poll = new PollTimer(Within, time);
+        report = await _kms.ReadAsync(cancel);
+        while (report.Damaged == damaged)
         {
             if (poll.IsOver)
             {
@@ -55,6 +58,7 @@ public sealed class KmsRepair(
             }
 
             await poll.PauseAsync(cancel);
+            report = await _kms.ReadAsync(cancel);
         }
 
         if (report.Damaged is not null)
@@ -86,13 +90,13 @@ public sealed class KmsRepair(
         }
 
         progress.Line("To restore them, first restore a backup into a folder of its own, for example /srv/rescue:");
-        progress.Command(OwnCommand.In(layout, "kms restore-records", "--from", "/srv/rescue"));
+        progress.Command(OwnCommand.In(layout, "kms restore-records", "--from-dir", "/srv/rescue"));
     }
 
     /// <summary>Copies the records that were set aside from a folder into which a backup was restored.</summary>
     public async Task RestoreAsync(string folder, CancellationToken cancel)
     {
-        var made = _files.Require();
+        var kmsRecord = _files.Require();
         var setAside = (await _kms.ReadAsync(cancel)).SetAside;
 
         // The KMS refuses a request that contains a KMIP client, because the old record could bring back a revoked certificate.
@@ -100,7 +104,7 @@ public sealed class KmsRepair(
         foreach (var client in clients)
         {
             progress.Warning(
-                $"{client} is not restored. Create the client again with `strongroom kmip create-client` and its old scope. Its objects are kept."
+                $"{client} is not restored. Create the client again with `strongroom kmip client create` and its old scope. Its objects are kept."
             );
             setAside = (await _kms.AskAsync(new() { Forget = [client] }, cancel)).SetAside;
         }
@@ -122,7 +126,7 @@ public sealed class KmsRepair(
             throw new RefusalException($"{folder} has none of the records that were set aside.", "Restore an older backup, and try again.");
         }
 
-        await PutBackAsync(made, found, cancel);
+        await PutBackAsync(kmsRecord, found, cancel);
         progress.Done($"restored {found.Count} of {wanted.Length} records");
     }
 
@@ -141,11 +145,12 @@ public sealed class KmsRepair(
 
     private static bool IsKmipObject(string path) => path.StartsWith("kmip-objects/", StringComparison.Ordinal);
 
-    private async Task PutBackAsync(KmsRecord made, List<StoredRecord> found, CancellationToken cancel)
+    private async Task PutBackAsync(KmsRecord kmsRecord, List<StoredRecord> found, CancellationToken cancel)
     {
         // After a Re-key, the old record still has the name that belongs to its successor.
         string[] paths = [.. found.Select(record => record.Path)];
-        if (!WithoutTakenNames && paths.Any(IsKmipObject) && (await _kms.ReadAsync(cancel)).SetAside.Except(paths).FirstOrDefault(IsKmipObject) is { } other)
+        var checksNames = !WithoutTakenNames && paths.Any(IsKmipObject);
+        if (checksNames && (await _kms.ReadAsync(cancel)).SetAside.Except(paths).FirstOrDefault(IsKmipObject) is { } other)
         {
             throw new RefusalException(
                 $"{other} would stay set aside. If it has taken the name of a restored object, clients would get the wrong key for that name.",
@@ -162,7 +167,7 @@ public sealed class KmsRepair(
         };
         var statement = (await callKms("RestoreRecords", (JsonObject)request.DeepClone(), cancel))["Statement"]!;
         progress.Line($"To approve: {statement.GetValue<string>()}.");
-        var approval = await approve(made, statement.GetValue<string>());
+        var approval = await approve(kmsRecord, statement.GetValue<string>());
         request["Approval"] = Convert.ToBase64String(approval.Span);
         foreach (var warning in (await callKms("RestoreRecords", request, cancel))["Warnings"]?.AsArray() ?? [])
         {
@@ -175,14 +180,14 @@ public sealed class KmsRepair(
     /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the domain keys that it needs.</summary>
     public async Task GiveUpAsync(string path, CancellationToken cancel)
     {
-        var made = _files.Require();
+        var kmsRecord = _files.Require();
         var setAside = (await _kms.ReadAsync(cancel)).SetAside;
         if (!setAside.Contains(path))
         {
             throw new RefusalException($"{path} is not set aside. {(setAside is [] ? "No record is." : $"These records are: {string.Join(", ", setAside)}")}");
         }
 
-        await approve(made, $"give up the KMS record {path}");
+        await approve(kmsRecord, $"give up the KMS record {path}");
         await _kms.AskAsync(new() { Forget = [path] }, cancel);
         progress.Done($"{path} is given up");
     }
@@ -190,20 +195,21 @@ public sealed class KmsRepair(
     /// <summary>Replaces a key's policy. Without a file, the new policy leaves the decision to the IAM policies of the key's account.</summary>
     public async Task ReplacePolicyAsync(string key, string? policyFile, CancellationToken cancel)
     {
-        var made = _files.Require();
+        var kmsRecord = _files.Require();
         var request = new JsonObject { ["KeyId"] = key };
         if (policyFile is not null)
         {
             request["Policy"] = await ServerInputs.ReadKeyPolicyAsync(policyFile, cancel);
         }
 
-        var wanted = await callKms("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel);
-        progress.Line($"The new policy of {wanted["KeyId"]}:");
-        progress.Line(wanted["Policy"]!.GetValue<string>());
+        var proposal = await callKms("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel);
+        progress.Line($"The new policy of {proposal["KeyId"]}:");
+        progress.Line(proposal["Policy"]!.GetValue<string>());
         progress.Line();
-        request["Approval"] = Convert.ToBase64String((await approve(made, wanted["Statement"]!.GetValue<string>())).Span);
+        var approval = await approve(kmsRecord, proposal["Statement"]!.GetValue<string>());
+        request["Approval"] = Convert.ToBase64String(approval.Span);
         await callKms("ReplaceKeyPolicy", request, cancel);
-        progress.Done($"{wanted["KeyId"]} has this policy");
+        progress.Done($"{proposal["KeyId"]} has this policy");
     }
 
     // The records stay encrypted, because only the KMS can decrypt them.
@@ -219,7 +225,8 @@ public sealed class KmsRepair(
         await using var store = await SqliteStore.OpenAsync(files.Store, new SqliteStoreOptions(), cancel);
         foreach (var path in paths)
         {
-            found.AddRange(((await store.ReadAsync(new(path, Limit: 1), cancel)).Records ?? []).Where(record => record.Path == path));
+            var page = await store.ReadAsync(new(path, Limit: 1), cancel);
+            found.AddRange((page.Records ?? []).Where(record => record.Path == path));
         }
 
         return found;

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
@@ -49,19 +50,20 @@ public sealed class KmsRotation(
     {
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
-        if ((await admin.ListKmsServersAsync(cancel)).Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
+        var enrolled = await admin.ListKmsServersAsync(cancel);
+        if (enrolled.Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
         {
             progress.Line($"These servers keep their identities, and also get the new key: {string.Join(", ", others)}.");
         }
 
-        var days = (await ReadAsync(cancel)).Days;
+        var days = (await ReadRotationAsync(cancel)).Days;
         if (days > 0)
         {
             progress.Line($"The schedule repeats this in {days} days.");
         }
 
         progress.Line("To see when the HSMs destroy the older keys:");
-        progress.Command(OwnCommand.In(layout, "kms domain-keys", "--cluster", _files.Require().Cluster));
+        progress.Command(OwnCommand.In(layout, "kms domain-key list", "--cluster", _files.Require().Cluster));
     }
 
     /// <summary>Enrols a new identity. The KMS server and the HSMs do the rest in the background.</summary>
@@ -69,17 +71,17 @@ public sealed class KmsRotation(
     {
         var kms = _files.Require();
 
-        var open = await ListRequestsAsync(cancel);
-        byte[] next;
+        var openRequests = await ListRequestsAsync(cancel);
+        byte[] nextKey;
         using (_files.TakeLock())
         {
-            next = _files.RenewNextIdentity(key =>
-                open.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal))
+            nextKey = _files.RenewNextIdentity(key =>
+                openRequests.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal))
             );
         }
 
         // The lock is free while admins sign. If the server replaces the next identity meanwhile, their approval does not fit it.
-        await approve(new(ApprovedOperation.RotateKmsKey, kms.Server) { Key = next }, async () =>
+        await approve(new(ApprovedOperation.RotateKmsKey, kms.Server) { Key = nextKey }, async () =>
         {
             using var heldLock = _files.TakeLock();
             await admin.CallAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(new(kms.Server, _files.PrepareNextIdentity()), cancel);
@@ -95,11 +97,11 @@ public sealed class KmsRotation(
             return "the KMS server to confirm its new identity";
         }
 
-        var rotation = await ReadAsync(cancel);
+        var rotation = await ReadRotationAsync(cancel);
         var done = (await _kms.ReadAsync(cancel)).Rotation;
-        if (rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted)
+        if (UsesNewKey(rotation, done))
         {
-            return done.Left == 0 ? null : $"the KMS to re-encrypt {done.Left} records";
+            return DescribeLeft(done);
         }
 
         return await admin.ListTokenEpochsAsync(cancel) is [.., { Begun: 0, WaitsFor: { Length: > 0 } hsms }]
@@ -111,17 +113,22 @@ public sealed class KmsRotation(
     /// <param name="days">The interval; null: never.</param>
     public async Task ScheduleAsync(int? days, CancellationToken cancel)
     {
-        await ReadAsync(cancel);
+        await ReadRotationAsync(cancel);
         await approve(new(ApprovedOperation.ScheduleKmsRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
             admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new((ulong)(days ?? 0)), cancel)
         );
         progress.Done(days is null ? "the KMS has no schedule for rotations" : $"each KMS server replaces its identity and the metadata key every {days} days");
     }
 
+    internal static bool UsesNewKey(GetKmsRotationReply rotation, RotationProgress done) =>
+        rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted;
+
+    internal static string? DescribeLeft(RotationProgress done) => done.Left == 0 ? null : $"the KMS to re-encrypt {done.Left} records";
+
     private async Task RequireEnrolledAsync(CancellationToken cancel)
     {
         var kms = _files.Require();
-        await ReadAsync(cancel);
+        await ReadRotationAsync(cancel);
         if (!(await admin.ListKmsServersAsync(cancel)).Any(server => server.Name == kms.Server))
         {
             throw new RefusalException(
@@ -133,29 +140,31 @@ public sealed class KmsRotation(
 
     private async Task AwaitEndAsync(CancellationToken cancel)
     {
-        var poll = new PollTimer(MaxStandstill, time);
-        var shown = "";
-        for (; await FindRemainingAsync(cancel) is { } remaining; await poll.PauseAsync(cancel))
+        var standstill = new PollTimer(MaxStandstill, time);
+        var lastRemaining = "";
+        while (await FindRemainingAsync(cancel) is { } remaining)
         {
-            if (remaining != shown)
+            if (remaining != lastRemaining)
             {
                 progress.Working($"waiting for {remaining}");
-                poll = new PollTimer(MaxStandstill, time);
-                shown = remaining;
+                standstill = new PollTimer(MaxStandstill, time);
+                lastRemaining = remaining;
             }
-            else if (poll.IsOver || (await _kms.ReadAsync(cancel)).Older is not null)
+            else if (standstill.IsOver || (await _kms.ReadAsync(cancel)).Older is not null)
             {
                 throw new RefusalException(
                     $"The rotation is not finished: it waits for {remaining}. It continues by itself when all HSMs and this KMS server serve. To see why one does not, run:",
                     OwnCommand.In(layout, "status")
                 );
             }
+
+            await standstill.PauseAsync(cancel);
         }
 
-        _epoch = (await ReadAsync(cancel)).Wanted;
+        _epoch = (await ReadRotationAsync(cancel)).Wanted;
     }
 
-    private async Task<GetKmsRotationReply> ReadAsync(CancellationToken cancel)
+    private async Task<GetKmsRotationReply> ReadRotationAsync(CancellationToken cancel)
     {
         try
         {

@@ -14,16 +14,16 @@ public static class KmsSeeding
     /// <summary>Returns the cluster of the KMS. Refuses if it is not for tests.</summary>
     public static DeployedCluster RequireTestCluster(Layout layout)
     {
-        var made = new KmsFiles(layout).Require();
-        if (!IsForTests(layout, made))
+        var kms = new KmsFiles(layout).Require();
+        if (!IsForTests(layout, kms))
         {
             throw new RefusalException(
-                $"{made.Cluster} is not for tests: its HSMs have a passphrase. Anyone who reads a seed file has its keys.",
+                $"{kms.Cluster} is not for tests, because it has no HSM here whose root of trust is a file. Anyone who reads a seed file has its keys.",
                 "Import key material by aws kms import-key-material."
             );
         }
 
-        return new ClusterControl(layout).Find(made.Cluster);
+        return new ClusterControl(layout).Find(kms.Cluster);
     }
 
     /// <summary>Lists HSM keys with chosen material, before they are created. The list is a file, because only their owners can see such keys.</summary>

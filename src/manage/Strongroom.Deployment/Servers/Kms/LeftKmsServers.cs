@@ -23,33 +23,36 @@ public static class LeftKmsServers
         WireAdminWord admin,
         IProgress<ProgressReport> progress,
         CancellationToken cancel
-    )
+    ) => Report(layout, cluster, hsm, await FindAsync(layout, cluster, admin, cancel), progress);
+
+    /// <param name="others">The KMS servers of other machines. Null if they are not known.</param>
+    internal static void Report(Layout layout, DeployedCluster cluster, string hsm, string[]? others, IProgress<ProgressReport> progress)
     {
-        if (await FindAsync(layout, cluster, admin, cancel) is not { } others)
+        if (others is null)
         {
             progress.Line(
-                "If that machine had a KMS server, it can still use the KMS's keys. To revoke its access, find its name, and run `strongroom kms withdraw`:"
+                "If that machine had a KMS server, it can still use the KMS's keys. To revoke its access, find its name, and run `strongroom kms server delete`:"
             );
-            progress.Command(OwnCommand.In(layout, "kms servers", "--cluster", cluster.Cluster));
+            progress.Command(OwnCommand.In(layout, "kms server list", "--cluster", cluster.Cluster));
             return;
         }
 
         // If a server's name lacks the id of an HSM, its machine is not known.
-        string[] there = [.. others.Where(name => name.EndsWith($".{hsm}", StringComparison.Ordinal))];
-        string[] unknown = [.. others.Where(name => !name.Contains(".hsm-", StringComparison.Ordinal))];
-        if (there.Length + unknown.Length == 0)
+        string[] ofMachine = [.. others.Where(name => name.EndsWith($".{hsm}", StringComparison.Ordinal))];
+        string[] ofUnknownMachine = [.. others.Where(name => !name.Contains(".hsm-", StringComparison.Ordinal))];
+        if (ofMachine.Length + ofUnknownMachine.Length == 0)
         {
             return;
         }
 
         progress.Line(
-            there.Length > 0
+            ofMachine.Length > 0
                 ? "The KMS server of that machine can still use the KMS's keys. To revoke its access:"
                 : "If that machine had one of these KMS servers, it can still use the KMS's keys. To revoke its access:"
         );
-        foreach (var name in there.Length > 0 ? there : unknown)
+        foreach (var name in ofMachine.Length > 0 ? ofMachine : ofUnknownMachine)
         {
-            progress.Command(OwnCommand.In(layout, "kms withdraw", "--cluster", cluster.Cluster, "--name", name));
+            progress.Command(OwnCommand.In(layout, "kms server delete", "--cluster", cluster.Cluster, name));
         }
     }
 
@@ -67,8 +70,8 @@ public static class LeftKmsServers
                 _ => throw new RefusalException("A second factor is needed."),
                 cancel
             );
-            var own = new KmsFiles(layout).Read()?.Server;
-            return [.. (await client.ListKmsServersAsync(cancel)).Select(server => server.Name).Where(name => name != own)];
+            var ownServer = new KmsFiles(layout).Read()?.Server;
+            return [.. (await client.ListKmsServersAsync(cancel)).Select(server => server.Name).Where(name => name != ownServer)];
         }
         catch (Exception refused) when (refused is HsmRefusedException or HsmUnreachableException or RefusalException)
         {

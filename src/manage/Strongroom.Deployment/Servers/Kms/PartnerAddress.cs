@@ -25,6 +25,6 @@ public static class PartnerAddress
             // The refusal follows.
         }
 
-        throw new RefusalException("The file's key address is damaged.", "Run `strongroom kms partner address` in the other cluster again.");
+        throw new RefusalException("The file's key address is damaged.", "Run `strongroom kms address export` in the other cluster again.");
     }
 }

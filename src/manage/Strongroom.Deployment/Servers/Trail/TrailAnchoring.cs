@@ -50,24 +50,25 @@ internal sealed class TrailAnchoring(Layout layout)
         limit.CancelAfter(patience);
         var places = KnownCluster.ElsewhereOf(layout, Hsms);
         var failing = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
-        var serves = await Task.WhenAll(
-            places.Select(async place =>
+        var serves = await Task.WhenAll(places.Select(AnswersAsync));
+        var silentHsms = places.Where((_, at) => !serves[at]).Select(place => place.Hsm);
+        return [.. silentHsms.Union((await failing).SelectMany(hsms => hsms))];
+
+        async Task<bool> AnswersAsync(HsmPlace place)
+        {
+            try
             {
-                try
-                {
-                    var remote = new RemoteHsms(await new ClusterControl(layout).ClientOptionsAsync(Cluster!, limit.Token));
-                    return await remote.AnswersAsync(place, limit.Token);
-                }
-                catch (Exception silent)
-                    when (silent is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException
-                        && !cancel.IsCancellationRequested
-                    )
-                {
-                    return false;
-                }
-            })
-        );
-        return [.. places.Where((_, at) => !serves[at]).Select(place => place.Hsm).Union((await failing).SelectMany(hsms => hsms))];
+                var remote = new RemoteHsms(await new ClusterControl(layout).ClientOptionsAsync(Cluster!, limit.Token));
+                return await remote.AnswersAsync(place, limit.Token);
+            }
+            catch (Exception silent)
+                when (silent is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException
+                    && !cancel.IsCancellationRequested
+                )
+            {
+                return false;
+            }
+        }
     }
 
     /// <returns>Null if no HSM can sign now.</returns>
@@ -78,10 +79,8 @@ internal sealed class TrailAnchoring(Layout layout)
                 Certificates.AddTo(folder, hsm);
 
                 var reply = await control.AnchorTrailAsync(new(mark.Log, mark.Machine, mark.Hash().ToArray()), limit);
-                return (
-                    reply.Cause,
-                    reply.Cause is "" ? new MarkSignature(AuditDigest.From(reply.Previous.Span), hsm.Hsm, AuditHead.FromJson(reply.Head)) : null
-                );
+                var signature = reply.Cause is "" ? new MarkSignature(AuditDigest.From(reply.Previous.Span), hsm.Hsm, AuditHead.FromJson(reply.Head)) : null;
+                return (reply.Cause, signature);
             },
             cancel
         );

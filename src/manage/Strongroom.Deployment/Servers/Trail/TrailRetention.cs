@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Settings.Merging;
@@ -26,9 +27,16 @@ internal sealed class TrailRetention(Layout layout)
 
         if (cluster.Read()?.Records is not { } records)
         {
-            return ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { HasQuorum: true } ? null : own;
+            var needsApproval = ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { HasQuorum: true };
+            return needsApproval ? null : own;
         }
 
+        return LimitsUnder(records, own);
+    }
+
+    /// <summary>Returns this machine's limits, raised to the approved ones if the cluster has a quorum.</summary>
+    internal static (TimeSpan Age, long Bytes) LimitsUnder(RecordSet records, (TimeSpan Age, long Bytes) own)
+    {
         if (!ClusterRecords.HasQuorum(records))
         {
             return own;
@@ -43,24 +51,26 @@ internal sealed class TrailRetention(Layout layout)
     /// <returns>Null while the shared settings can't be read. The audit logs' time is null if they have no limit.</returns>
     public (TimeSpan Trail, TimeSpan? Audit)? FindInRepository(string cluster)
     {
-        if (_settings.FindMainCluster()?.Read()?.Records is not { } main || new ClusterRecords(layout, cluster).Read()?.Records is not { } records)
+        if (_settings.FindMainCluster()?.Read()?.Records is not { } mainRecords || new ClusterRecords(layout, cluster).Read()?.Records is not { } records)
         {
             return null;
         }
 
-        var shared = records.Find(SharedValue.Kind, "hsm/audit")?.Json is { } json ? JsonNode.Parse(json) : null;
-        var own = DeploymentFile
+        var sharedAudit = records.Find(SharedValue.Kind, "hsm/audit")?.Json is { } json ? JsonNode.Parse(json) : null;
+        var localAudits = DeploymentFile
             .Read(layout)
             .Hsms.Where(hsm => hsm.Cluster == cluster && LocalLogs.HasAuditLog(layout, hsm))
             .Select(hsm => LocalLogs.ReadAuditSettings(layout, hsm));
-        int?[] auditDays = [.. own.Append(shared).Select(audit => (int?)audit?["keepDays"])];
-        var trailDays = Math.Max(_folders.Retention.Days, KmsSetting.FindNumber(main, KmsSetting.TrailDays) ?? TrailKeeping.DefaultDays);
-        if (auditDays.Any(days => days is null))
-        {
-            return (TimeSpan.FromDays(trailDays), null);
-        }
+        int?[] auditDays = [.. localAudits.Append(sharedAudit).Select(audit => (int?)audit?["keepDays"])];
+        var trailDays = Math.Max(_folders.Retention.Days, KmsSetting.FindNumber(mainRecords, KmsSetting.TrailDays) ?? TrailKeeping.DefaultDays);
+        return TimesInRepository(trailDays, auditDays);
+    }
 
-        return (TimeSpan.FromDays(trailDays), TimeSpan.FromDays(Math.Max(trailDays, auditDays.Max() ?? 0)));
+    /// <param name="auditDays">The limit of each audit log. Null for a log without one.</param>
+    internal static (TimeSpan Trail, TimeSpan? Audit) TimesInRepository(int trailDays, int?[] auditDays)
+    {
+        TimeSpan? audit = auditDays.Any(days => days is null) ? null : TimeSpan.FromDays(Math.Max(trailDays, auditDays.Max() ?? 0));
+        return (TimeSpan.FromDays(trailDays), audit);
     }
 
     /// <summary>Estimates from hsm.json when an HSM needs space. Only the read-back and the forecast use this. The HSM decides what it deletes.</summary>

@@ -93,16 +93,15 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         RequirePath(mount, id);
 
         // A key that another machine has just created arrives within a second.
-        for (
-            var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
-            await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is { IsKeyMissing: true };
-            await poll.PauseAsync(cancel)
-        )
+        var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
+        while (await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is { IsKeyMissing: true })
         {
             if (poll.IsOver)
             {
                 throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
             }
+
+            await poll.PauseAsync(cancel);
         }
 
         AddSecret(mount, id, kmsKey);
@@ -124,21 +123,28 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     public void RenameSecret(string mount, string id, string? machine, string newMount, string newId) =>
         Change(all =>
         {
-            var found = VaultSecret.At(all, $"{mount}/{id}");
-            var secret = (found is [var only] && machine is null ? only : Array.Find(found, one => one.Machine == (machine ?? Records.Machine)))
+            var atPath = VaultSecret.At(all, $"{mount}/{id}");
+            var chosen = atPath is [var only] && machine is null ? only : Array.Find(atPath, other => other.Machine == (machine ?? Records.Machine));
+            var secret = chosen
                 ?? throw new RefusalException(
-                    found is []
+                    atPath is []
                         ? $"There is no secret {mount}/{id}."
-                        : $"Add --machine with one of these: {string.Join(", ", found.Select(one => one.Machine))}."
+                        : $"Add --machine with one of these: {string.Join(", ", atPath.Select(copy => copy.Machine))}."
                 );
-            var others = all.Without(VaultSecret.Kind, one => one.Path == secret.Path && (one.Ciphertext is null || one.Ciphertext == secret.Ciphertext));
-            var separated = secret.Separated ?? (VaultSecret.AreDifferent(found) ? time.GetUtcNow() : null);
+            var others = all.Without(VaultSecret.Kind, other =>
+                other.Path == secret.Path && (other.Ciphertext is null || other.Ciphertext == secret.Ciphertext)
+            );
+            var separated = secret.Separated ?? (VaultSecret.AreDifferent(atPath) ? time.GetUtcNow() : null);
             var moved = secret with { Mount = newMount, Id = newId, FirstPath = secret.FirstPath ?? secret.Path, Separated = separated };
 
             // Other machines may have had the same data key. Their tokens must keep it too.
-            return found
-                .Where(one => one.Ciphertext == secret.Ciphertext)
-                .Aggregate(Add(others, moved), (next, one) => next.With(VaultSecret.Kind, moved with { Machine = one.Machine }));
+            var renamed = Add(others, moved);
+            foreach (var copy in atPath.Where(other => other.Ciphertext == secret.Ciphertext))
+            {
+                renamed = renamed.With(VaultSecret.Kind, moved with { Machine = copy.Machine });
+            }
+
+            return renamed;
         });
 
     private static void RequirePath(string mount, string id)
@@ -167,10 +173,12 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             throw NotServed();
         }
 
-        return Records.Change(all => all.All(ServiceSettings.Kind).Any(one => one.Service == ServiceSettings.Vault) ? change(all) : throw NotServed());
+        return Records.Change(all =>
+            all.All(ServiceSettings.Kind).Any(settings => settings.Service == ServiceSettings.Vault) ? change(all) : throw NotServed()
+        );
     }
 
-    private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault serve"));
+    private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault enable"));
 
     [GeneratedRegex(@"\A[A-Za-z0-9_-]{1,64}\z")]
     private static partial Regex PathPart();

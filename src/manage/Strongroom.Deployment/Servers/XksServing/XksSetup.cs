@@ -73,19 +73,19 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
     /// </summary>
     internal static (string? Authority, string? Name) ClientsOf(XksRecord? old, string? authority, string? name)
     {
-        var kept = authority switch
+        var newAuthority = authority switch
         {
             null => old?.ClientAuthority,
             "" => null,
             _ => Path.GetFullPath(authority),
         };
-        var called = name ?? (authority is "" ? null : old?.ClientName);
-        if (kept is null && called is { Length: > 0 })
+        var newName = name ?? (authority is "" ? null : old?.ClientName);
+        if (newAuthority is null && newName is { Length: > 0 })
         {
             throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.");
         }
 
-        return (kept, called is "" ? null : called);
+        return (newAuthority, newName is "" ? null : newName);
     }
 
     private XksRecord Change(Func<XksRecord?, XksRecord> change)

@@ -30,11 +30,11 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
     {
         RequireProxy();
         var changed = Records.Change(all =>
-            (At(all, path) is [_, ..] old ? old : [new XksStore(path, [], [], [], Records.Machine)]).Aggregate(all, (next, store) =>
-                next.With(XksStore.Kind, With(store, keys, principals))
-            )
-        );
-        return At(changed, path)[0];
+        {
+            var stores = StoresAt(all, path) is [_, ..] existing ? existing : [new XksStore(path, [], [], [], Records.Machine)];
+            return stores.Aggregate(all, (next, store) => next.With(XksStore.Kind, With(store, keys, principals)));
+        });
+        return StoresAt(changed, path)[0];
     }
 
     public void Remove(string path) => Change(path, (all, _) => all.Without(XksStore.Kind, store => store.Path == path));
@@ -44,7 +44,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         var added = NewCredential();
         Change(path, (all, stores) =>
         {
-            var store = Array.Find(stores, one => one.Machine == Records.Machine) ?? stores[0];
+            var store = Array.Find(stores, candidate => candidate.Machine == Records.Machine) ?? stores[0];
             return all.With(XksStore.Kind, store with { Credentials = [.. store.Credentials, added] });
         });
         return added;
@@ -61,9 +61,13 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
                 throw new RefusalException($"{path} has no credential {id}.");
             }
 
-            return owners.Aggregate(all, (next, store) =>
-                next.With(XksStore.Kind, changed = store with { Credentials = [.. store.Credentials.Where(one => one.AccessKeyId != id)] })
-            );
+            foreach (var store in owners)
+            {
+                changed = store with { Credentials = [.. store.Credentials.Where(credential => credential.AccessKeyId != id)] };
+                all = all.With(XksStore.Kind, changed);
+            }
+
+            return all;
         });
         return changed!;
     }
@@ -87,16 +91,16 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
             Principals = principals.Length > 0 ? principals : store.Principals,
             Credentials = store.Credentials.Length > 0 ? store.Credentials : [NewCredential()],
         };
-        return changed.Keys.Length > 0 ? changed : throw new RefusalException("A key store needs a key: --key LABEL.");
+        return changed.Keys.Length > 0 ? changed : throw new RefusalException("A key store needs a key: --hsm-key LABEL.");
     }
 
     // There are several only if machines of release 0.1 each had a key store at this path.
-    private static XksStore[] At(RecordSet all, string path) => [.. all.All(XksStore.Kind).Where(store => store.Path == path)];
+    private static XksStore[] StoresAt(RecordSet all, string path) => [.. all.All(XksStore.Kind).Where(store => store.Path == path)];
 
     private void Change(string path, Func<RecordSet, XksStore[], RecordSet> change)
     {
         RequireProxy();
-        Records.Change(all => At(all, path) is [_, ..] stores ? change(all, stores) : throw new RefusalException($"There is no key store at {path}."));
+        Records.Change(all => StoresAt(all, path) is [_, ..] stores ? change(all, stores) : throw new RefusalException($"There is no key store at {path}."));
     }
 
     private XksRecord RequireProxy() => XksSetup.FileOf(layout).Read() ?? throw NotServed();
@@ -108,7 +112,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
             time.GetUtcNow()
         );
 
-    private RefusalException NotServed() => new($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks serve --help"));
+    private RefusalException NotServed() => new($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks enable --help"));
 
     [GeneratedRegex(@"\A[a-zA-Z0-9_.-]{1,128}\z")]
     private static partial Regex LabelPattern();

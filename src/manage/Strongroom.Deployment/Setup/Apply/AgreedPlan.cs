@@ -12,7 +12,8 @@ public sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadOnl
     public async Task<bool> RunAsync(Action<PlannedStep> done, CancellationToken cancel)
     {
         // An empty plan needs no agreement.
-        for (string[] agreed = []; ; )
+        string[] agreed = [];
+        while (true)
         {
             IReadOnlyList<PlannedStep> plan;
             using (await begin())

@@ -35,13 +35,13 @@ public sealed class DeploymentPlan(
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
 
     /// <exception cref="RefusalException">The file asks for something that is not possible.</exception>
-    public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel) =>
-        Of(
-            wanted,
-            (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet()
-        );
+    public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+        return Of(wanted, [.. status.Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm)]);
+    }
 
-    private PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
+    internal PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
         [
             .. wanted.Endpoint is null ? [] : Endpoint(wanted.Endpoint),
             .. wanted.Regions.OrderBy(region => region.Key, StringComparer.Ordinal).SelectMany(region => Region(region.Key, region.Value)),
@@ -53,20 +53,21 @@ public sealed class DeploymentPlan(
     private IEnumerable<PlannedStep> Endpoint(WantedEndpoint wanted)
     {
         var files = new EndpointFiles(layout);
-        var made = files.Read();
-        if (made is not null && made.Region == wanted.Region && made.Port == wanted.Port && (wanted.Address is null || wanted.Address == made.Address))
+        var current = files.Read();
+        var keepsAddress = wanted.Address is null || wanted.Address == current?.Address;
+        if (current is not null && current.Region == wanted.Region && current.Port == wanted.Port && keepsAddress)
         {
             yield break;
         }
 
-        var address = wanted.Address is null ? null : Address(wanted.Address);
-        var formerPlace = made is null ? "" : $" no longer at {made.Url}, region {made.Region}, but";
+        var address = wanted.Address is null ? null : ParseAddress(wanted.Address);
+        var formerPlace = current is null ? "" : $" no longer at {current.Url}, region {current.Region}, but";
         yield return new PlannedStep(
             $"serve AWS's clients{formerPlace} at {wanted.Address ?? "a loopback address"}, port {wanted.Port}, region {wanted.Region}",
             async cancel =>
             {
                 files.Delete();
-                new EndpointSetup(layout, time).Run(address, wanted.Port, wanted.Region, names: made?.Names);
+                new EndpointSetup(layout, time).Run(address, wanted.Port, wanted.Region, names: current?.Names);
                 await new SupervisorControl(layout, time).StartAsync(cancel);
             }
         );
@@ -77,7 +78,7 @@ public sealed class DeploymentPlan(
         var record = RegionRecord
             .Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder)
             .WithS3Options(wanted.S3Ca is null ? null : Path.GetFullPath(wanted.S3Ca, folder), wanted.S3Encryption, wanted.S3KmsKey);
-        if (new RegionFiles(layout).Read(region) is not { } present || present with { IsMarked = record.IsMarked } != record)
+        if (new RegionFiles(layout).Read(region) is not { } current || current with { IsMarked = record.IsMarked } != record)
         {
             yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>
                 new RepositoryChange(layout).RunAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)
@@ -88,7 +89,7 @@ public sealed class DeploymentPlan(
     private IEnumerable<PlannedStep> Host(WantedHost wanted)
     {
         var host = new PoolHost(
-            Address(wanted.Address).ToString(),
+            ParseAddress(wanted.Address).ToString(),
             wanted.Zone,
             wanted.Reach,
             wanted.Directory,
@@ -96,7 +97,8 @@ public sealed class DeploymentPlan(
             wanted.EtcdCert,
             wanted.EtcdKey
         );
-        if (new PoolHosts(layout, time).Read().Hosts.FirstOrDefault(known => known.Address == host.Address) is not { } known || !known.IsSame(host))
+        var listed = new PoolHosts(layout, time).Read().Hosts.FirstOrDefault(other => other.Address == host.Address);
+        if (listed is null || !listed.IsSame(host))
         {
             yield return new PlannedStep($"make HSMs in zone {host.Zone} on {host.Address}, reached by {string.Join(' ', host.Reach)}", cancel =>
                 new PoolHosts(layout, time).AddAsync(host, cancel)
@@ -123,19 +125,18 @@ public sealed class DeploymentPlan(
             throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs.");
         }
 
-        if (wanted.Hsms.FirstOrDefault(hsm => hsm.RootOfTrust is not (null or "file" or "passphrase")) is { } odd)
+        if (wanted.Hsms.FirstOrDefault(hsm => hsm.RootOfTrust is not (null or "file" or "passphrase")) is { } invalid)
         {
             throw new RefusalException(
-                $"'{odd.RootOfTrust}' can't be chosen here. Write file or passphrase, or leave it out to use the root of trust of the cluster's other HSMs."
+                $"'{invalid.RootOfTrust}' can't be chosen here. Write file or passphrase, or leave it out to use the root of trust of the cluster's other HSMs."
             );
         }
 
         foreach (var address in wanted.Hsms.Select(hsm => hsm.Address).OfType<string>())
         {
-            Address(address);
+            ParseAddress(address); // throws if it is not valid
         }
 
-        var clusters = new ClusterControl(layout);
         if (wanted.Id is null && DeploymentFile.Read(layout).Clusters.Length == 0)
         {
             var first = wanted.Hsms[0];
@@ -152,23 +153,24 @@ public sealed class DeploymentPlan(
             yield break;
         }
 
+        var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(wanted.Id);
-        var there = clusters.Hsms(cluster).ToList();
-        var own = clusters.RootOfTrust(cluster);
+        var unmatched = clusters.Hsms(cluster).ToList();
+        var root = clusters.RootOfTrust(cluster);
         var missing = new List<WantedHsm>();
         foreach (var hsm in wanted.Hsms.OrderBy(hsm => hsm.Address is null))
         {
-            var found = there.Find(known => known.Zone == hsm.Zone && (hsm.Address is null || hsm.Address == known.Address));
-            if (found is null || blank.Contains(found.Hsm))
+            var match = unmatched.Find(existing => existing.Zone == hsm.Zone && (hsm.Address is null || hsm.Address == existing.Address));
+            if (match is null || blank.Contains(match.Hsm))
             {
                 missing.Add(hsm);
             }
 
-            there.Remove(found!);
+            unmatched.Remove(match!);
         }
 
         // A new HSM that has not joined the cluster yet continues to join if the file describes it. Otherwise it is deleted.
-        foreach (var hsm in there.Where(hsm => blank.Contains(hsm.Hsm)))
+        foreach (var hsm in unmatched.Where(hsm => blank.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep($"delete {hsm.Hsm} in zone {hsm.Zone}, which never joined {cluster.Cluster}", cancel =>
                 new HsmMembership(layout, time).ForgetAsync(cluster, hsm.Hsm, cancel)
@@ -179,13 +181,13 @@ public sealed class DeploymentPlan(
         {
             var atAddress = hsm.Address is null ? "" : $" at {hsm.Address}";
             var rootWarning =
-                hsm.RootOfTrust is { } chosen && chosen != own ? $", with the root of trust {chosen}, though the cluster's other HSMs have {own}" : "";
+                hsm.RootOfTrust is { } chosen && chosen != root ? $", with the root of trust {chosen}, though the cluster's other HSMs have {root}" : "";
             yield return new PlannedStep($"add an HSM in zone {hsm.Zone}{atAddress} to {cluster.Cluster}{rootWarning}", cancel =>
                 AddAsync(cluster, hsm, cancel)
             );
         }
 
-        foreach (var hsm in there.Where(hsm => !blank.Contains(hsm.Hsm)))
+        foreach (var hsm in unmatched.Where(hsm => !blank.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep(
                 $"destroy the keys of {hsm.Hsm} in zone {hsm.Zone} and take it out of {cluster.Cluster}; the others keep everything",
@@ -199,33 +201,33 @@ public sealed class DeploymentPlan(
         layout.Create();
         DevelopmentCeremony.CreateMissingRoots(layout, progress, time);
         var cluster = ClusterControl.New(mode, time);
-        var again = OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster);
-        var setup = new ClusterSetup(layout, new UnclaimedCluster(cluster, New(wanted, layout.Ceremony), again), _provisioner, progress, time);
+        var retry = OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster);
+        var setup = new ClusterSetup(layout, new UnclaimedCluster(cluster, ToNewHsm(wanted, layout.Ceremony), retry), _provisioner, progress, time);
         await setup.RunAsync(cancel);
         var created = setup.Created!;
         progress.Line($"Activation code of {created.Cluster}, shown this once: {created.ActivationCode}");
         progress.Line("Next, have your CA sign the cluster's request:");
-        progress.Command(OwnCommand.In(layout, "cluster csr", "--cluster", created.Cluster, "--out", "cluster.csr"));
+        progress.Command(OwnCommand.In(layout, "cluster csr show", "--cluster", created.Cluster, "--out", "cluster.csr"));
     }
 
     private async Task AddAsync(DeployedCluster cluster, WantedHsm wanted, CancellationToken cancel)
     {
-        var ceremony = new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Ceremony).FirstOrDefault(one => one is not null) ?? layout.Ceremony;
+        var ceremony = new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Ceremony).FirstOrDefault(path => path is not null) ?? layout.Ceremony;
         if (new CeremonyRoots(ceremony).AreEncrypted)
         {
             throw new RefusalException(
                 $"The identity CAs in {ceremony} have a passphrase, which this command does not ask for.",
-                OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster, "--zone", wanted.Zone, "--ceremony", ceremony, "--as", "admin")
+                OwnCommand.In(layout, "hsm create", "--cluster", cluster.Cluster, "--zone", wanted.Zone, "--ceremony", ceremony, "--as", "admin")
             );
         }
 
-        var again = OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster);
-        await _provisioner.AddAsync(cluster, New(wanted, ceremony), default, [.. credentials], again, cancel);
+        var retry = OwnCommand.In(layout, "hsm create", "--cluster", cluster.Cluster);
+        await _provisioner.AddAsync(cluster, ToNewHsm(wanted, ceremony), default, [.. credentials], retry, cancel);
     }
 
-    private static NewHsm New(WantedHsm wanted, string ceremony) =>
-        new(wanted.RootOfTrust, wanted.Zone, ceremony, wanted.Address is null ? null : Address(wanted.Address));
+    private static NewHsm ToNewHsm(WantedHsm wanted, string ceremony) =>
+        new(wanted.RootOfTrust, wanted.Zone, ceremony, wanted.Address is null ? null : ParseAddress(wanted.Address));
 
-    private static IPAddress Address(string text) =>
+    private static IPAddress ParseAddress(string text) =>
         IPAddress.TryParse(text, out var address) ? address : throw new RefusalException($"'{text}' is not an IP address.");
 }

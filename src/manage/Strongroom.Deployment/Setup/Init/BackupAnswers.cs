@@ -11,14 +11,17 @@ internal static class BackupAnswers
     public static RegionRecord? Read(InitAnswers answers, string region, RegionRecord? present, string folder)
     {
         var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
+        if (answers.Backups == InitAnswers.None && (answers.S3Ca ?? answers.S3Credentials ?? endpoint) is not null)
+        {
+            throw new RefusalException(
+                "The answer \"backups\" is 'none', so \"s3_ca\", \"s3_credentials\" and \"s3_endpoint\" would have no effect.",
+                "Remove these answers, or name a bucket: s3://BUCKET/PREFIX."
+            );
+        }
+
         if (answers.Backups == InitAnswers.None)
         {
-            return (answers.S3Ca ?? answers.S3Credentials ?? endpoint) is null
-                ? null
-                : throw new RefusalException(
-                    "The answer \"backups\" is 'none', so \"s3_ca\", \"s3_credentials\" and \"s3_endpoint\" would have no effect.",
-                    "Remove these answers, or name a bucket: s3://BUCKET/PREFIX."
-                );
+            return null;
         }
 
         var record = RegionRecord
@@ -29,7 +32,7 @@ internal static class BackupAnswers
             return record;
         }
 
-        // `init` does not ask for the options that only `backup region store` has, so a repeated run must keep them.
+        // `init` does not ask for the options that only `backup region set` has, so a repeated run must keep them.
         return record with
         {
             S3Authorities = record.S3Authorities ?? (present.S3Endpoint == endpoint ? present.S3Authorities : null),

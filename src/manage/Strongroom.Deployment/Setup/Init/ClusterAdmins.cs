@@ -16,7 +16,6 @@ namespace Strongroom.Deployment.Setup.Init;
 /// together. Each password is asked for only once.
 /// </summary>
 /// <param name="cluster">An initialised cluster.</param>
-/// <param name="answers">Contains the names of the admins.</param>
 internal sealed class ClusterAdmins(
     ClusterControl clusters,
     DeployedCluster cluster,
@@ -31,7 +30,6 @@ internal sealed class ClusterAdmins(
 
     public string KeyFileOf(string admin) => new AdminKeysFolder(answers.AdminKeys!).KeyFileOf(admin);
 
-    /// <summary>Returns the password of an admin.</summary>
     /// <param name="isNew">Whether the admin does not exist in the cluster yet.</param>
     public byte[] Password(string admin, bool isNew) => Passwords(admin, isNew)[0];
 
@@ -62,8 +60,8 @@ internal sealed class ClusterAdmins(
         }
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
-            var open = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-            var request = open.Single(one => OperationTexts.Code(one.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
+            var openRequests = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
+            var request = openRequests.Single(candidate => OperationTexts.Code(candidate.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
             foreach (var admin in answers.Admins!.TakeWhile(_ => request.Missing > 0))
             {
                 request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, Key(admin), answer: "", cancel);
@@ -100,9 +98,9 @@ internal sealed class ClusterAdmins(
     /// <summary>Requires that several admins approve changes of users, changes of the cluster, and changes of this requirement itself.</summary>
     public async Task RequireApprovalsAsync(HsmClient client, CancellationToken cancel)
     {
-        var now = await client.GetQuorumSettingsAsync(cancel);
+        var current = await client.GetQuorumSettingsAsync(cancel);
         var wanted = (ulong)answers.Approvals;
-        if ((now.User, now.Quorum, now.Cluster) != (wanted, wanted, wanted))
+        if ((current.User, current.Quorum, current.Cluster) != (wanted, wanted, wanted))
         {
             await ChangeAsync(client, () => client.SetQuorumValueAsync(QuorumService.OfAdmins, wanted, cancel), cancel);
         }

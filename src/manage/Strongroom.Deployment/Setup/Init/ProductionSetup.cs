@@ -78,7 +78,12 @@ public sealed class ProductionSetup(
 
     private CeremonyRoots Roots => new(answers.Ceremony!);
 
-    private string Again => OwnCommand.In(Layout, Command);
+    private string RetryCommand => OwnCommand.In(Layout, Command);
+
+    private bool NamesFipsModule => answers.FipsModule is not (null or InitAnswers.None);
+
+    private (string Name, string? Value)[] RootOptions =>
+        [("--share-set", answers.ShareSet), ("--tpm", answers.Tpm), ("--external-key", answers.ExternalKey), ("--external-key-env", answers.ExternalKeyEnv)];
 
     /// <summary>Returns the path of the key file that is needed to open the backups in a region's store. It is next to the folder of the roots.</summary>
     public static string BackupKeyFile(InitAnswers answers) => Path.Combine(Path.GetDirectoryName(answers.Ceremony!) ?? "/", "backups.key");
@@ -102,7 +107,7 @@ public sealed class ProductionSetup(
         _store = answers.Etcd?.StoreOf(cluster.Id);
         if (answers.Machine is { } machine && _clusters.Hsms(cluster) is [])
         {
-            (cluster, _store) = await new NewEtcd(Layout, time).CreateAsync(cluster, machine, Address(answers.Hsms![0])!, cancel);
+            (cluster, _store) = await new NewEtcd(Layout, time).CreateAsync(cluster, machine, ParseAddress(answers.Hsms![0])!, cancel);
         }
 
         return cluster;
@@ -110,28 +115,19 @@ public sealed class ProductionSetup(
 
     public override NewHsm ChooseHsm(DeployedCluster cluster, int index)
     {
-        var hsm = new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![Math.Min(index, HsmCount - 1)]));
+        var hsm = new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, ParseAddress(answers.Hsms![Math.Min(index, HsmCount - 1)]));
         if (index > 0)
         {
             return hsm; // It takes the rest from the first one.
         }
 
-        (string Name, string? Value)[] ofRoot =
-        [
-            ("--share-set", answers.ShareSet),
-            ("--tpm", answers.Tpm),
-            ("--external-key", answers.ExternalKey),
-            ("--external-key-env", answers.ExternalKeyEnv),
-        ];
-        var options = ofRoot
-            .Where(option => option.Value is not (null or InitAnswers.None))
-            .SelectMany(option => new[] { option.Name, option.Value! })
-            .ToList();
+        var chosen = RootOptions.Where(option => option.Value is not (null or InitAnswers.None));
+        var options = chosen.SelectMany(option => new[] { option.Name, option.Value! }).ToList();
 
         // The saved answers stay as they are when the module is updated.
-        if (answers.FipsModule is not (null or InitAnswers.None) && _clusters.Hsms(cluster).All(made => FipsFiles.Of(Layout, made.Id) is null))
+        if (NamesFipsModule && _clusters.Hsms(cluster).All(existing => FipsFiles.Of(Layout, existing.Id) is null))
         {
-            options.AddRange(new FipsFiles(answers.FipsModule, answers.FipsConfig!).Options);
+            options.AddRange(new FipsFiles(answers.FipsModule!, answers.FipsConfig!).Options);
         }
 
         return hsm with
@@ -142,7 +138,7 @@ public sealed class ProductionSetup(
     }
 
     public override Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel) =>
-        provisioner.StartAsync(hsm, Again, cancel);
+        provisioner.StartAsync(hsm, RetryCommand, cancel);
 
     public override byte[] ReadRootsPassphrase()
     {
@@ -167,7 +163,7 @@ public sealed class ProductionSetup(
     {
         if (WantsKms && new KmsFiles(Layout).Read() is null)
         {
-            new EndpointSetup(Layout, time).Run(Address(answers.Kms!), names: answers.Name);
+            new EndpointSetup(Layout, time).Run(ParseAddress(answers.Kms!), names: answers.Name);
         }
     }
 
@@ -189,7 +185,7 @@ public sealed class ProductionSetup(
 
     protected override Task<HsmClient> LoginAsync(CancellationToken cancel) => Admins.LoginAsync(InitAnswers.FirstAdmin, cancel);
 
-    private static IPAddress? Address(string answer) => answer == InitAnswers.Local ? null : IPAddress.Parse(answer);
+    private static IPAddress? ParseAddress(string answer) => answer == InitAnswers.Local ? null : IPAddress.Parse(answer);
 
     private void CheckAnswers()
     {
@@ -202,7 +198,7 @@ public sealed class ProductionSetup(
         }
 
         answers.RequireValidName();
-        if (answers.FipsModule is null or InitAnswers.None ? answers.FipsConfig is not null : answers.Mode != "FIPS")
+        if ((NamesFipsModule && answers.Mode != "FIPS") || (!NamesFipsModule && answers.FipsConfig is not null))
         {
             throw new RefusalException("The answers \"fips_module\" and \"fips_config\" need each other, and the mode FIPS.");
         }
@@ -221,12 +217,9 @@ public sealed class ProductionSetup(
         [
             ("--mode", answers.Mode),
             ("--machine", answers.Machine),
-            ("--address", Address(answers.Hsms![0])?.ToString()),
+            ("--address", ParseAddress(answers.Hsms![0])?.ToString()),
             ("--root-of-trust", answers.RootOfTrust),
-            ("--share-set", answers.ShareSet),
-            ("--tpm", answers.Tpm),
-            ("--external-key", answers.ExternalKey),
-            ("--external-key-env", answers.ExternalKeyEnv),
+            .. RootOptions,
             ("--etcd-endpoints", answers.Etcd is { } etcd ? string.Join(',', etcd.Endpoints) : null),
             ("--etcd-ca", answers.Etcd?.Ca),
             ("--etcd-cert", answers.Etcd?.Certificate),
@@ -236,7 +229,8 @@ public sealed class ProductionSetup(
             given.Where(answer => answer.Value is not (null or InitAnswers.None)).Select(answer => (answer.Name, answer.Value!)),
             $"Set them in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.InEmptyFolder(Layout)}"
         );
-        if (first is not null && string.Join("; ", ListLaterConflicts(cluster)) is { Length: > 0 } conflicts)
+        var conflicts = first is null ? "" : string.Join("; ", ListLaterConflicts(cluster));
+        if (conflicts is not "")
         {
             throw new RefusalException(
                 $"An earlier run has made other choices in {Layout.Root}, so this run can't apply these answers: {conflicts}.",
@@ -248,10 +242,11 @@ public sealed class ProductionSetup(
     // The steps for these answers only add what is missing.
     private IEnumerable<string> ListLaterConflicts(DeployedCluster cluster)
     {
-        var made = Array.ConvertAll(_clusters.Hsms(cluster), hsm => hsm.Address);
-        if (made.Length > HsmCount || made.Zip(answers.Hsms!).Skip(1).Any(pair => !Matches(pair.Second, pair.First)))
+        var addresses = Array.ConvertAll(_clusters.Hsms(cluster), hsm => hsm.Address);
+        bool HasOtherAddress() => addresses.Zip(answers.Hsms!).Skip(1).Any(pair => !Matches(answer: pair.Second, address: pair.First));
+        if (addresses.Length > HsmCount || HasOtherAddress())
         {
-            yield return $"\"hsms\" (earlier: {string.Join(", ", made)})";
+            yield return $"\"hsms\" (earlier: {string.Join(", ", addresses)})";
         }
 
         if (!WantsKms && new KmsFiles(Layout).Read() is not null)
@@ -265,7 +260,8 @@ public sealed class ProductionSetup(
             yield return $"\"kms\" (earlier: {endpoint.Address})";
         }
 
-        if (endpoint is not null && answers.Name is { } name && !(endpoint.Names ?? "").Split(',').Contains(name, StringComparer.OrdinalIgnoreCase))
+        var earlierNames = (endpoint?.Names ?? "").Split(',');
+        if (endpoint is not null && answers.Name is { } name && !earlierNames.Contains(name, StringComparer.OrdinalIgnoreCase))
         {
             yield return $"\"name\" (earlier: {endpoint.Names ?? "not set"})";
         }
@@ -277,7 +273,7 @@ public sealed class ProductionSetup(
         }
 
         static bool Matches(string answer, string address) =>
-            Address(answer)?.Equals(IPAddress.Parse(address)) ?? IPAddress.IsLoopback(IPAddress.Parse(address));
+            ParseAddress(answer)?.Equals(IPAddress.Parse(address)) ?? IPAddress.IsLoopback(IPAddress.Parse(address));
     }
 
     private void CreateRoots()
@@ -289,9 +285,9 @@ public sealed class ProductionSetup(
 
     private async Task StoreBackupsAsync(CancellationToken cancel)
     {
-        var region = new EndpointFiles(Layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
-        var present = new RegionFiles(Layout).Read(region);
-        if (BackupAnswers.Read(answers, region, present, Layout.Root) is { } record && record != present)
+        var region = new RegionFiles(Layout).HomeRegion;
+        var current = new RegionFiles(Layout).Read(region);
+        if (BackupAnswers.Read(answers, region, current, Layout.Root) is { } record && record != current)
         {
             await new RepositoryChange(Layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
             progress.Done($"daily backups will go to {record.Store}");
@@ -322,15 +318,15 @@ public sealed class ProductionSetup(
         folder.WriteRequest(request);
         throw new RefusalException(
             $"The cluster waits for a certificate of your CA. Have the CA sign {folder.RequestFile}.",
-            $"Copy the certificate to {folder.SignedFile}, and the CA's own certificate to {folder.AuthorityFile}. Then go on:\n{Again}"
+            $"Copy the certificate to {folder.SignedFile}, and the CA's own certificate to {folder.AuthorityFile}. Then go on:\n{RetryCommand}"
         );
     }
 
     // A run that has logged in may have created an admin who still needs a key.
     private async Task<bool> AreApprovalsRequiredAsync(CancellationToken cancel)
     {
-        await using var anyone = await _clusters.ConnectAsync(Cluster, cancel);
-        var quorum = await anyone.GetQuorumSettingsAsync(cancel);
+        await using var client = await _clusters.ConnectAsync(Cluster, cancel);
+        var quorum = await client.GetQuorumSettingsAsync(cancel);
         return !IsLoggedIn && new[] { quorum.Quorum, quorum.User, quorum.Cluster }.All(number => number == (ulong)answers.Approvals);
     }
 
@@ -378,9 +374,9 @@ public sealed class ProductionSetup(
             ("approve-rights", answers.ApproveRights),
             ("named-approvals", answers.NamedApprovals),
         ];
-        await using var anyone = await _clusters.ConnectAsync(Cluster, cancel);
-        var present = (await anyone.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings;
-        if (answers.FipsModule is not (null or InitAnswers.None) && present.Contains(new("require-fips-provider", "off")))
+        await using var client = await _clusters.ConnectAsync(Cluster, cancel);
+        var settings = (await client.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings;
+        if (NamesFipsModule && settings.Contains(new("require-fips-provider", "off")))
         {
             throw new RefusalException(
                 $"The answers name a FIPS module, but {Cluster.Cluster} does not require one.",
@@ -388,7 +384,7 @@ public sealed class ProductionSetup(
             );
         }
 
-        WireSetting[] missing = [.. offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on")).Except(present)];
+        WireSetting[] missing = [.. offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on")).Except(settings)];
         if (missing is not [])
         {
             var admin = await AsAdminAsync(cancel);

@@ -22,12 +22,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             return cancel => DeleteIfDueAsync(backup, isWriting, cancel);
         }
 
-        if (IsExpired(records.Current, backup))
-        {
-            return _ => ExpireAsync(backup);
-        }
-
-        return null;
+        return IsExpired(records.Current, backup) ? _ => ExpireAsync(backup) : null;
     }
 
     // Delete the file first. An interrupted deletion is repeated as long as the record lists the backup.
@@ -64,18 +59,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     {
         var isExpired = false;
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
-        records.ChangeSettings(backup.Content, record =>
-            record.WithBackup(backup.Backup, entry =>
-                (isExpired = IsExpired(record, entry))
-                    ? entry with
-                    {
-                        State = BackupState.PendingDeletion,
-                        Deletion = deletion,
-                        DeletionCause = DeletionCause.Expired,
-                    }
-                    : entry
-            )
-        );
+        records.ChangeSettings(backup.Content, record => record.WithBackup(backup.Backup, entry => ScheduleIfExpired(record, entry)));
         if (isExpired)
         {
             log.BackupExpired(backup.Backup, backup.Content);
@@ -83,6 +67,12 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         }
 
         return Task.CompletedTask;
+
+        BackupEntry ScheduleIfExpired(ApiRecord record, BackupEntry entry)
+        {
+            isExpired = IsExpired(record, entry);
+            return isExpired ? entry with { State = BackupState.PendingDeletion, Deletion = deletion, DeletionCause = DeletionCause.Expired } : entry;
+        }
     }
 
     private async Task DeleteIfDueAsync(BackupEntry backup, Func<string, bool> isWriting, CancellationToken cancel)
@@ -92,11 +82,11 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         {
             // Another machine may just have been told to keep the backup. So a machine that can't read the repository and the cluster's settings keeps it too.
             await files.UpdateNoticeAsync(backup.Backup, records, time.GetUtcNow(), cancel);
-            records.ChangeSettings(backup.Content, Mark);
+            records.ChangeSettings(backup.Content, MarkIfDue);
         }
         else
         {
-            records.Change(Mark);
+            records.Change(MarkIfDue);
         }
 
         if (cause is not null)
@@ -104,8 +94,11 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             await DeleteAsync(backup, cause, cancel);
         }
 
-        ApiRecord Mark(ApiRecord record) =>
-            record.WithBackup(backup.Backup, entry => (cause = CauseOfDeletion(record, entry, isWriting)) is null ? entry : entry with { IsDeleted = true });
+        ApiRecord MarkIfDue(ApiRecord record) => record.WithBackup(backup.Backup, entry =>
+            {
+                cause = CauseOfDeletion(record, entry, isWriting);
+                return cause is null ? entry : entry with { IsDeleted = true };
+            });
     }
 
     // Why a backup must be deleted now; null if it must not.
@@ -136,7 +129,6 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         && IsOlderThan(backup, TimeSpan.FromDays(cluster.RetentionDays))
         && IsReplaced(record, backup);
 
-    // Records of earlier releases do not say whether a backup has the KMS.
     private bool IsReplaced(ApiRecord record, BackupEntry backup) =>
         NewerThan(record, backup)
             .Reverse()
@@ -144,8 +136,11 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
                 newer is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null }
                 && (files.RepositoryOf(newer) is null || (files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer)))
                 && !newer.HasMoreUnusableKeysThan(backup)
-                && (newer.HasKms == true || !(backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content))))
+                && (newer.HasKms == true || !MayHaveKms(backup, newer))
             );
+
+    // Records of earlier releases do not say whether a backup has the KMS.
+    private bool MayHaveKms(BackupEntry backup, BackupEntry newer) => backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content));
 
     // The servers read the newest backup every day.
     private bool IsReadBack(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);

@@ -42,8 +42,7 @@ internal sealed class BackupSteps(
     private readonly ConcurrentDictionary<string, long> _checked = new(StringComparer.Ordinal);
 
     // The backups that this process is writing. If the record lists another backup as being written, that backup was interrupted.
-    private readonly HashSet<string> _writing = new(StringComparer.Ordinal);
-    private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<string, bool> _writing = new(StringComparer.Ordinal);
 
     public DateTimeOffset Now => time.GetUtcNow();
 
@@ -61,7 +60,8 @@ internal sealed class BackupSteps(
 
         if (records.Current.LastBackupOf(cluster) is not { } last)
         {
-            return !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter);
+            // Only a backup in the repository tells a site that returns that its cluster was restored elsewhere.
+            return !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter) || (files.TargetOf(cluster.Region) != "" && files.IsRestored(cluster.Cluster));
         }
 
         var regular = records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last;
@@ -77,14 +77,14 @@ internal sealed class BackupSteps(
     /// <summary>Returns the step that makes an extra backup if the cluster has changed. Returns null if it is too early, or if backups stay in DIR.</summary>
     public Func<CancellationToken, Task>? NextExtra(ClusterEntry cluster)
     {
-        if (
-            cluster is not { IsDeployed: true, Stage: ClusterStage.Active }
-            || (_checked.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery)
-            || records.Current.LastBackupOf(cluster) is not { } last
-            || !IsPast(last.Created, ExtraAfter)
-            || files.RepositoryOf(last) is null
-            || files.IsWaiting(last)
-        )
+        bool WasJustChecked() => _checked.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery;
+        if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active } || WasJustChecked())
+        {
+            return null;
+        }
+
+        var last = records.Current.LastBackupOf(cluster);
+        if (last is null || !IsPast(last.Created, ExtraAfter) || files.RepositoryOf(last) is null || files.IsWaiting(last))
         {
             return null;
         }
@@ -106,21 +106,14 @@ internal sealed class BackupSteps(
     /// <returns>The backup's id.</returns>
     public async Task<string> MakeAsync(ClusterEntry cluster, CancellationToken cancel, bool isExtra = false)
     {
-        if ((await fleet.DescribeAsync(cluster.Cluster, cancel)).Hsms is { Length: > 0 } hsms && hsms.All(hsm => hsm.State == HsmState.Unaccepted))
+        var hsms = (await fleet.DescribeAsync(cluster.Cluster, cancel)).Hsms;
+        if (hsms.Length > 0 && hsms.All(hsm => hsm.State == HsmState.Unaccepted))
         {
             throw new RefusalException("there is no new backup until an admin has accepted the restored users and keys (strongroom store accept)");
         }
 
-        var backup = new BackupEntry(
-            "backup-" + ResourceName.Draw(),
-            cluster.Account,
-            cluster.Region,
-            cluster.Cluster,
-            cluster.HsmType,
-            cluster.Mode,
-            BackupState.Creating,
-            Now
-        )
+        var id = "backup-" + ResourceName.Draw();
+        var backup = new BackupEntry(id, cluster.Account, cluster.Region, cluster.Cluster, cluster.HsmType, cluster.Mode, BackupState.Creating, Now)
         {
             IsExtra = isExtra,
             ClusterMade = cluster.Created,
@@ -129,12 +122,12 @@ internal sealed class BackupSteps(
             NamedStore = files.TargetOf(cluster.Region),
             NamedKey = files.KeyIdOf(cluster.Region),
         };
-        Write(backup.Backup, isWriting: true);
+        _writing[id] = true;
         try
         {
             records.Change(record => record.With(backup));
             var written = await files.BackupAsync(cluster, backup, cancel);
-            Keep(backup, written);
+            RecordAsReady(backup, written);
             log.BackupMade(backup.Backup, cluster.Cluster);
             if (written.KmsFault is { } cause)
             {
@@ -145,7 +138,7 @@ internal sealed class BackupSteps(
         }
         finally
         {
-            Write(backup.Backup, isWriting: false);
+            _writing.TryRemove(id, out _);
         }
     }
 
@@ -161,15 +154,15 @@ internal sealed class BackupSteps(
             found
                 .Where(backup => record.Backups.All(known => known.Backup != backup.Backup))
                 .OrderBy(backup => backup.Written)
-                .Aggregate(record, (with, backup) => with.With(Entry(with, backup)))
+                .Aggregate(record, (extended, backup) => extended.With(ToEntry(extended, backup)))
         );
-        foreach (var backup in records.Current.Backups.Where(backup => found.Any(one => one.Backup == backup.Backup)))
+        foreach (var backup in records.Current.Backups.Where(backup => found.Any(file => file.Backup == backup.Backup)))
         {
             regions.Hurry(backup);
         }
     }
 
-    private BackupEntry Entry(ApiRecord record, FoundBackup found)
+    private BackupEntry ToEntry(ApiRecord record, FoundBackup found)
     {
         var cluster = record.Find(found.File.Cluster);
         var key = cluster is null ? null : files.KeyIdOf(cluster.Region);
@@ -199,11 +192,9 @@ internal sealed class BackupSteps(
 
     /// <summary>The next step of a backup; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(BackupEntry backup) =>
-        backup switch
-        {
-            { State: BackupState.Creating, IsDeleted: false, Origin: { } origin } => cancel => CopyAsync(backup, origin, cancel),
-            _ => _expiry.Next(backup, IsWriting),
-        };
+        backup is { State: BackupState.Creating, IsDeleted: false, Origin: { } origin }
+            ? cancel => CopyAsync(backup, origin, cancel)
+            : _expiry.Next(backup, _writing.ContainsKey);
 
     private async Task CopyAsync(BackupEntry copy, BackupOrigin origin, CancellationToken cancel)
     {
@@ -213,10 +204,10 @@ internal sealed class BackupSteps(
             return;
         }
 
-        Keep(copy, await files.CopyBackupAsync(source, copy, cancel));
+        RecordAsReady(copy, await files.CopyBackupAsync(source, copy, cancel));
     }
 
-    private void Keep(BackupEntry backup, WrittenBackup written)
+    private void RecordAsReady(BackupEntry backup, WrittenBackup written)
     {
         records.ChangeBackup(backup.Backup, entry =>
             entry with
@@ -240,8 +231,9 @@ internal sealed class BackupSteps(
     // A restored cluster uses the repository and the key that its backup names. A found file can be older than those that were noted for it.
     private bool HasNewRepository(ClusterEntry cluster)
     {
-        var known = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
-        if ((known.LastOrDefault(backup => !backup.IsFound) ?? known.FirstOrDefault()) is not { } last)
+        var named = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
+        var last = named.LastOrDefault(backup => !backup.IsFound) ?? named.FirstOrDefault();
+        if (last is null)
         {
             return false;
         }
@@ -251,12 +243,12 @@ internal sealed class BackupSteps(
 
     // A failure is retried only once. Otherwise a damaged KMS would fill the repository with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
-        last.HasKms == false
-        && (
-            last.KmsFault is null
-                ? files.HasKms(cluster.Cluster)
-                : IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null
-        );
+        last switch
+        {
+            { HasKms: not false } => false,
+            { KmsFault: null } => files.HasKms(cluster.Cluster),
+            _ => IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
+        };
 
     // Only automatic backups find out whether the servers of a missing KMS were withdrawn.
     private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
@@ -276,20 +268,4 @@ internal sealed class BackupSteps(
                 .Except(cluster.Tasks.Where(task => task.IsDeletion).Select(task => task.Hsm))
                 .Order(),
         ];
-
-    private void Write(string backup, bool isWriting)
-    {
-        lock (_lock)
-        {
-            _ = isWriting ? _writing.Add(backup) : _writing.Remove(backup);
-        }
-    }
-
-    private bool IsWriting(string backup)
-    {
-        lock (_lock)
-        {
-            return _writing.Contains(backup);
-        }
-    }
 }

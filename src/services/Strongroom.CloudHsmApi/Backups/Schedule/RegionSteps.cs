@@ -8,7 +8,6 @@ using Strongroom.Files;
 namespace Strongroom.CloudHsmApi.Backups.Schedule;
 
 /// <summary>Moves backups to the backup repository, and adds the backups that other deployments have put there to the API's records.</summary>
-/// <param name="files">Moves and finds the backups.</param>
 /// <param name="account">The account that owns backups of other deployments.</param>
 /// <param name="log">Receives why a backup can't be used.</param>
 internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, PassedTime passed, ILogger log)
@@ -16,7 +15,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     // When each region's repository was last used, and its version at that time.
-    private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _lastUsed = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _versions = new(StringComparer.Ordinal);
 
     // Separate from the troubles of other steps, because a new backup or a new repository ends the pause after a failure.
@@ -26,11 +25,11 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     public Func<CancellationToken, Task>? Next(string region) => IsDue(region) ? cancel => StoreAsync(region, cancel) : null;
 
     /// <summary>Makes the next step of a backup's repository due now.</summary>
-    public void Hurry(BackupEntry backup) => _looked.TryRemove(files.RepositoryOf(backup) ?? "", out _);
+    public void Hurry(BackupEntry backup) => _lastUsed.TryRemove(files.RepositoryOf(backup) ?? "", out _);
 
     private bool IsDue(string region)
     {
-        if (!_looked.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.RepositoryVersion(region))
+        if (!_lastUsed.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.RepositoryVersion(region))
         {
             return true;
         }
@@ -43,12 +42,12 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         var version = files.RepositoryVersion(region);
         if (_versions.GetOrAdd(region, version) != version)
         {
-            ReadAgain(region);
+            ForgetChecks(region);
         }
 
-        _looked[region] = time.GetTimestamp();
+        _lastUsed[region] = time.GetTimestamp();
         _versions[region] = version;
-        BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.RepositoryOf(backup) == region)];
+        BackupEntry[] inRepository = [.. records.Current.Backups.Where(backup => files.RepositoryOf(backup) == region)];
         RegionSnapshot snapshot;
         try
         {
@@ -58,26 +57,22 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         {
             log.StepFailed(region, error.Message);
             _troubles.Add(region, error.Message);
-            Record(region, new RepositoryFault(region, error.Message, [.. known.Where(files.IsWaiting).Select(backup => backup.Backup)]));
+            StoreFault(region, new RepositoryFault(region, error.Message, [.. inRepository.Where(files.IsWaiting).Select(backup => backup.Backup)]));
             return;
         }
 
         _troubles.Forget(region);
 
-        Record(region, null);
+        StoreFault(region, null);
         if (snapshot.Found.Length > 0 || snapshot.Gone.Length > 0)
         {
             var found = snapshot.Found.Select(backup => backup with { Account = account });
             records.Change(record =>
-                record with
-                {
-                    Backups =
-                    [
-                        .. record.Backups.Where(backup => !snapshot.Gone.Contains(backup.Backup)),
-                        .. found.Where(backup => record.Backups.All(known => known.Backup != backup.Backup)),
-                    ],
-                }
-            );
+            {
+                var remaining = record.Backups.Where(backup => !snapshot.Gone.Contains(backup.Backup));
+                var added = found.Where(backup => record.Backups.All(other => other.Backup != backup.Backup));
+                return record with { Backups = [.. remaining, .. added] };
+            });
         }
 
         if (snapshot.Unreadable.Length > 0)
@@ -93,7 +88,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     }
 
     // The next round reads the newest backups that have no date of a check.
-    private void ReadAgain(string region) =>
+    private void ForgetChecks(string region) =>
         records.Change(record =>
             record
                 .Backups.Where(backup => backup is { IsForeign: false, Damage: null } && files.RepositoryOf(backup) == region)
@@ -101,7 +96,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         );
 
     // Commands read the result of the last attempt from the API's record.
-    private void Record(string region, RepositoryFault? fault) =>
+    private void StoreFault(string region, RepositoryFault? fault) =>
         records.Change(record =>
         {
             var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();

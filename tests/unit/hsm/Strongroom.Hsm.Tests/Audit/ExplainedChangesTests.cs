@@ -135,8 +135,8 @@ public sealed class ExplainedChangesTests
                         alice.NextCreation(),
                         TestCalls.AesKeyGen,
                         Templates.Aes(Template()),
-                        Terms(),
-                        Cancel
+                        Cancel,
+                        Terms()
                     )
                 ).WithoutValue(),
             ["GenerateKeyPair"] = async () =>
@@ -148,8 +148,8 @@ public sealed class ExplainedChangesTests
                         TestCalls.EcKeyPairGen,
                         [AttributeType.EcParams.Is(Templates.P256), AttributeType.Token.Is(true), Label()],
                         [AttributeType.Token.Is(true), Label()],
-                        Terms(),
-                        Cancel
+                        Cancel,
+                        Terms()
                     )
                 ).WithoutValue(),
             ["CreateObject"] = async () => (await world.Hsm.CreateAsync(alice, [.. Aes(), AttributeType.Value.Is(new byte[16])])).WithoutValue(),
@@ -174,7 +174,7 @@ public sealed class ExplainedChangesTests
                     ? done.Value.Bytes.ToArray()
                     : [];
                 return (
-                    await hsm.Keys.UnwrapAsync(alice.Caller, alice.ReadWrite, alice.NextCreation(), TestCalls.AesKeyWrap, key, wrapped, Aes(), Terms(), Cancel)
+                    await hsm.Keys.UnwrapAsync(alice.Caller, alice.ReadWrite, alice.NextCreation(), TestCalls.AesKeyWrap, key, wrapped, Aes(), Cancel, Terms())
                 ).WithoutValue();
             },
             ["DeriveKey"] = async () =>
@@ -224,8 +224,8 @@ public sealed class ExplainedChangesTests
                     owner.NextCreation(),
                     TestCalls.AesKeyGen,
                     Templates.Aes(Template()),
-                    Terms(),
-                    Cancel
+                    Cancel,
+                    Terms()
                 );
                 return (await hsm.Users.DeleteAsync(admin.Caller, "leaving", Pick(Names), Cancel)).WithoutValue();
             },

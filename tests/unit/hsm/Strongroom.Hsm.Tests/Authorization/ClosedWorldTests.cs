@@ -159,8 +159,8 @@ public sealed class ClosedWorldTests
                     owner.NextCreation(),
                     TestCalls.AesKeyGen,
                     Templates.Aes([AttributeType.Token.Is(true), .. flags.Select(one => one.Key.Is(one.Value))]),
-                    quorum ? new(["shared", "third"], 2, 2) : new(["shared", "third"]),
-                    TestHsm.Cancel
+                    TestHsm.Cancel,
+                    quorum ? new(["shared", "third"], 2, 2) : new(["shared", "third"])
                 )
             ).Value;
         }

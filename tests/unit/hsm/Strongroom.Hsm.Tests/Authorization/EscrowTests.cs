@@ -185,7 +185,7 @@ public sealed class EscrowTests : IAsyncLifetime
             key,
             wrapped,
             [AttributeType.Class.Is(ObjectClass.SecretKey), AttributeType.KeyType.Is(KeyType.Aes), AttributeType.Sensitive.Is(true)],
-            KeyTerms.None,
-            TestHsm.Cancel
+            TestHsm.Cancel,
+            KeyTerms.None
         );
 }

@@ -230,8 +230,8 @@ public sealed class TrustedWrappingTests
                 TestCalls.RsaKeyPairGen,
                 ofPublic,
                 ofPrivate,
-                KeyTerms.None,
-                TestHsm.Cancel
+                TestHsm.Cancel,
+                KeyTerms.None
             )
         ).Value;
         Assert.Equal(Outcome.Ok, await hsm.SetAsync(admin, pair.Public, AttributeType.Trusted.Is(true)));
@@ -265,8 +265,8 @@ public sealed class TrustedWrappingTests
                 pair.Private,
                 bytes,
                 [AttributeType.Class.Is((ulong)ObjectClass.SecretKey), AttributeType.KeyType.Is((ulong)KeyType.Aes), AttributeType.Sensitive.Is(true)],
-                KeyTerms.None,
-                TestHsm.Cancel
+                TestHsm.Cancel,
+                KeyTerms.None
             );
     }
 
@@ -311,8 +311,8 @@ public sealed class TrustedWrappingTests
                 own,
                 wrapped,
                 [AttributeType.Class.Is((ulong)ObjectClass.SecretKey), AttributeType.KeyType.Is((ulong)KeyType.Aes), AttributeType.Sensitive.Is(isSensitive)],
-                KeyTerms.None,
-                TestHsm.Cancel
+                TestHsm.Cancel,
+                KeyTerms.None
             );
     }
 

@@ -223,7 +223,7 @@ public sealed class CreationTests
         {
             Assert.Equal(
                 Outcome.Ok,
-                await hsm.Module.Objects.SetAttributesAsync(alice.Caller, alice.ReadWrite, key, [AttributeType.Label.Is(label)], request, TestHsm.Cancel)
+                await hsm.Module.Objects.SetAttributesAsync(alice.Caller, alice.ReadWrite, key, [AttributeType.Label.Is(label)], TestHsm.Cancel, request)
             );
             Assert.Equal(Encoding.UTF8.GetBytes(expected), hsm.Read(alice, key, AttributeType.Label).Value);
         }

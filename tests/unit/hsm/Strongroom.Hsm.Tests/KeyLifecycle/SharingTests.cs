@@ -134,8 +134,8 @@ public sealed class SharingTests
                 TestCalls.EcKeyPairGen,
                 [AttributeType.EcParams.Is(Templates.P256), AttributeType.Token.Is(true)],
                 [AttributeType.Sign.Is(true), AttributeType.Token.Is(true)],
-                new(["bob"]),
-                TestHsm.Cancel
+                TestHsm.Cancel,
+                new(["bob"])
             )
         ).Value;
         Assert.True(hsm.Sign(bob, pair.Private, Data).IsOk);
@@ -148,8 +148,8 @@ public sealed class SharingTests
                 alice.NextCreation(),
                 TestCalls.AesKeyGen,
                 Templates.Aes(AttributeType.Token.Is(token)),
-                terms,
-                TestHsm.Cancel
+                TestHsm.Cancel,
+                terms
             );
     }
 

@@ -114,8 +114,8 @@ internal sealed class Colleagues(QuorumWorld world, Round round, Stage stage)
             alice.NextCreation(),
             TestCalls.AesKeyGen,
             Templates.Aes([.. Uses, .. more]),
-            new(["bob"], manage, use),
-            TestHsm.Cancel
+            TestHsm.Cancel,
+            new(["bob"], manage, use)
         );
         return round.Add(alice, key.Value);
     }

@@ -32,7 +32,7 @@ public sealed class CountedUseTests
         Assert.Equal(1UL, full["strongroom_operations_total{use=\"sign\",mechanism=\"ECDSA_SHA_256\",role=\"kms-server\",result=\"ok\"}"]);
         Assert.Equal(1UL, full["strongroom_operations_total{use=\"sign\",mechanism=\"unknown\",role=\"kms-server\",result=\"refused\"}"]);
 
-        // `strongroom usage` reads these.
+        // `strongroom usage show` reads these.
         Dictionary<string, ulong> brief = hsm.Module.ReadCounters().ToDictionary(counter => counter.Name, counter => counter.Value);
         Assert.Equal(2UL, brief["strongroom_operations_total{use=\"encrypt\",mechanism=\"SYMMETRIC_DEFAULT\",result=\"ok\"}"]);
         Assert.DoesNotContain("strongroom_operations_total{use=\"encrypt\",mechanism=\"SYMMETRIC_DEFAULT\",result=\"refused\"}", brief.Keys);

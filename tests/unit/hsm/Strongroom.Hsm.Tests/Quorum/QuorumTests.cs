@@ -248,8 +248,8 @@ public sealed partial class QuorumTests
                         alice.NextCreation(),
                         TestCalls.AesKeyGen,
                         Templates.Aes(AttributeType.Token.Is(true)),
-                        terms,
-                        TestHsm.Cancel
+                        TestHsm.Cancel,
+                        terms
                     )
                 ).Cause
             );

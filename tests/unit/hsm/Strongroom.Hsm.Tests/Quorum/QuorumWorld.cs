@@ -89,8 +89,8 @@ internal sealed class QuorumWorld : IAsyncDisposable
                 world.Alice.NextCreation(),
                 TestCalls.AesKeyGen,
                 Templates.Aes(uses),
-                new(["bob", "dave"], 2, 2),
-                TestHsm.Cancel
+                TestHsm.Cancel,
+                new(["bob", "dave"], 2, 2)
             )
         ).Value;
         world.FreeKey = await hsm.AesAsync(world.Alice, uses);

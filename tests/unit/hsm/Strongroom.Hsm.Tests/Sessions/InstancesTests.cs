@@ -16,7 +16,7 @@ public sealed class InstancesTests
         CallingInstance[] all = [.. Enumerable.Range(0, Max).Select(number => Attach(number).Value)];
         Assert.Equal(Refusals.TooManyInstances, Attach(Max).Cause);
 
-        Array.ForEach([all[9], all[7], all[3]], instances.Detach);
+        Array.ForEach([all[9], all[7], all[3]], caller => instances.Detach(caller));
         Assert.Same(all[9], Attach(9).Value);
 
         Assert.Equal([true, true, false], Enumerable.Range(Max, 3).Select(number => Attach(number).IsOk).ToList());

@@ -38,4 +38,21 @@ public sealed class ClusterBackupsTests
         using var keys = EpochKeyItem.Read(reader.Item(seal, BackupReader.ClusterKey), cluster.Identity.Cluster, file);
         Assert.Equal(2UL, keys.CurrentEpoch);
     }
+
+    [Fact]
+    public async Task Backup_succeeds_when_its_time_cannot_be_noted()
+    {
+        using var hsm = new BlankHsm();
+        await using var cluster = await hsm.BeginClusterAsync();
+        var file = hsm.State.File("backup");
+        Directory.CreateDirectory(hsm.State.File("last-backup"));
+        var backups = new ClusterBackups(hsm.State, () => RootOfTrust.Of(RootOfTrustKind.File, hsm.State.Path, TestHsm.Hsm), TimeProvider.System);
+
+        await backups.WriteAsync(hsm.Root, cluster, file, kms: null, Cancel);
+
+        using var reader = BackupReader.Open(file);
+        using var seal = reader.TryOpen(hsm.Root);
+        Assert.NotNull(seal);
+        Assert.False(hsm.State.Has("last-backup"));
+    }
 }

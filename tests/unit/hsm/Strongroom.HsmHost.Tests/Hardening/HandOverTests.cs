@@ -68,6 +68,22 @@ public sealed class HandOverTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Hsm_that_needs_no_person_also_tries_the_installed_program()
+    {
+        await using var other = new TrustedHsm();
+        await SucceedsAsync(other.CreateAsync("file", ""));
+        await other.StartAsync(Program);
+        await other.ActivateAsync();
+        await using var control = other.Control();
+        Assert.Equal("it starts without a person", await control.RestartAsync(Program, checkOnly: true, Cancel));
+
+        Run($"cd '{Programs}'; rm strongroom-hsm; printf '#!/bin/sh\\nexit 3' >strongroom-hsm; chmod 755 strongroom-hsm");
+
+        var refused = await Assert.ThrowsAsync<HsmRefusedException>(() => control.RestartAsync(Program, checkOnly: true, Cancel));
+        Assert.Contains("does not start", refused.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Caller_cannot_choose_the_program() =>
         Assert.Contains("to no other path", await AskAsync(HsmProcess.Executable), StringComparison.Ordinal);
 

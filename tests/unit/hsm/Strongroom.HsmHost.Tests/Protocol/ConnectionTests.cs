@@ -69,6 +69,84 @@ public sealed class ConnectionTests
         Assert.Equal("peer: the cause", (await Assert.ThrowsAsync<HsmUnreachableException>(() => call)).Message);
     }
 
+    [Fact]
+    public async Task Replies_reach_their_calls_in_any_order_and_advance_the_position()
+    {
+        var (stream, hsm, busy) = (new ScriptedStream(), ScriptedStream.NewHsm(), 0);
+        await using var connection = stream.Connect(hsm);
+        hsm.Connections.Add(connection);
+        connection.Calling = () => busy++;
+        Assert.Equal(TimeSpan.Zero, connection.AddSilence(Within));
+        var upkeep = ScriptedStream.CallAsync(connection, 1, CallKind.Upkeep);
+        var home = ScriptedStream.CallAsync(connection, 2, CallKind.Home);
+        var anywhere = ScriptedStream.CallAsync(connection, 3, CallKind.Anywhere);
+        await Waiting.UntilAsync(() => stream.Requests.Count == 3);
+        connection.AddSilence(Within);
+        Assert.Equal((3, 2, 1, 2 * Within), (connection.Calls, connection.Load, busy, connection.AddSilence(Within)));
+        Assert.NotEqual(0, connection.UnansweredBytes);
+
+        stream.Reply(99, epoch: 5, sequence: 7);
+        stream.Reply(3);
+        Assert.Equal(3, (await anywhere).Data.Span[0]);
+        Assert.Equal((2, TimeSpan.Zero, 0L), (connection.Reads, connection.Silence, connection.UnansweredBytes));
+        Assert.True(hsm.Pace.Expect(1) > 0);
+
+        stream.Refuse(2, 0x21);
+        stream.Refuse(1, (ulong)Status.Behind);
+        Assert.Equal("Echo: no (CKR 0x00000021)", (await Assert.ThrowsAsync<HsmRefusedException>(() => home)).Message);
+        await Assert.ThrowsAsync<HsmBehindException>(() => upkeep);
+        Assert.Equal((0, 0, true), (connection.Calls, connection.Load, connection.IsUsable));
+
+        _ = ScriptedStream.CallAsync(connection, 4, CallKind.Home);
+        await Waiting.UntilAsync(() => stream.Requests.Count == 4);
+        Assert.Equal(new RequestHead(4, Function.Echo, 5, 7), stream.Requests.Last());
+    }
+
+    [Fact]
+    public async Task Only_calls_that_were_sent_may_have_taken_effect()
+    {
+        var (stream, log) = (new ScriptedStream(), new ClientLog());
+        await using var connection = stream.Connect(ScriptedStream.NewHsm(), log);
+        var home = ScriptedStream.CallAsync(connection, 1, CallKind.Home);
+        var anywhere = ScriptedStream.CallAsync(connection, 2, CallKind.Anywhere);
+
+        connection.GiveUpStatelessCalls("silent");
+        Assert.Equal(("peer: silent", true), await FailureOfAsync(anywhere));
+
+        connection.Retire();
+        Assert.Equal((true, false), (connection.IsOpen, connection.IsUsable));
+        Assert.Equal(("peer: the connection was replaced", false), await FailureOfAsync(ScriptedStream.CallAsync(connection, 3, CallKind.Home)));
+
+        var ping = ScriptedStream.CallAsync(connection, 4, CallKind.Upkeep);
+        stream.End();
+        Assert.Equal(("peer: the HSM closed the connection", true), await FailureOfAsync(home));
+        Assert.Equal(("peer: the HSM closed the connection", true), await FailureOfAsync(ping));
+        Assert.Equal(("peer: the HSM closed the connection", false), await FailureOfAsync(ScriptedStream.CallAsync(connection, 5, CallKind.Home)));
+        await Waiting.UntilAsync(() => !log.Lines.IsEmpty);
+        Assert.Equal("The connection to peer was lost during 1 calls: the HSM closed the connection", Assert.Single(log.Lines));
+    }
+
+    [Fact]
+    public async Task Connection_stays_usable_after_a_request_that_is_too_long_or_late()
+    {
+        var stream = new ScriptedStream();
+        await using var connection = stream.Connect(ScriptedStream.NewHsm());
+        var tooLong = new HelloRequest(new ulong[17], new byte[32], "");
+
+        await Assert.ThrowsAsync<HsmRefusedException>(() => connection.CallAsync<HelloRequest, HelloReply>(1, tooLong, Within, CancellationToken.None));
+        var late = connection.CallAsync<EchoRequest, EchoReply>(2, new(default), TimeSpan.Zero, CancellationToken.None);
+
+        Assert.Equal(("peer: no answer to Echo within 0 s", true), await FailureOfAsync(late));
+        await Waiting.UntilAsync(() => !stream.Requests.IsEmpty);
+        Assert.Equal((2UL, true), (Assert.Single(stream.Requests).Id, connection.IsUsable));
+    }
+
+    private static async Task<(string, bool)> FailureOfAsync(Task call)
+    {
+        var failure = await Assert.ThrowsAsync<HsmUnreachableException>(() => call.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken));
+        return (failure.Message, failure.MayHaveTakenEffect);
+    }
+
     /// <summary>A stream without input, whose writes end only when the test lets them.</summary>
     private sealed class StuckStream : Stream
     {

@@ -6,7 +6,6 @@ using static Strongroom.HsmHost.Protocol.FakeCluster;
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The .NET client in a cluster of several HSMs, of which one falls silent, refuses, is slow or comes back.</summary>
-[SystemTest(Needs.RealTime)]
 public sealed class FailoverTests : IDisposable
 {
     // A limit for steps that normally take a second, but take five minutes (AnswerWithin) if the client does not notice the loss.
@@ -71,6 +70,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Client_leaves_a_silent_HSM_and_repeats_the_call_with_the_same_id()
     {
         await using var client = Client();
@@ -89,6 +89,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Busy_HSM_is_pinged_on_the_same_connection_and_kept()
     {
         await using var client = Client();
@@ -101,6 +102,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Forgotten_connection_is_replaced_and_the_call_is_repeated_at_the_same_HSM()
     {
         _hsms[0].Listed = [_hsms[0]];
@@ -113,6 +115,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Silent_home_with_a_session_key_is_kept_while_stateless_calls_move()
     {
         await using var client = Client();
@@ -128,6 +131,7 @@ public sealed class FailoverTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_with_a_session_key_is_given_up_when_it_stays_silent_or_refuses_connections(bool isSilent)
     {
         await using var client = Client(options => isSilent ? options with { Patience = TimeSpan.FromMilliseconds(500) } : options);
@@ -144,6 +148,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_with_a_session_key_is_kept_when_it_is_slow_to_accept_a_new_connection()
     {
         await using var client = Client();
@@ -157,6 +162,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Call_is_repeated_after_its_time_limit()
     {
         await using var client = Client(options => options with { FollowCluster = false, AnswerWithin = TimeSpan.FromMilliseconds(200) });
@@ -188,6 +194,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Closing_an_idle_connection_does_not_fail_a_call_that_cannot_be_repeated()
     {
         _hsms[0].Version = 2;
@@ -210,6 +217,7 @@ public sealed class FailoverTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [SystemTest(Needs.RealTime)]
     public async Task Call_waits_for_a_new_address_when_the_name_server_is_slower_than_the_time_limit(bool triesAgain)
     {
         var answered = RealTime.PassAsync(TimeSpan.FromSeconds(6));
@@ -235,6 +243,7 @@ public sealed class FailoverTests : IDisposable
     [Theory]
     [InlineData("restarted")]
     [InlineData("added")]
+    [SystemTest(Needs.RealTime)]
     public async Task Client_moves_to_its_best_HSM_when_it_no_longer_has_a_session_key(string best)
     {
         _hsms[2].Zone = "own";
@@ -257,6 +266,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Client_keeps_its_HSM_when_all_HSMs_are_slow()
     {
         await using var client = Client();
@@ -296,6 +306,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it()
     {
         await using var client = Client(options => options with { Hsms = [_hsms[0].EndPoint, _hsms[1].EndPoint], FollowCluster = false });
@@ -313,6 +324,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task No_call_fails_while_HSMs_stop_answering_in_turn()
     {
         await using var client = Client();

@@ -6,6 +6,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Strongroom.Client;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -26,6 +27,8 @@ internal sealed class FakeHsm : IDisposable
     private readonly ConcurrentQueue<ulong> _ids = new();
     private readonly ConcurrentQueue<ulong> _sessions = new();
     private readonly ConcurrentDictionary<TcpClient, bool> _isForgotten = new();
+    private readonly ConcurrentDictionary<Function, Func<RequestHead, FrameReader, ReadOnlyMemory<byte>>> _scripts = new();
+    private readonly ConcurrentQueue<RequestHead> _scripted = new();
     private volatile TaskCompletionSource? _silence;
     private volatile bool _isLoggedIn;
     private int _pings;
@@ -109,6 +112,34 @@ internal sealed class FakeHsm : IDisposable
         }
     }
 
+    public string KeySha256 => ClusterTrust.KeySha256(_certificate);
+
+    /// <summary>Whether it closes the connections of clients without a certificate.</summary>
+    public bool RequiresCertificate { get; set; }
+
+    /// <summary>Sets the answer to a function. An <see cref="HsmRefusedException"/> refuses, and an <see cref="IOException"/> drops the connection.</summary>
+    public void On<TRequest, TReply>(Func<TRequest, TReply> answer)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> =>
+        _scripts[TRequest.Function] = (head, reader) =>
+        {
+            _scripted.Enqueue(head);
+            var reply = new ArrayBufferWriter<byte>();
+            try
+            {
+                new FrameWriter().Reply(reply, head.Id, 1, 1, answer(reader.Fields<TRequest>()));
+            }
+            catch (HsmRefusedException refusal)
+            {
+                new FrameWriter().Refusal(reply, head.Id, refusal.Rv, 1, 1, refusal.Cause);
+            }
+
+            return reply.WrittenMemory;
+        };
+
+    /// <summary>Returns the ids of the requests for a function whose answer the test has set.</summary>
+    public ulong[] IdsOf(Function function) => [.. _scripted.Where(head => head.Function == function).Select(head => head.Id)];
+
     public int Count(Function function) => _counts.GetValueOrDefault(function);
 
     public WireHsmPlace Place => new(Id, EndPoint.Address.ToString(), (ulong)EndPoint.Port, Zone);
@@ -155,7 +186,12 @@ internal sealed class FakeHsm : IDisposable
             {
                 await WaitWhileSilentAsync();
                 await stream.AuthenticateAsServerAsync(
-                    new SslServerAuthenticationOptions { ServerCertificate = _certificate, ApplicationProtocols = [new(ProtocolLimits.Alpn)] }
+                    new SslServerAuthenticationOptions
+                    {
+                        ServerCertificate = _certificate,
+                        ApplicationProtocols = [new(ProtocolLimits.Alpn)],
+                        ClientCertificateRequired = RequiresCertificate,
+                    }
                 );
                 await AnswerAsync(stream, socket);
             }
@@ -248,6 +284,11 @@ internal sealed class FakeHsm : IDisposable
 
     private ReadOnlyMemory<byte> Answer(RequestHead head, FrameReader reader, ReadOnlyMemory<byte> echo)
     {
+        if (_scripts.TryGetValue(head.Function, out var script))
+        {
+            return script(head, reader);
+        }
+
         var (writer, reply) = (new FrameWriter(), new ArrayBufferWriter<byte>());
         switch (head.Function)
         {

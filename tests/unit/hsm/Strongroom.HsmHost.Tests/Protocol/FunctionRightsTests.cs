@@ -32,13 +32,13 @@ public sealed class FunctionRightsTests
     [Fact]
     public void Manual_has_the_table()
     {
-        const string Heading = "| function | permission | approvals | events |\n|---|---|---|---|\n";
+        const string Heading = "| functions and their events | permission | approvals |\n|---|---|---|\n";
         var page = Path.Combine(Repository.Folder, "docs/reference/functions.md");
         var rows =
             from row in FunctionRights.All
-            from function in row.Functions
-            orderby function.ToString()
-            select $"| {function} | {row.Permission} | {(row.Reason is null ? $"**{row.Service}**" : $"none: {row.Reason}")} | {string.Join(", ", FunctionRights.EventsOf(function))} |\n";
+            let functions = string.Join(", ", row.Functions.Select(WithEvents))
+            let approvals = row.Reason is null ? $"**{row.Service}**" : $"none: {row.Reason}"
+            select $"| {functions} | {row.Permission} | {approvals} |\n";
         var wanted = File.ReadAllText(page).Split(Heading)[0] + Heading + string.Concat(rows);
         if (Environment.GetEnvironmentVariable("STRONGROOM_WRITE_MANUAL") is not null)
         {
@@ -46,6 +46,12 @@ public sealed class FunctionRightsTests
         }
 
         Assert.True(wanted == File.ReadAllText(page), $"{page} is outdated. Run this test with STRONGROOM_WRITE_MANUAL=1");
+
+        static string WithEvents(Function function)
+        {
+            var events = FunctionRights.EventsOf(function);
+            return events.Length == 0 ? $"`{function}`" : $"`{function}` ({string.Join(", ", events)})";
+        }
     }
 
     [Fact]

@@ -5,7 +5,6 @@ using static Strongroom.HsmHost.Protocol.FakeCluster;
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>When the .NET client keeps its home HSM, and what happens to its login there.</summary>
-[SystemTest(Needs.RealTime)]
 public sealed class HomeTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
@@ -31,6 +30,7 @@ public sealed class HomeTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_is_kept_while_all_HSMs_are_behind()
     {
         Array.ForEach(_cluster.Hsms, hsm => hsm.IsBehind = true);
@@ -43,6 +43,7 @@ public sealed class HomeTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_is_kept_when_it_answers_pings_but_is_behind_for_a_call()
     {
         _home.Refusal = (ulong)Status.Behind;
@@ -55,6 +56,7 @@ public sealed class HomeTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_is_left_when_it_stays_behind_and_another_HSM_serves(bool isTicketRefused)
     {
         Array.ForEach(_others, hsm => hsm.RefusesTickets = isTicketRefused);
@@ -70,6 +72,7 @@ public sealed class HomeTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_is_kept_when_the_network_returns_while_the_client_connects_to_another_HSM()
     {
         _home.IsStopped = true;
@@ -84,6 +87,7 @@ public sealed class HomeTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Home_is_kept_when_all_HSMs_were_silent_and_another_one_answers_first()
     {
         Array.ForEach(_cluster.Hsms, hsm => hsm.IsSilent = true);
@@ -99,6 +103,7 @@ public sealed class HomeTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Connection_that_opens_during_a_logout_does_not_restore_the_login()
     {
         var replied = new TaskCompletionSource();

@@ -20,6 +20,28 @@ public sealed class InstanceLoginTests
     }
 
     [Fact]
+    public void Renewal_replaces_only_the_ticket_that_it_was_for()
+    {
+        _login.Change(_old, null);
+        _login.Renew(_old, _newer);
+        Assert.Equal((_newer, 1), (_login.Ticket, _login.Number));
+
+        _login.Change(null, null);
+        _login.Renew(_newer, _old);
+        Assert.Null(_login.Ticket);
+    }
+
+    [Fact]
+    public void Former_home_gets_no_calls_when_its_answer_to_the_ticket_arrives_late()
+    {
+        var former = _login.VisitOf("former");
+        _login.Change(_old, former);
+        _login.Abandon(former);
+        _login.Confirm(former, _login.Number);
+        Assert.False(former.IsCurrent);
+    }
+
+    [Fact]
     public void HSM_that_got_the_ticket_during_another_login_must_be_cleared_before_it_gets_calls()
     {
         var (home, other) = (_login.VisitOf("home"), _login.VisitOf("other"));

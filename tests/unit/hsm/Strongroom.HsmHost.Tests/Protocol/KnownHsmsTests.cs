@@ -111,6 +111,85 @@ public sealed class KnownHsmsTests
         Assert.Equal([At(5), At(6), At(7)], tried.Select(hsm => hsm.Location.Last));
     }
 
+    [Fact]
+    public void List_ignores_unusable_addresses_and_follows_an_HSM_that_has_moved()
+    {
+        var hsms = Known([At(1), At(1)]);
+        hsms.List([Place("a", 1), Place("b", 2), Place("c", 3) with { Port = 0 }, Place("d", 4) with { Port = 65536 }, Place("e", 5) with { Address = "e" }]);
+        var moving = hsms.All[1];
+        hsms.MoveTo(hsms.All[0]);
+
+        hsms.List([Place("b", 9, "y") with { Port = 65535 }]);
+
+        Assert.Equal((2, true, "y"), (hsms.All.Length, hsms.All[1] == moving, moving.Zone));
+        Assert.Equal(new IPEndPoint(At(9).Address, 65535), moving.Location.Last);
+        Assert.Equal((false, true), (hsms.All[0].IsListed, hsms.All[0].IsDown));
+    }
+
+    [Fact]
+    public async Task Connections_close_when_their_HSM_is_left_lost_or_unlisted()
+    {
+        var hsms = Known([At(1), At(2), At(3), At(4)]);
+        var all = hsms.All.ToArray();
+        var open = Array.ConvertAll(all, hsm => new ScriptedStream().Connect(hsm));
+        Array.ForEach(open, connection => connection.Hsm!.Connections.Add(connection));
+
+        hsms.MoveTo(all[0]);
+        hsms.MoveTo(all[1]);
+        hsms.MoveTo(all[1]);
+        hsms.LoseUnlessHome(all[1]);
+        hsms.LoseUnlessHome(all[2]);
+        hsms.List([Place("a", 1), Place("b", 2), Place("c", 3)]);
+
+        Assert.Equal([false, true, false, false], open.Select(connection => connection.IsOpen));
+        Assert.Equal(1, hsms.Moves);
+        await open[1].DisposeAsync();
+    }
+
+    [Fact]
+    public void HSM_that_was_lost_first_is_tried_first_and_old_losses_are_forgotten()
+    {
+        var hsms = new KnownHsms([At(1), At(2)], "", isSpread: false, _clock);
+        var (first, second) = (hsms.All[0], hsms.All[1]);
+        hsms.Lose(second);
+        _clock.Advance(TimeSpan.FromSeconds(0.5));
+        hsms.Lose(first);
+        hsms.Lose(second);
+        Assert.Same(second, Home(hsms));
+
+        _clock.Advance(TimeSpan.FromSeconds(61));
+        hsms.Reached(second, "b");
+        Assert.Same(second, Home(hsms));
+        hsms.Lose(first);
+        Assert.Equal(TimeSpan.FromSeconds(1), first.LostUntil - first.LostAt);
+    }
+
+    [Theory]
+    [InlineData(0, 0, 0, "", "")]
+    [InlineData(5, 1, 2, "b", "")]
+    [InlineData(5, 2, 1, "b", "c")]
+    [InlineData(5, 6, 1, "", "c")]
+    public async Task Call_goes_to_the_HSM_that_is_expected_to_answer_first(int atHome, int atB, int atC, string connected, string scouted)
+    {
+        var hsms = Known([At(1), At(5)]);
+        hsms.List([Place("a", 1), Place("b", 2), Place("c", 3), Place("lost", 4)]);
+        var (home, b) = (hsms.All[0], hsms.All[2]);
+        hsms.Lose(hsms.All[4]);
+        await using var connection = new ScriptedStream().Connect(b);
+        b.Connections.Add(connection);
+        home.Pace.Note(TimeSpan.FromMilliseconds(10), 1);
+        var inFlight = new Dictionary<string, int>
+        {
+            ["a"] = atHome,
+            ["b"] = atB,
+            ["c"] = atC,
+        };
+
+        var chosen = Spreading.Choose(hsms, home, isHomeAway: false, hsm => inFlight.GetValueOrDefault(hsm.Id));
+
+        Assert.Equal((connected, scouted), (chosen.Connected?.Id ?? "", chosen.Unconnected?.Id ?? ""));
+    }
+
     private static IPEndPoint At(byte last) => new(new IPAddress([10, 0, 0, last]), 2223);
 
     private static WireHsmPlace Place(string id, byte last, string zone = "x") => new(id, At(last).Address.ToString(), 2223, zone);

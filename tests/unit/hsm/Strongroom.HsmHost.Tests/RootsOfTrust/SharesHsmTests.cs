@@ -18,7 +18,7 @@ public sealed class SharesHsmTests
     public async Task Holders_unseal_one_after_the_other_and_their_shares_open_a_backup()
     {
         await using var hsm = new TrustedHsm();
-        await FailsAsync(hsm.CreateAsync("shares", ""), "strongroom ceremony shares");
+        await FailsAsync(hsm.CreateAsync("shares", ""), "strongroom shares create");
         await SucceedsAsync(hsm.CreateAsync("shares", "", "--share-set", _shares.WriteTo(hsm.Folder)));
         Assert.Equal($"waits for shares of {_shares.Set.Summary}", (await hsm.StartAsync()).Cause);
 

@@ -41,4 +41,33 @@ public sealed class HsmAddressTests
     [InlineData("203.0.113.1")] // of documentation, RFC 5737: no machine has it
     public void Address_of_another_machine_is_refused(string address) =>
         Assert.Equal(Problem.AddressUnusable, Assert.Throws<RefusalException>(() => HsmAddress.Check(IPAddress.Parse(address), NoOthers)).Problem);
+
+    [Theory]
+    [InlineData("0.0.0.0")]
+    [InlineData("::")]
+    [InlineData("224.0.0.0")]
+    [InlineData("ff02::1")]
+    public void Check_says_why_a_group_or_wildcard_address_is_refused(string address)
+    {
+        var refusal = Assert.Throws<RefusalException>(() => HsmAddress.Check(IPAddress.Parse(address), NoOthers));
+
+        Assert.Equal($"{address} is not a unicast address.", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData("192.0.2.1", null, true)]
+    [InlineData("192.0.2.1", "127.0.0.2", true)]
+    [InlineData("192.0.2.1", "192.0.2.2", false)]
+    [InlineData("127.0.0.1", "127.0.0.2", false)]
+    [InlineData("127.0.0.1", null, false)]
+    [InlineData(null, null, false)]
+    public void RequireReachable_refuses_loopback_only_when_the_machine_is_on_a_network(string? machine, string? hsm, bool isRefused)
+    {
+        var cluster = new DeployedCluster("cluster-aaaaaaaaaaa", "FIPS", default) { Member = machine is null ? null : new("a", machine, "store") };
+
+        var failure = Record.Exception(() => HsmAddress.RequireReachable(cluster, hsm is null ? null : IPAddress.Parse(hsm)));
+
+        Assert.Equal(isRefused, failure is RefusalException { Problem: Problem.AddressUnusable });
+        Assert.Equal(isRefused, failure is not null);
+    }
 }

@@ -23,4 +23,21 @@ public sealed class IdentifierTests
     [InlineData("hsm-abcdefghijk")]
     [InlineData("")]
     public void An_invalid_cluster_id_is_refused(string text) => Assert.Throws<RefusalException>(() => ClusterId.Parse(text));
+
+    [Theory]
+    [InlineData("", "azAZ2345677", true)]
+    [InlineData("", "abcdefghijklmnop", true)]
+    [InlineData("", "abcdefghij", false)]
+    [InlineData("", "abcdefghijklmnopq", false)]
+    [InlineData("", "abcdefghij1", false)]
+    [InlineData("", "abcdefghij8", false)]
+    [InlineData("", "abcdefghijk\n", false)]
+    [InlineData("a", "abcdefghijk", false)]
+    public void All_checks_accept_the_same_ids(string before, string name, bool isValid)
+    {
+        Assert.Equal(isValid, ResourceName.IsOf($"{before}hsm-{name}", "hsm-"));
+        Assert.Equal(isValid, Record.Exception(() => HsmId.Parse($"{before}hsm-{name}")) is null);
+        Assert.Equal(isValid, Record.Exception(() => ClusterId.Parse($"{before}cluster-{name}")) is null);
+        Assert.False(ResourceName.IsOf($"key-{name}", "hsm-"));
+    }
 }

@@ -16,6 +16,25 @@ public sealed class SigningRequestTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public async Task New_signature_replaces_only_that_of_the_same_user_in_the_same_role()
+    {
+        var file = await WriteAsync(Data("alice"));
+        Sh("openssl ecparam -name prime256v1 -genkey >key");
+        using var key = ApprovalKeyFile.Open(_folder["key"]);
+        var useOfKey = new ApprovalRequest("cluster", "hsm", QuorumService.KeyUsage, Role.CryptoUser, "alice", 5);
+
+        SigningRequest.Read(file).Sign("BOB", key);
+        new SigningRequest(file, new byte[32], useOfKey, isRegistration: false).Sign("bob", key);
+        await File.AppendAllTextAsync(file, $"{new string(' ', 500)}\n", TestContext.Current.CancellationToken);
+        SigningRequest.Read(file).Sign("bob", key);
+
+        var signatures = QuorumTokenFile.Read(file)["signatures"]!.AsArray().Select(entry => $"{entry!["role"]} {entry["username"]}");
+        Assert.Equal("crypto-user bob, admin bob", string.Join(", ", signatures));
+        Assert.Equal(QuorumTokenFile.Format(QuorumTokenFile.Read(file)).Length, new FileInfo(file).Length);
+        Assert.Throws<RefusalException>(() => new SignedText(_folder["empty"], ""));
+    }
+
     [Theory]
     [InlineData("openssl genrsa -traditional 2048", "-pkeyopt digest:sha256")]
     [InlineData("openssl genrsa -aes256 -passout pass:of-the-key 2048", "-pkeyopt digest:sha256")]
@@ -97,6 +116,35 @@ public sealed class SigningRequestTests : IDisposable
         var registration = QuorumTokenFile.Unsigned(System.Security.Cryptography.SHA256.HashData(Data("mallory")), Data("mallory"));
         await QuorumTokenFile.WriteAsync(file, registration, TestContext.Current.CancellationToken);
         Assert.Contains("was changed", Assert.Throws<InvalidDataException>(() => SigningRequest.Read(file)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Signature_of_a_login_or_a_registration_is_stored_in_its_token(bool isRegistration)
+    {
+        var challenge = new byte[32];
+        var value = System.Security.Cryptography.SHA256.HashData(challenge);
+        var token = isRegistration ? QuorumTokenFile.Unsigned(value, challenge) : QuorumTokenFile.Unsigned(value);
+        await QuorumTokenFile.WriteAsync(_folder["token"], token, TestContext.Current.CancellationToken);
+        Sh("openssl ecparam -name prime256v1 -genkey >key");
+        using var key = ApprovalKeyFile.Open(_folder["key"]);
+
+        SigningRequest.Read(_folder["token"]).Sign("bob", key);
+
+        var signed = QuorumTokenFile.Read(_folder["token"]);
+        Assert.Null(signed["signatures"]);
+        File.WriteAllBytes(_folder["signature"], Convert.FromBase64String((string)signed["tokens"]![0]!["signed"]!));
+        File.WriteAllBytes(_folder["value"], value);
+        Sh("openssl pkeyutl -verify -inkey key -in value -sigfile signature");
+    }
+
+    [Fact]
+    public async Task Login_with_a_value_of_another_size_is_refused()
+    {
+        await QuorumTokenFile.WriteAsync(_folder["token"], QuorumTokenFile.Unsigned(new byte[31]), TestContext.Current.CancellationToken);
+
+        Assert.Contains("has 31 bytes", Assert.Throws<InvalidDataException>(() => SigningRequest.Read(_folder["token"])).Message, StringComparison.Ordinal);
     }
 
     private async Task<string> WriteAsync(byte[] approvalData)

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Usage;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
@@ -102,6 +104,30 @@ public sealed class LocalOptionsTests : IDisposable
         await RunAsync("endpoint", "origins", "--none");
 
         Assert.Empty(new EndpointFiles(_layout).Read()!.AllOrigins);
+    }
+
+    [Theory]
+    [InlineData("origins", "https://app.example")]
+    [InlineData("proxies", "10.0.1.0/24")]
+    public async Task Endpoint_shows_the_list_that_was_set(string list, string entry)
+    {
+        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        await RunAsync("endpoint", list, "set", "--allow", entry);
+
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync("endpoint", list, "set"));
+
+        Assert.Equal(entry, (string?)Assert.Single(JsonNode.Parse(await RunAsync("endpoint", list, "show", "--json"))!.AsArray()));
+    }
+
+    [Fact]
+    public async Task Iam_api_show_prints_json()
+    {
+        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+
+        var shown = JsonNode.Parse(await RunAsync("iam", "api", "show", "--json"))!;
+
+        Assert.False((bool)shown["enabled"]!);
+        Assert.EndsWith(":user/admin", (string?)Assert.Single(shown["writers"]!.AsArray()), StringComparison.Ordinal);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Strongroom.AdminCli.Terminal;
 
 namespace Strongroom.AdminCli.Tests.CommandOptions;
 
@@ -11,10 +12,6 @@ namespace Strongroom.AdminCli.Tests.CommandOptions;
 public sealed class OptionTableTests
 {
     private const string Table = "tests/unit/programs/Strongroom.AdminCli.Tests/CommandOptions/options.txt";
-    private const string Untested = "untested";
-
-    // Lower this number when an option gets its test. Never raise it.
-    private const int UntestedRows = 67;
 
     private static readonly Row[] Rows =
     [
@@ -24,7 +21,7 @@ public sealed class OptionTableTests
             .Select(cells => new Row(cells[0], cells[1], cells[2])),
     ];
 
-    private static readonly Use[] Uses = [.. Walk(RealCommands.Root, "")];
+    private static readonly Use[] Uses = [.. RealCommands.Visible.SelectMany(command => command.Value.Options.Select(option => new Use(command.Key, option)))];
 
     [Fact]
     public void Each_option_has_a_row()
@@ -47,30 +44,18 @@ public sealed class OptionTableTests
     [Fact]
     public void Each_named_file_contains_its_option()
     {
-        var wrong = Rows.Where(row => row.Test != Untested && !IsInItsTest(row));
+        var wrong = Rows.Where(row => !IsInItsTest(row));
 
         AssertNone("These files are missing or lack the option. Correct their rows", wrong.Select(row => $"{row.Name} | {row.Test}"));
     }
 
-    [Fact]
-    public void Number_of_untested_options_only_falls() => Assert.Equal(UntestedRows, Rows.Count(row => row.Test == Untested));
-
-    private static IEnumerable<Use> Walk(Command parent, string prefix)
-    {
-        foreach (var command in parent.Subcommands.Where(one => !one.Hidden))
-        {
-            var name = prefix + command.Name;
-            foreach (var use in command.Options.Select(option => new Use(name, option)).Concat(Walk(command, $"{name} ")))
-            {
-                yield return use;
-            }
-        }
-    }
-
+    // A test may use an earlier spelling.
     private static bool IsInItsTest(Row row)
     {
         var file = Path.Combine(Repository.Folder, "tests", row.Test);
-        return File.Exists(file) && Regex.IsMatch(File.ReadAllText(file), $@"{row.Name}(?![\w-])");
+        var changes = EarlierSpelling.All.Where(one => one.Present == row.Command).SelectMany(one => one.Changes);
+        var names = changes.Where(change => change.Value == row.Name).Select(change => change.Key).Append(row.Name);
+        return File.Exists(file) && Regex.IsMatch(File.ReadAllText(file), $@"({string.Join('|', names)})(?![\w-])");
     }
 
     // Assert.Empty would show only the first five.
@@ -84,6 +69,6 @@ public sealed class OptionTableTests
 
     private sealed record Use(string Command, Option Option)
     {
-        public bool Matches(Row row) => row.Command == Command && (row.Name == Option.Name || Option.Aliases.Contains(row.Name));
+        public bool Matches(Row row) => row.Command == Command && row.Name == Option.Name;
     }
 }

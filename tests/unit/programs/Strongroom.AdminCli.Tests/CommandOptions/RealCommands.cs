@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
 
 namespace Strongroom.AdminCli.Tests.CommandOptions;
 
@@ -7,15 +8,23 @@ internal static class RealCommands
 {
     public static RootCommand Root { get; } = CommandTree.Create();
 
+    /// <summary>The commands and groups that the help shows, by their full names.</summary>
+    public static IReadOnlyDictionary<string, Command> Visible { get; } = Walk(Root, "").ToDictionary();
+
+    public static ParseResult Parse(params string[] words) => Root.Parse(TypedCommand.Arrange(Root, words));
+
     /// <summary>Runs a command that must succeed, and returns its standard output.</summary>
     public static Task<string> RunAsync(params string[] words) => CaptureAsync(words, meanwhile: null);
 
     /// <summary>Runs a command until its first wait, calls <paramref name="meanwhile"/>, and cancels the command.</summary>
     public static Task<string> InterruptAsync(string[] words, Action meanwhile) => CaptureAsync(words, meanwhile);
 
+    private static IEnumerable<(string, Command)> Walk(Command parent, string prefix) =>
+        parent.Subcommands.Where(one => !one.Hidden).SelectMany(one => Walk(one, $"{prefix}{one.Name} ").Prepend((prefix + one.Name, one)));
+
     private static async Task<string> CaptureAsync(string[] words, Action? meanwhile)
     {
-        var parsed = Root.Parse(words);
+        var parsed = Parse(words);
         Assert.Empty(parsed.Errors);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var usual = Console.Out;

@@ -17,7 +17,7 @@ public sealed class IamUserCommandsTests
         var layout = new Layout(folder.Path);
         new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
         string[] option = path is null ? [] : ["--path", path];
-        string[] words = ["create", "--dir", folder.Path, "--user", "app", .. option];
+        string[] words = ["create", "--dir", folder.Path, "app", .. option];
 
         var code = await IamUserCommands.Create().Parse(words).InvokeAsync(new() { ProcessTerminationTimeout = null }, TestContext.Current.CancellationToken);
 

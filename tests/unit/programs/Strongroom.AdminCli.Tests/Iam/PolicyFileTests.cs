@@ -15,6 +15,15 @@ public sealed class PolicyFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task File_must_exist_and_may_have_one_mebibyte()
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => PolicyFile.ReadAsync(_folder["missing"], TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<RefusalException>(() => ReadAsync(Encoding.UTF8.GetBytes(Strict.PadRight((1 << 20) + 1))));
+
+        Assert.Equal(Strict, (await ReadAsync(Encoding.UTF8.GetBytes(Strict.PadRight(1 << 20)))).TrimEnd());
+    }
+
+    [Fact]
     public async Task A_strict_document_stays_as_it_is() => Assert.Equal(Strict, await ReadAsync(Encoding.UTF8.GetBytes(Strict)));
 
     [Fact]

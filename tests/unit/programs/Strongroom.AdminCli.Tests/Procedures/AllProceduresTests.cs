@@ -11,6 +11,7 @@ using Strongroom.Deployment.Machines.MovingToEtcd;
 using Strongroom.Deployment.Machines.Recovering;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup;
@@ -21,7 +22,7 @@ namespace Strongroom.AdminCli.Tests.Procedures;
 
 /// <summary>
 /// Runs the list of each procedure through the real runner and journal, with a failure before and after the effect of each step. A model in memory replaces
-/// the steps' work. The lab's test_steps.py kills the real work.
+/// the steps' work. The other classes in this folder run the real steps.
 /// </summary>
 public sealed class AllProceduresTests : IDisposable
 {
@@ -30,6 +31,7 @@ public sealed class AllProceduresTests : IDisposable
         "create the first HSM!, certify the HSM, create the cluster!, get a certificate!, set the first admin!, create the users!, enrol the KMS!";
 
     // Written by hand: the beginnings of the steps whose order keeps keys safe. A step with "!" fails or does harm if it is repeated.
+    // Released journals contain the names of these commands. So a name stays here, even if its command gets another spelling.
     private static readonly Dictionary<string, string> Orders = new()
     {
         ["init"] =
@@ -152,6 +154,29 @@ public sealed class AllProceduresTests : IDisposable
             Assert.All(recorded, step => Assert.True(step.Id is not null, step.Name));
             Assert.Distinct(recorded.Select(step => step.Id));
         }
+    }
+
+    [Fact]
+    public void Only_the_listed_procedures_lack_a_quick_test_of_their_real_steps()
+    {
+        string[] onlyInModel =
+        [
+            "quickstart", // It runs the PKCS#11 library and other programs.
+            "pod ceremony create", // It needs a fixed address.
+            "pod ceremony admit",
+            "pod ceremony enter", // Its supervisor must be process 1.
+            "pod ceremony finish",
+        ];
+        string[] all = [.. Orders.Keys, "machine set-address", "machine restart", .. JobKind.All.Select(kind => kind.Command)];
+
+        var reallyRun =
+            from method in typeof(AllProceduresTests).Assembly.GetTypes().SelectMany(type => type.GetMethods())
+            where !method.IsDefined(typeof(SystemTestAttribute))
+            from trait in method.GetCustomAttributes<TraitAttribute>()
+            where trait.Name == TestSite.Procedure
+            select trait.Value;
+
+        Assert.Equal(onlyInModel, all.Except(reallyRun));
     }
 
     [Fact]

@@ -11,6 +11,18 @@ public sealed class SecretInputTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public void Secret_has_at_most_1024_bytes_and_needs_a_readable_file()
+    {
+        var longest = new string('x', 1024);
+
+        Assert.Equal(longest, Encoding.UTF8.GetString(SecretInput.Read(Save(Encoding.ASCII, $"{longest}\nnext\n"), "Password")));
+        Assert.Throws<RefusalException>(() => SecretInput.Read(Save(Encoding.ASCII, $"{longest}x\n"), "Password"));
+        Assert.Throws<RefusalException>(() => SecretInput.Read(_folder["missing"], "Password"));
+        Assert.Throws<RefusalException>(() => SecretInput.Read(_folder.Path, "Password"));
+        Assert.Single(SecretInput.ReadExisting(Save(Encoding.ASCII, "password\r\n"), "Password"));
+    }
+
+    [Fact]
     public void A_new_password_in_another_encoding_is_refused_because_nobody_could_type_it()
     {
         var refusal = Assert.Throws<RefusalException>(() => SecretInput.Read(Save(Encoding.Latin1, "Gehäimnis\n"), "New password", confirm: true));

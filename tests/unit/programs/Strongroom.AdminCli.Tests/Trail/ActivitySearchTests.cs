@@ -75,6 +75,32 @@ public sealed class ActivitySearchTests : IDisposable
         static DateTimeOffset At(int hours) => DateTimeOffset.UnixEpoch.AddHours(hours);
     }
 
+    [Theory]
+    [InlineData("", "DescribeKey Encrypt DisableKey")]
+    [InlineData("changes", "DisableKey")]
+    [InlineData("refused", "Encrypt")]
+    [InlineData("uses", "Encrypt DisableKey")]
+    public void Show_selects_a_kind_of_calls(string show, string operations)
+    {
+        (string Name, string Members)[] calls =
+        [
+            ("DescribeKey", "\"readOnly\":true"),
+            ("Encrypt", "\"readOnly\":true,\"errorCode\":\"AccessDenied\""),
+            ("DisableKey", "\"readOnly\":false"),
+        ];
+        var search = new ActivitySearch(Own, Own) { Show = show };
+
+        var found = calls.Where(call => search.Takes(Event(call.Name, User(Own, "app"), "{}").Insert(1, call.Members + ",")));
+
+        Assert.Equal(operations, string.Join(' ', found.Select(call => call.Name)));
+    }
+
+    [Theory]
+    [InlineData("""{"tags":["other",{"value":"orders"}]}""", true)]
+    [InlineData("""{"tags":["other",{"orders":"value"}]}""", false)]
+    public void Target_is_found_in_the_values_of_a_list(string parameters, bool isFound) =>
+        Assert.Equal(isFound, new ActivitySearch(Own, Own) { Target = "orders" }.Takes(Event("TagResource", User(Own, "app"), parameters)));
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private static string User(string account, string name) => $$"""{"arn":"arn:aws:iam::{{account}}:user/{{name}}"}""";

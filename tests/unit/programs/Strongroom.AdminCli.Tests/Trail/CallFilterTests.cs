@@ -23,6 +23,23 @@ public sealed class CallFilterTests
     );
 
     [Theory]
+    [InlineData(null, $"2026-11-24T12:00:00.000Z|ann|Decrypt|{Key}|AccessDeniedException|request|alias/orders|")]
+    [InlineData(200, "2026-11-24 12:00:00|ann|Decrypt|alias/orders|AccessDeniedException|request")]
+    [InlineData(40, "11-24 12:00:00|ann|Decrypt|alias/orders|AccessDenied")]
+    public void Table_names_a_key_by_its_present_alias(int? width, string row)
+    {
+        KeyAliases.KeyAlias[] aliases = [new("alias/other", "", "other"), new("alias/orders", "", Id)];
+
+        var (headings, rows) = CallTable.Of([Refused with { Caller = "ann", AssumedBy = "", Request = "request" }], aliases, width);
+
+        Assert.Equal(row, string.Join('|', rows[0].Select(cell => cell.Text)));
+        Assert.Equal(headings.Length, rows[0].Length);
+    }
+
+    [Fact]
+    public void Table_in_a_pipe_has_no_empty_cell_before_the_last_one() => Assert.Equal("-", CallTable.Of([Refused], [], null).Rows[0][6].Text);
+
+    [Theory]
     [InlineData("backup", true)]
     [InlineData("backup/bob", true)]
     [InlineData("Alice", true)]
@@ -86,6 +103,21 @@ public sealed class CallFilterTests
     [InlineData(null, 7, "arn:aws:iam::111122223333:user/alice")]
     public void Table_names_the_user_who_assumed_the_role(int? width, int column, string shown) =>
         Assert.Equal(shown, CallTable.Of([Refused], [], width).Rows[0][column].Text);
+
+    [Fact]
+    public void Table_names_the_account_of_a_caller_only_when_the_key_has_another()
+    {
+        var foreign = Refused with { Caller = "arn:aws:iam::444455556666:user/ann", AssumedBy = "" };
+
+        var (_, rows) = CallTable.Of([foreign, foreign with { Keys = [], Error = "" }], [], 200);
+
+        Assert.Equal("ann of 444455556666|ann", string.Join('|', rows.Select(row => row[1].Text)));
+        Assert.Equal((Tone.Bad, Tone.Good, "ok"), (rows[0][4].Tone, rows[1][4].Tone, rows[1][4].Text));
+    }
+
+    [Fact]
+    public void Table_prefers_the_alias_that_the_caller_has_used() =>
+        Assert.Equal("alias/used", CallTable.Of([Refused with { NamedKey = "alias/used" }], [new("alias/orders", "", Id)], null).Rows[0][6].Text);
 
     [Fact]
     public void Table_shows_no_control_characters_that_a_caller_sent()

@@ -8,10 +8,12 @@ public sealed class CommandLogTests
     public void Only_commands_that_change_nothing_are_not_logged()
     {
         const string Reading = """
-            status, ready, doctor, logs, dev, usage, config, config haproxy, config prometheus, trail, trail list, trail follow, trail verify,
-            cluster csr, cluster certificates, cluster describe, quorum show, setting list, user list, hsm list, certificate list, backup list, backup region list, iam account list,
-            iam user list, iam key list, iam role list, iam group list, iam policy list, kms access, kms servers, kms domain-keys, kms partner list, xks list, vault list,
-            kmip list-clients, kmip list-objects, kmip list-scopes, volume describe, iam provider list, iam api show, audit list, app list, app show
+            status, ready, doctor, logs, dev, usage, usage show, config, config show, config show haproxy, config show prometheus,
+            trail, trail list, trail follow, trail verify, cluster csr show, cluster certificate export, cluster list, quorum show,
+            setting list, user list, hsm list, certificate list, backup list, backup region list, iam account list, iam user list,
+            iam key list, iam role list, iam group list, iam policy list, kms access show, kms server list, kms domain-key list,
+            kms partner list, xks store list, vault list, kmip client list, kmip object list, kmip scope list, volume show,
+            iam provider list, iam api show, audit list, app list, app show, endpoint origins show, endpoint proxies show
             """;
         var commands = File.ReadLines(Path.Combine(Repository.Folder, "docs", "reference", "commands-strongroom.md"))
             .Where(line => line.StartsWith("##", StringComparison.Ordinal))

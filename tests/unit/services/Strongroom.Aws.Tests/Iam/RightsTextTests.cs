@@ -15,55 +15,54 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         Deny = "PolicyDocument={'Statement':{'Effect':'Deny','Action':'*','Resource':'*'}}",
         Trust = "PolicyDocument={'Statement':{'Effect':'Allow','Principal':'*','Action':'<--trust|sts:AssumeRole|sts:Assume*>'}}",
         Session = "MaxSessionDuration=<--longest-session|7200|7300>",
-        Provider = "PutOpenIDConnectProvider&Url=https://<--issuer|a|b>.example&ClientIDList=['<--audience|a|b>']";
+        Provider = "PutOpenIDConnectProvider&Url=https://<ISSUER|a|b>.example&ClientIDList=['<--audience|a|b>']";
 
     // A request is an IAM operation, or a record's path and content. <OPTION|A|B> gives two values of a field.
     private static readonly (string Command, string Request)[] Rows =
     [
-        ("console", "console-addresses/x {'user_id':'<--user|a|b>'}"),
+        ("console login", "console-addresses/x {'user_id':'<--user|a|b>'}"),
         ("console enable", "settings/new-console-proxies {'name':'new-console-proxies','value':'<--proxy|a|b>'}"),
         (
-            "console oidc",
+            "console oidc set",
             "shared-settings/console {'provider':{'issuer':'<--issuer|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
                 + "'client_secret':<--client-secret-file|'hidden1'|'hidden2'>,'groups_claim':'<--groups-claim|a|b>','name_claim':'<--name-claim|a|b>',"
-                + $"'authorities':'<--authority|{Ca()}|{Ca()}>',"
-                + "'roles':[{'group':'<--role|a|b>','role_id':'<--role|a|b>'}]}}"
+                + $"'authorities':'<--ca|{Ca()}|{Ca()}>',"
+                + "'roles':[{'group':'<--group-role|a|b>','role_id':'<--group-role|a|b>'}]}}"
         ),
-        ("endpoint proxies", "settings/proxies {'name':'proxies','value':'<--allow|a|b>'}"),
-        ("iam group add", "AddUserToGroup&GroupName=<--group|a|b>&UserName=<--username|c|d>"),
-        ("iam group remove", "RemoveUserFromGroup&GroupName=<--group|c|d>&UserName=<--username|a|b>"),
-        ("iam key create", "CreateAccessKey&UserName=<--username|a|b>"),
-        ("iam policy delete", "DeleteUserPolicy&UserName=<--username|a|b>&PolicyName=<--name|c|d>"),
+        ("endpoint proxies set", "settings/proxies {'name':'proxies','value':'<--allow|a|b>'}"),
+        ("iam group add", "AddUserToGroup&GroupName=<GROUP|a|b>&UserName=<--user|c|d>"),
+        ("iam group remove", "RemoveUserFromGroup&GroupName=<GROUP|c|d>&UserName=<--user|a|b>"),
+        ("iam key create", "CreateAccessKey&UserName=<--user|a|b>"),
+        ("iam policy delete", "DeleteUserPolicy&UserName=<--user|a|b>&PolicyName=<NAME|c|d>"),
         ("iam policy delete", "DeleteRolePolicy&RoleName=<--role|a|b>&PolicyName=c"),
         ("iam policy delete", "DeleteGroupPolicy&GroupName=<--group|c|d>&PolicyName=p"),
-        ("iam policy put", "PutUserPolicy&UserName=<--username|a|b>&PolicyName=<--name|a|b>&" + Allow),
-        ("iam policy put", "PutGroupPolicy&GroupName=<--group|c|d>&PolicyName=<--name|a|b>&" + Allow),
-        ("iam policy put", "PutRolePolicy&RoleName=<--role|a|b>&PolicyName=a&" + WithSid(Allow, "<--file|a|b>")),
-        ("iam provider put", $"{Provider}&Authorities=<--ca|{Ca()}|{Ca()}>"),
-        ("iam provider put", $"{Provider}&<--system-cas|TrustsSystem=true|Authorities={Ca()}>"),
-        ("iam provider put", $"{Provider}&Keys=<--keys|{KeySet()}|{KeySet()}>"),
-        ("iam role create", $"CreateRole&RoleName=<--role|x|y>&Path=<--path|/a/|/b/>&{Trust}&{Session}"),
-        ("iam role update", $"UpdateAssumeRolePolicy&RoleName=<--role|a|b>&{Trust}"),
+        ("iam policy create", "PutUserPolicy&UserName=<--user|a|b>&PolicyName=<NAME|a|b>&" + Allow),
+        ("iam policy create", "PutGroupPolicy&GroupName=<--group|c|d>&PolicyName=<NAME|a|b>&" + Allow),
+        ("iam policy create", "PutRolePolicy&RoleName=<--role|a|b>&PolicyName=a&" + WithSid(Allow, "<--policy-file|a|b>")),
+        ("iam provider create", $"{Provider}&Authorities=<--ca|{Ca()}|{Ca()}>"),
+        ("iam provider create", $"{Provider}&<--system-cas|TrustsSystem=true|Authorities={Ca()}>"),
+        ("iam provider create", $"{Provider}&Keys=<--keys|{KeySet()}|{KeySet()}>"),
+        ("iam role create", $"CreateRole&RoleName=<NAME|x|y>&Path=<--path|/a/|/b/>&{Trust}&{Session}"),
+        ("iam role update", $"UpdateAssumeRolePolicy&RoleName=<NAME|a|b>&{Trust}"),
         ("iam role update", $"UpdateRole&RoleName=a&{Session}"),
-        ("vault create-token", "vault-tokens/x {'Name':'<--name|a|b>','UserId':'<--username|a|b>'}"),
-        ("xks add-credential", "xks-stores/x {'Path':'<--prefix|a|b>','Credentials':[1],'Keys':[],'Principals':[]}"),
-        ("xks add-store", "xks-stores/x {'Path':'<--prefix|a|b>','Credentials':[],'Keys':['<--key|a|b>'],'Principals':['<--principal|a|b>']}"),
+        ("vault token create", "vault-tokens/x {'Name':'<NAME|a|b>','UserId':'<--user|a|b>'}"),
+        ("xks credential create", "xks-stores/x {'Path':'<--prefix|a|b>','Credentials':[1],'Keys':[],'Principals':[]}"),
+        ("xks store create", "xks-stores/x {'Path':'<PREFIX|a|b>','Credentials':[],'Keys':['<--hsm-key|a|b>'],'Principals':['<--principal|a|b>']}"),
     ];
 
     private static readonly (string Command, string Options, string Reason)[] Others =
     [
-        ("*", "--as --as-password-file --as-signature-file --approval --wait --token", "they supply the approval"),
+        ("*", "--as --as-password-file --as-signature-file --approval --wait --token-file", "they supply the approval"),
         ("*", "--dir --json --out --for", "concerns only local files and output"),
         ("*", "--account", "is part of each ARN"),
         ("console enable", "--listen --public-url --certificate --certificate-key --idle-minutes", "needs no approval"),
-        ("console oidc", "--remove", "needs no approval"),
-        ("endpoint proxies", "--none", "needs no approval"),
-        ("iam group delete", "--group", "RightsPairTests"),
-        ("iam key enable", "--access-key-id", "is in the text, but is random"),
-        ("kmip create-client", "--username --name --scope --key --days --certificate", "KmipOperationTextsTests"),
-        ("kmip renew-client", "--name --days --certificate", "KmipOperationTextsTests"),
-        ("kmip move-scope", "--scope --key", "KmipOperationTextsTests"),
-        ("kmip restore", "--id --scope --activate --allow-get --without-taken-names", "KmipOperationTextsTests"),
+        ("endpoint proxies set", "--none", "needs no approval"),
+        ("iam group delete", "GROUP", "RightsPairTests"),
+        ("iam key enable", "ID", "is in the text, but is random"),
+        ("kmip client create", "--user NAME --scope --kms-key --days --client-cert", "KmipOperationTextsTests"),
+        ("kmip client renew", "NAME --days --client-cert", "KmipOperationTextsTests"),
+        ("kmip scope move", "SCOPE --kms-key", "KmipOperationTextsTests"),
+        ("kmip object restore", "ID --scope --activate --allow-get --without-taken-names", "KmipOperationTextsTests"),
     ];
 
     [Fact]
@@ -93,8 +92,8 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
             let command = section.Split('\n')[0]
             where guarded.Contains($"\"{command}\",", StringComparison.Ordinal)
             from line in section.Split('\n')
-            where line.StartsWith("| `-", StringComparison.Ordinal)
-            select (Command: command, Name: line.Split('`')[1].Split(' ').Last(word => word.StartsWith('-')))
+            where line.StartsWith("| `", StringComparison.Ordinal)
+            select (Command: command, Name: line.Replace("-d, ", "", StringComparison.Ordinal).Split('`', ' ')[2].Trim('<', '>'))
         ).ToArray();
 
         Assert.NotEmpty(options);
@@ -125,7 +124,7 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         return "{'keys':[{'kty':'RSA','kid':'a','e':'AQAB','n':'" + Base64Url.EncodeToString(key.ExportParameters(false).Modulus) + "'}]}";
     }
 
-    [GeneratedRegex(@"<--[a-z-]+\|([^|]*)\|([^>]*)>")]
+    [GeneratedRegex(@"<(?:--[a-z-]+|[A-Z]+)\|([^|]*)\|([^>]*)>")]
     private static partial Regex Field();
 
     // The groups a and b allow everything. The users a and b are in the groups c and d, which deny everything.

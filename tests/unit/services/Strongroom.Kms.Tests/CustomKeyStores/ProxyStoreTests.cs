@@ -191,7 +191,8 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         }
 
         ChangeStore(store => store with { Principals = [] });
-        var message = $"{User} can't log in to the cluster any more: the user name or the password is wrong. Run `strongroom xks serve` with the new password.";
+        var message =
+            $"{User} can't log in to the cluster any more: the user name or the password is wrong. Run `strongroom xks enable` with the new password.";
         await Waiting.UntilAsync(async () => (await AskAsync("keys/ext-2/metadata", Metadata())).Answer["errorMessage"]?.GetValue<string>() == message);
 
         // The KMS reconnects to an unhealthy proxy and reads its own certificate again, because that certificate may have expired.

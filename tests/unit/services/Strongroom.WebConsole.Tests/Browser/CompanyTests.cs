@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Processes;
 using Strongroom.WebConsole.Serving;
 
 namespace Strongroom.WebConsole.Tests.Browser;
@@ -145,7 +146,9 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
         Renew();
         try
         {
+            var servers = await ServersPidAsync();
             console.Deployment.Strongroom("console", "enable", "--certificate", _files["chain.pem"], "--certificate-key", _files["leaf.key"]).MustSucceed();
+            Assert.Equal(servers, await ServersPidAsync()); // the KMS was not interrupted
             await using var tab = await console.LogInAsync();
             Renew();
             var served = Programs.Run("openssl", ["s_client", "-connect", before.Listen, "-CAfile", _files["root.crt"], "-verify_return_error"], input: "");
@@ -157,6 +160,12 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
         {
             new ConsoleFiles(console.Layout).Write(before);
             console.Deployment.Strongroom("console", "enable").MustSucceed();
+        }
+
+        async Task<int> ServersPidAsync()
+        {
+            var children = await SupervisorSocket.AskAsync(console.Layout, SupervisorVerb.Report, default);
+            return children!.Single(child => child.Name == "servers").Pid;
         }
 
         void Renew()

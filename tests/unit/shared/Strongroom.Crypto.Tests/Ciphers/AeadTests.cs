@@ -39,6 +39,23 @@ public sealed class AeadTests
     }
 
     [Fact]
+    public void Restarted_stream_forgets_the_message_before_whether_it_was_authentic_or_not()
+    {
+        var opened = new byte[Plaintext.Length];
+        using var stream = new AeadOpenStream(Key, new byte[12], "other"u8);
+        stream.Update("unfinished"u8, opened.AsSpan(0, 10));
+        foreach (var isAuthentic in new[] { true, false, true, true })
+        {
+            stream.Restart(Nonce, isAuthentic ? Associated : []);
+            stream.Update(Sealed.AsSpan(..^16), opened);
+            Assert.Equal(isAuthentic, stream.TryFinish(Sealed.AsSpan(^16)));
+            Assert.Equal(Plaintext, opened);
+        }
+
+        Assert.Throws<ArgumentOutOfRangeException>(() => stream.Restart(new byte[11], []));
+    }
+
+    [Fact]
     public void Encrypt_authenticates_an_empty_plaintext()
     {
         var tag = new byte[16];

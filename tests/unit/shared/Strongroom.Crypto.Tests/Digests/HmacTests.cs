@@ -31,6 +31,24 @@ public sealed class HmacTests
     }
 
     [Fact]
+    public void Restarted_stream_uses_only_the_new_key_and_data()
+    {
+        var (expected, found) = (new byte[32], new byte[32]);
+        using var stream = MacStream.Hmac(DigestAlgorithm.Sha256, "first"u8);
+        stream.Update("unfinished"u8);
+        foreach (var key in new byte[][] { [1, 2], [1, 2], new byte[100] })
+        {
+            stream.Restart(key);
+            stream.Update("data"u8);
+            stream.Finish(found);
+            HmacSha256.Compute(key, "data"u8, expected);
+            Assert.Equal(expected, found);
+        }
+
+        Assert.Throws<ArgumentOutOfRangeException>(() => stream.Restart([]));
+    }
+
+    [Fact]
     public void Hmac_accepts_an_empty_key()
     {
         var output = new byte[32];

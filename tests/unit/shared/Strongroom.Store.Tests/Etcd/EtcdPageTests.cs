@@ -51,7 +51,9 @@ public sealed class EtcdPageTests : IAsyncLifetime
         }
         await ShellAsync(health.Replace("etcdctl endpoint health", "until etcdctl endpoint health; do sleep 0.2; done", StringComparison.Ordinal));
 
-        var (kind, location) = (new EtcdStoreKind(), Blocks(page, "text").Single(block => block.StartsWith("etcd://", StringComparison.Ordinal)).Trim());
+        var kind = new EtcdStoreKind();
+        var files = $"ca={_folder.Path}/ca.crt&cert={_folder.Path}/hsm-host.crt&key={_folder.Path}/hsm-host.key";
+        var location = $"etcd://{_network}1:2379,{_network}2:2379,{_network}3:2379/cluster-6xgdfb7von7?{files}";
         await SharedEtcd.CreateAsync(kind, location);
         await using (var store = await kind.OpenAsync(location, Cancel))
         {

@@ -70,7 +70,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
                 break;
             case "numbers that do not fit are not expected":
                 foreach (
-                    var test in Found(Method(module, "FrameReader", "IsFormat"), instruction =>
+                    var test in Found(Method(module, "FrameReader", "IsMalformed"), instruction =>
                         instruction.Operand is TypeReference { Name: nameof(OverflowException) }
                     )
                 )

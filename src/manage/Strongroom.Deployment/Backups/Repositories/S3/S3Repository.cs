@@ -22,21 +22,14 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
     private AmazonS3Client Client => _connection.Client;
 
     public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
-        AskAsync<IReadOnlyList<StoredFile>>(async () =>
+        TranslateErrorsAsync<IReadOnlyList<StoredFile>>(async () =>
         {
             try
             {
                 if (withVersions)
                 {
-                    return
-                    [
-                        .. from found in await ListVersionsAsync(_prefix, cancel)
-                        where found.IsDeleteMarker != true
-                        select FileOf(found.Key, found.Size, found.LastModified) with
-                        {
-                            Version = found.IsLatest == true ? null : found.VersionId,
-                        },
-                    ];
+                    var versions = await ListVersionsAsync(_prefix, cancel);
+                    return [.. versions.Where(version => version.IsDeleteMarker != true).Select(VersionOf)];
                 }
             }
             catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
@@ -49,7 +42,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
 
     // One request takes up to 5 GB. Unlike an upload in parts, it leaves nothing behind if it is interrupted.
     public Task PutAsync(string name, Stream content, CancellationToken cancel) =>
-        AskAsync(async () =>
+        TranslateErrorsAsync(async () =>
         {
 #pragma warning disable CA5351 // S3 defines this checksum. The file is also read back, and compared by SHA-256.
             var checksum = await MD5.HashDataAsync(content, cancel);
@@ -78,25 +71,23 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         });
 
     public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
-        AskAsync(async () =>
+        TranslateErrorsAsync(async () =>
         {
-            using var found = await Client.GetObjectAsync(
-                new GetObjectRequest
-                {
-                    BucketName = _bucket,
-                    Key = _prefix + name,
-                    VersionId = version,
-                },
-                cancel
-            );
-            await found.ResponseStream.CopyToAsync(target, cancel);
+            var request = new GetObjectRequest
+            {
+                BucketName = _bucket,
+                Key = _prefix + name,
+                VersionId = version,
+            };
+            using var response = await Client.GetObjectAsync(request, cancel);
+            await response.ResponseStream.CopyToAsync(target, cancel);
             return true;
         });
 
     // In a bucket with versions, deleting a name only hides its content behind a delete marker. A deleted backup must be gone, because it contains keys.
     // A locked file must stay visible, or nothing would read or delete it later. So the versions are deleted instead of the name.
     public Task DeleteAsync(string name, CancellationToken cancel) =>
-        AskAsync(async () =>
+        TranslateErrorsAsync(async () =>
         {
             if (await HasVersionsAsync(_prefix + name, cancel))
             {
@@ -132,7 +123,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         });
 
     public Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel) =>
-        AskAsync<string[]>(async () =>
+        TranslateErrorsAsync<string[]>(async () =>
         {
             var request = new DeleteObjectsRequest
             {
@@ -153,8 +144,8 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
                 // Older servers refuse the SDK's checksum of this request.
             }
 
-            var gone = (deleted ?? []).Where(one => one.DeleteMarker != true).Select(one => one.Key).ToHashSet();
-            return [.. names.Where(name => !gone.Contains(_prefix + name))];
+            var deletedKeys = (deleted ?? []).Where(item => item.DeleteMarker != true).Select(item => item.Key).ToHashSet();
+            return [.. names.Where(name => !deletedKeys.Contains(_prefix + name))];
         });
 
     public void Dispose() => _connection.Dispose();
@@ -177,9 +168,9 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             _ => failed.GetBaseException().Message.TrimEnd('.'),
         };
 
-    private static void RequireEnd(int listed, string? next, string? before)
+    private static void RequireProgress(int listed, string? nextMarker, string? lastMarker)
     {
-        if (listed > MaxListed || next is null || next == before)
+        if (listed > MaxListed || nextMarker is null || nextMarker == lastMarker)
         {
             throw new IOException($"The listing has more than {MaxListed} objects, or does not end.");
         }
@@ -187,6 +178,12 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
 
     private StoredFile FileOf(string key, long? size, DateTime? written) =>
         new(key[Math.Min(key.Length, _prefix.Length)..], size ?? 0, written?.ToUniversalTime() ?? DateTime.UtcNow);
+
+    private StoredFile VersionOf(S3ObjectVersion version)
+    {
+        var id = version.IsLatest == true ? null : version.VersionId;
+        return FileOf(version.Key, version.Size, version.LastModified) with { Version = id };
+    }
 
     private async Task<List<StoredFile>> ListCurrentAsync(string prefix, CancellationToken cancel)
     {
@@ -206,7 +203,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
                 return files;
             }
 
-            RequireEnd(files.Count, page.NextContinuationToken, request.ContinuationToken);
+            RequireProgress(files.Count, page.NextContinuationToken, request.ContinuationToken);
             request.ContinuationToken = page.NextContinuationToken;
         }
     }
@@ -225,12 +222,13 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         {
             var page = await Client.ListVersionsAsync(request, cancel);
             versions.AddRange(page.Versions ?? []);
-            if (page.IsTruncated != true || (lastKey is not null && versions is [.., var last] && string.CompareOrdinal(last.Key, lastKey) > 0))
+            var isPastLastKey = lastKey is not null && versions is [.., var last] && string.CompareOrdinal(last.Key, lastKey) > 0;
+            if (page.IsTruncated != true || isPastLastKey)
             {
                 return versions;
             }
 
-            RequireEnd(versions.Count, page.NextKeyMarker + page.NextVersionIdMarker, request.KeyMarker + request.VersionIdMarker);
+            RequireProgress(versions.Count, page.NextKeyMarker + page.NextVersionIdMarker, request.KeyMarker + request.VersionIdMarker);
             request.KeyMarker = page.NextKeyMarker;
             request.VersionIdMarker = page.NextVersionIdMarker;
         }
@@ -243,7 +241,8 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         var last = keys.Max(StringComparer.Ordinal)!;
         try
         {
-            var versions = (await ListVersionsAsync(first[..first.AsSpan().CommonPrefixLength(last)], cancel, last)).ToLookup(version => version.Key);
+            var commonPrefix = first[..first.AsSpan().CommonPrefixLength(last)];
+            var versions = (await ListVersionsAsync(commonPrefix, cancel, last)).ToLookup(version => version.Key);
             return
             [
                 .. from key in keys
@@ -275,13 +274,10 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
     {
         try
         {
+            var versions = (await ListVersionsAsync(key, cancel)).Where(version => version.Key == key);
+
             // S3 lists the newest version first. That one and the markers go last, or a lock or an interruption would make an old version visible again.
-            foreach (
-                var version in (await ListVersionsAsync(key, cancel))
-                    .Where(version => version.Key == key)
-                    .Reverse()
-                    .OrderBy(version => version.IsDeleteMarker == true)
-            )
+            foreach (var version in versions.Reverse().OrderBy(version => version.IsDeleteMarker == true))
             {
                 await Client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel);
             }
@@ -298,7 +294,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         }
     }
 
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    private async Task<T> TranslateErrorsAsync<T>(Func<Task<T>> ask)
     {
         try
         {

@@ -19,10 +19,10 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     // An HSM that hangs holds up each caller for seconds, and an HSM of release 0.1 logs each refusal.
     private static readonly TimeSpan PauseAfterSilence = TimeSpan.FromSeconds(10);
 
-    private volatile Seen? _seen;
+    private volatile Snapshot? _snapshot;
     private volatile Failure? _failure;
 
-    private sealed record Seen(HsmRecord Hsm, ulong Version, DateTimeOffset Changed, RecordSet Records);
+    private sealed record Snapshot(HsmRecord Hsm, ulong Version, DateTimeOffset Changed, RecordSet Records);
 
     /// <param name="IsTooOld">Whether an HSM runs release 0.1. Then each machine keeps its own settings, as in that release.</param>
     /// <param name="Paused">When a pause began; null if there is none.</param>
@@ -44,12 +44,12 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     public (RecordSet Records, DateTimeOffset Changed)? Read()
     {
         var isPaused = _failure?.Paused is { } since && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence;
-        if (isPaused || Look() is not { } seen)
+        if (isPaused || TryRead() is not { } snapshot)
         {
             return null;
         }
 
-        return (seen.Records, seen.Changed);
+        return (snapshot.Records, snapshot.Changed);
     }
 
     /// <summary>Whether admins must approve changes that keep fewer logs or backups. The HSM adds this record to those that it returns.</summary>
@@ -83,9 +83,9 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            var seen = Look(throughHsm) ?? throw NotCommitted($"The settings of {cluster} can't be read: {_failure?.Cause}. Nothing was changed");
-            var changed = change(seen.Records);
-            if (TryWrite(seen, seen.Records.WritesTo(changed)))
+            var snapshot = TryRead(throughHsm) ?? throw NotCommitted($"The settings of {cluster} can't be read: {_failure?.Cause}. Nothing was changed");
+            var changed = change(snapshot.Records);
+            if (TryWrite(snapshot, snapshot.Records.WritesTo(changed)))
             {
                 return changed;
             }
@@ -94,19 +94,20 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         throw NotCommitted($"Nothing was changed, because other changes of the settings of {cluster} came first");
     }
 
-    private Seen? Look(string? only = null)
+    private Snapshot? TryRead(string? onlyHsm = null)
     {
         var failure = new Failure("it has no HSM of the cluster");
-        foreach (var hsm in Joined.Where(hsm => (only ?? hsm.Hsm) == hsm.Hsm).OrderBy(hsm => hsm != _seen?.Hsm))
+        foreach (var hsm in Joined.Where(hsm => onlyHsm is null || hsm.Hsm == onlyHsm).OrderBy(hsm => hsm != _snapshot?.Hsm))
         {
             var began = TimeProvider.System.GetTimestamp();
             try
             {
-                (var seen, failure) = Call(hsm, control => ReadAsync(hsm, control));
-                if (seen is not null)
+                (var snapshot, failure) = Call(hsm, control => ReadAsync(hsm, control));
+                if (snapshot is not null)
                 {
                     _failure = null;
-                    return _seen = seen;
+                    _snapshot = snapshot;
+                    return snapshot;
                 }
             }
             catch (HsmRefusedException refusal)
@@ -124,20 +125,22 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         return null;
     }
 
-    private async Task<(Seen? Seen, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
+    private async Task<(Snapshot? Snapshot, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
     {
-        var known = _seen;
+        var previous = _snapshot;
         var version = 0ul;
         var writes = new List<RecordWrite>();
         while (true)
         {
-            var page = await control.ReadSharedRecordsAsync(known?.Version ?? 0, writes is [.., var last] ? last.Path : "");
+            var lastPath = writes is [] ? "" : writes[^1].Path;
+            var page = await control.ReadSharedRecordsAsync(previous?.Version ?? 0, lastPath);
             if (page.Version == 0)
             {
                 return (null, page.Cause is "" ? new("an HSM of the cluster runs release 0.1", IsTooOld: true) : new(page.Cause));
             }
 
-            if (writes is not [] && page.Version != version)
+            var hasChangedBetweenPages = writes is not [] && page.Version != version;
+            if (hasChangedBetweenPages)
             {
                 writes.Clear();
                 continue;
@@ -147,14 +150,14 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             writes.AddRange(page.Records.Select(record => new RecordWrite(record.Name, record.Content.ToArray())));
             if (!page.More)
             {
-                var records = version == known?.Version ? known.Records : RecordSet.Empty.Apply(writes.Where(write => write.Path.Contains('/')));
+                var records = version == previous?.Version ? previous.Records : RecordSet.Empty.Apply(writes.Where(write => write.Path.Contains('/')));
                 return (new(hsm, version, TimeProvider.System.GetUtcNow().AddSeconds(-(double)page.Age), records), new(""));
             }
         }
     }
 
     // Each record is committed separately. That is enough, because no record depends on another.
-    private bool TryWrite(Seen basis, RecordWrite[] writes)
+    private bool TryWrite(Snapshot basis, RecordWrite[] writes)
     {
         if (Array.Find(writes, write => write.Content?.Length > MaxContent) is { } large)
         {
@@ -164,9 +167,16 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         try
         {
             var version = basis.Version;
-            return writes.All(write =>
-                (version = Call(basis.Hsm, control => control.WriteSharedRecordAsync(version, new WireSharedRecord(write.Path, write.Content)))) != 0
-            );
+            foreach (var write in writes)
+            {
+                version = Call(basis.Hsm, control => control.WriteSharedRecordAsync(version, new WireSharedRecord(write.Path, write.Content)));
+                if (version == 0)
+                {
+                    return false;
+                }
+            }
+
+            return true;
         }
         catch (HsmRefusedException refused) when (refused.Reason == RefusalReason.ApprovalPending)
         {

@@ -50,12 +50,12 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        using var held = store.Files.Lock();
+        using var heldLock = store.Files.Lock();
         var json = SharedValue.JsonOf(value);
-        var known = store.Files.CommonOf(setting)?.Revision ?? 0;
-        var after = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), known, isNew: true, setting.Name, json)));
+        var knownRevision = store.Files.CommonOf(setting)?.Revision ?? 0;
+        var committed = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), knownRevision, isNew: true, setting.Name, json)));
         write();
-        store.Files.Remember(setting, Find(after, setting), null);
+        store.Files.Remember(setting, Find(committed, setting), null);
     }
 
     /// <inheritdoc cref="SharedSettings.Inherit"/>
@@ -81,14 +81,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         var isRestored = store.Files.IsRestored;
         var isSettled = !onlyCommits;
-        var last = isRestored ? null : settled?.Find(store);
+        var settledInputs = isRestored ? null : settled?.Find(store);
 
         // Without other machines, each commit also changes a file here. So the HSM need not be asked.
-        if (
-            last is not null
-            && store is ClusterRecords { HasOtherMachines: false }
-            && last == SettledSettings.Observe(store, last.Records, settingsIn(last.Records))
-        )
+        if (settledInputs is not null && store is ClusterRecords { HasOtherMachines: false } && AreUnchanged(settledInputs))
         {
             return;
         }
@@ -99,8 +95,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
 
         SharedSetting[] settings = [.. settingsIn(records)];
-        var seen = SettledSettings.Observe(store, records, settings);
-        if (seen == last)
+        var inputs = SettledSettings.Observe(store, records, settings);
+        if (inputs == settledInputs)
         {
             return;
         }
@@ -137,10 +133,13 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
         if (isIdle && failures is [])
         {
-            settled?.Add(store, seen);
+            settled?.Add(store, inputs);
         }
 
-        failures.AddRange(isRestored ? requests : []);
+        if (isRestored)
+        {
+            failures.AddRange(requests);
+        }
 
         if (isRestored && isSettled && IsComplete)
         {
@@ -154,13 +153,15 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
     private static SharedValue? Find(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
 
+    private bool AreUnchanged(SettledSettings.Inputs inputs) => inputs == SettledSettings.Observe(store, inputs.Records, settingsIn(inputs.Records));
+
     private Finding? FindingOf(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
     {
         try
         {
             var isLate = (now - changed).Duration() > Grace && (now - SettingFile.LastChangeOf(setting)).Duration() > Grace;
-            var logs = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
-            var (step, own) = Compare(setting, records);
+            var hint = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
+            var (step, ownJson) = Compare(setting, records);
             return step switch
             {
                 MergeStep.Conflict => new Finding(
@@ -170,14 +171,14 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                     setting.ConflictRemedy
                 ),
                 MergeStep.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
-                MergeStep.Commit when store.Files.FindRequest(setting, own) is { } request => new Finding(
+                MergeStep.Commit when store.Files.FindRequest(setting, ownJson) is { } request => new Finding(
                     FindingKind.SettingUnapproved,
                     setting.Name,
                     $"the edit of {setting.Title} is not approved. {request.TrimEnd('.')}",
                     $"Undo the edit, or get the approvals. {PendingRequests.HowToApprove}"
                 ),
-                MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
-                MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the cluster's value yet", logs),
+                MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", hint),
+                MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the cluster's value yet", hint),
                 _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
                     $"{setting.Title} has got the cluster's value, which is not in effect yet",
                     $"Run: {command}"
@@ -200,11 +201,11 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         var common = store.Files.CommonOf(setting);
         var shared = Find(records, setting);
-        var own = SharedValue.JsonOf(ReadOwn());
+        var ownJson = SharedValue.JsonOf(ReadOwn());
         var isRestored = common is null && store.Files.IsRestored;
-        var isLeftOut = isRestored && own is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;
+        var isLeftOut = isRestored && ownJson is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;
         var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
-        return (SettingRules.Decide(own, shared, common, context), own);
+        return (SettingRules.Decide(ownJson, shared, common, context), ownJson);
 
         JsonNode? ReadOwn()
         {
@@ -212,7 +213,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             {
                 return setting.Read();
             }
-            catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException && common is null && shared?.Json is not null)
+            catch (IOException missing) when ((missing is FileNotFoundException or DirectoryNotFoundException) && common is null && shared?.Json is not null)
             {
                 return null; // A restored setting names a file of the lost machine.
             }
@@ -222,13 +223,13 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     // Returns whether it has written the file. It reads the records again, because a command may have committed a value before it had the lock.
     private bool Update(SharedSetting setting)
     {
-        using var held = store.Files.Lock();
+        using var heldLock = store.Files.Lock();
         if (store.Read()?.Records is not { } records)
         {
             throw new RefusalException($"{setting.Title} is not updated, because its store does not answer any more.");
         }
 
-        var (step, own) = Compare(setting, records);
+        var (step, ownJson) = Compare(setting, records);
         var shared = Find(records, setting);
         var common = store.Files.CommonOf(setting);
         switch (step)
@@ -238,9 +239,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 store.Files.Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
                 return true;
             case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored): // A restored HSM checks its settings when it is accepted.
-                var next = SharedValue.After(shared, common?.Revision ?? 0, SharedValue.HashOf(own) != common?.Hash, setting.Name, own);
+                var next = SharedValue.After(shared, common?.Revision ?? 0, SharedValue.HashOf(ownJson) != common?.Hash, setting.Name, ownJson);
                 Commit(setting, shared, next);
-
                 return false;
             case MergeStep.Remember:
                 store.Files.Remember(setting, shared, common?.Written);
@@ -254,7 +254,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         try
         {
-            if (Find(store.Change(all => Find(all, setting) == stored ? all.With(SharedValue.Kind, next) : all), setting) == next)
+            var committed = store.Change(all => Find(all, setting) == stored ? all.With(SharedValue.Kind, next) : all);
+            if (Find(committed, setting) == next)
             {
                 store.Files.Remember(setting, next, null);
             }

@@ -34,15 +34,10 @@ internal static class SettingRules
             return MergeStep.Follow;
         }
 
-        var wasSetBeforeRestore = isFirstAfterRestore && own is not null;
-        if (wasSetBeforeRestore)
-        {
-            return MergeStep.Commit;
-        }
-
-        // The commit removes the value, so that the trial does not write to the original's repository or receivers.
+        // In a trial, the commit removes the value, so that nothing is written to the original's repository or receivers.
         var isLeftOutOfTrial = isFirstAfterRestore && context.IsLeftOut;
-        if (isLeftOutOfTrial)
+        var wasSetBeforeRestore = isFirstAfterRestore && own is not null;
+        if (wasSetBeforeRestore || isLeftOutOfTrial)
         {
             return MergeStep.Commit;
         }
@@ -54,13 +49,8 @@ internal static class SettingRules
         }
 
         var storeWentBack = revision < knownRevision;
-        if (storeWentBack)
-        {
-            return MergeStep.Commit;
-        }
-
         var recordLacksEssentialValue = context.IsEssential && sharedJson is null;
-        if (recordLacksEssentialValue)
+        if (storeWentBack || recordLacksEssentialValue)
         {
             return MergeStep.Commit;
         }
@@ -84,11 +74,6 @@ internal static class SettingRules
         }
 
         var wasRemovedHere = own is null;
-        if (wasRemovedHere)
-        {
-            return MergeStep.Follow;
-        }
-
-        return MergeStep.Conflict;
+        return wasRemovedHere ? MergeStep.Follow : MergeStep.Conflict;
     }
 }

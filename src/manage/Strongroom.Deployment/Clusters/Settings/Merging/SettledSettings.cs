@@ -8,15 +8,15 @@ public sealed class SettledSettings
     // A setting can name further files, and a file's date can miss a change.
     private static readonly TimeSpan CompareEvery = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<string, (Inputs Seen, PollTimer Valid)> _stores = [];
+    private readonly Dictionary<string, (Inputs Inputs, PollTimer Validity)> _stores = [];
 
     internal static Inputs Observe(ISettingStore store, RecordSet records, IEnumerable<SharedSetting> settings) =>
         new(records, store.Files.ReadDates(settings));
 
     /// <summary>Returns the inputs with which all settings were recently found equal, or null.</summary>
-    internal Inputs? Find(ISettingStore store) => _stores.TryGetValue(store.Files.CommonFile, out var last) && !last.Valid.IsOver ? last.Seen : null;
+    internal Inputs? Find(ISettingStore store) => _stores.TryGetValue(store.Files.CommonFile, out var last) && !last.Validity.IsOver ? last.Inputs : null;
 
-    internal void Add(ISettingStore store, Inputs seen) => _stores[store.Files.CommonFile] = (seen, new PollTimer(CompareEvery));
+    internal void Add(ISettingStore store, Inputs inputs) => _stores[store.Files.CommonFile] = (inputs, new PollTimer(CompareEvery));
 
     internal sealed record Inputs(RecordSet Records, string Dates);
 }

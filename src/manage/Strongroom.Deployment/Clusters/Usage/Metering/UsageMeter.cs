@@ -16,13 +16,13 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
         Background.RepeatAsync(
             Interval,
             time,
-            LookAsync,
+            MeasureAsync,
             error => error is RefusalException or IOException or UnauthorizedAccessException,
             log.NotMetered,
             stop
         );
 
-    private async Task LookAsync(CancellationToken cancel)
+    private async Task MeasureAsync(CancellationToken cancel)
     {
         var clusters = DeploymentFile.Read(layout).Clusters;
         if (clusters.Length == 0)
@@ -34,18 +34,12 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
         var owners = ApiFile.ReadFrom(layout).Clusters;
         var backups = StoredBackup.All(layout).ToLookup(backup => backup.Cluster);
         var now = new UsageMark(ThisHost.ReadBootId(), ThisHost.ReadUptimeSeconds(), time.GetUtcNow(), []);
-        UsageFile.Write(
-            layout,
-            UsageFile.Add(
-                UsageFile.Read(layout),
-                now,
-                clusters.Select(cluster => new UsageSnapshot(
-                    cluster.Cluster,
-                    owners.FirstOrDefault(owner => owner.Cluster == cluster.Cluster)?.Account ?? "",
-                    hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Operations),
-                    backups[cluster.Cluster].Sum(backup => backup.Bytes)
-                ))
-            )
-        );
+        var snapshots = clusters.Select(cluster => new UsageSnapshot(
+            cluster.Cluster,
+            owners.FirstOrDefault(owner => owner.Cluster == cluster.Cluster)?.Account ?? "",
+            hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Operations),
+            backups[cluster.Cluster].Sum(backup => backup.Bytes)
+        ));
+        UsageFile.Write(layout, UsageFile.Add(UsageFile.Read(layout), now, snapshots));
     }
 }

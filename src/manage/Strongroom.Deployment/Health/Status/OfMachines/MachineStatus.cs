@@ -24,15 +24,24 @@ public sealed record MachineStatus(string Name, string Zone, string Address, str
     /// <summary>Whether it has no fault of its own. A fault of the whole deployment, such as a lost repository, does not count.</summary>
     internal bool Works { get; init; }
 
-    internal static MachineStatus Of(ObservedMachine seen, bool mayRemove)
+    internal static MachineStatus Of(ObservedMachine observed, bool mayRemove)
     {
-        var machine = seen.Machine;
-        var state = seen.State;
-        var first = new FindingList(seen.Diagnose(mayRemove)).AtLeast(Severity.Fault).FirstOrDefault();
-        return new(machine.Name, machine.Zone, machine.Address, seen.Store, state?.Hsm ?? Silent, state?.Apis ?? Silent, state?.Version, first?.Text)
+        var machine = observed.Machine;
+        var state = observed.State;
+        var firstFault = new FindingList(observed.Diagnose(mayRemove)).AtLeast(Severity.Fault).FirstOrDefault();
+        return new(
+            machine.Name,
+            machine.Zone,
+            machine.Address,
+            observed.Store,
+            state?.HsmText ?? Silent,
+            state?.Apis ?? Silent,
+            state?.Version,
+            firstFault?.Text
+        )
         {
-            Remedy = first?.Remedy,
-            Works = first is null or { Kind.IsShared: true },
+            Remedy = firstFault?.Remedy,
+            Works = firstFault is null or { Kind.IsShared: true },
             Fork = state?.Fork,
             IsAccepting = state?.IsAccepting == true,
         };

@@ -38,12 +38,12 @@ public static class MachinesReader
             })
         );
 
-    private static bool IsLate(ObservedMachine seen) =>
-        seen
+    private static bool IsLate(ObservedMachine observed) =>
+        observed
             is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } or { Hsm: MachineState.Active, Apis: MachineState.Failing } }
                 or { IsMemberRunning: true, Store: MachineStatus.Silent };
 
-    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, EtcdAdministrator etcd, TimeBudget budget, CancellationToken cancel)
+    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, IEtcdAdministrator etcd, TimeBudget budget, CancellationToken cancel)
     {
         var machines = list.Known;
         var clocks = MachineClocks.ReadAsync(list, cancel);
@@ -58,7 +58,11 @@ public static class MachinesReader
                 }
             )
         );
-        if (Array.Find(observed, seen => seen.IsOwn) is { } own && IsUnknown(own.Machine, observed))
+
+        // While this machine changes its address, the others may already trust only its next certificate.
+        var isMoving = new NextIdentity(list.Files).IsInUse;
+        var own = Array.Find(observed, peer => peer.IsOwn);
+        if (!isMoving && own is not null && IsTrustedByNoPeer(own.Machine, observed))
         {
             return MachinesStatus.OfRemoved(own.Machine);
         }
@@ -74,38 +78,38 @@ public static class MachinesReader
         CancellationToken cancel
     )
     {
-        var state = MachinePort.FindStateAsync(machine, cancel);
-        await Task.WhenAny(state, Task.Delay(KnockAfter, cancel));
-        var hasState = state.IsCompletedSuccessfully && await state is not null;
+        var stateTask = MachinePort.FindStateAsync(machine, cancel);
+        await Task.WhenAny(stateTask, Task.Delay(KnockAfter, cancel));
+        var hasState = stateTask.IsCompletedSuccessfully && await stateTask is not null;
         if (hasState && StoreOf(machine, await members) != MachineStatus.Silent)
         {
-            return new(machine, await state, StoreOf(machine, await members));
+            return new(machine, await stateTask, StoreOf(machine, await members));
         }
 
-        var third = hasState || !others.Contains(machine) ? Task.FromResult<string?>(null) : FindThirdAsync(machine, others, cancel);
-        int[] numbers = hasState ? [MemberProgram.ClientPort, MachinePort.Port] : [MemberProgram.ClientPort, MachinePort.Port, HsmAddress.Port];
-        var ports = await Task.WhenAll(numbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
-        var seen = new ObservedMachine(machine, await state, StoreOf(machine, await members));
-        if (seen.Store != MachineStatus.Silent)
+        var isSilentPeer = !hasState && others.Contains(machine);
+        var reachedBy = isSilentPeer ? FindMachineThatReachesAsync(machine, others, cancel) : Task.FromResult<string?>(null);
+        int[] portNumbers = hasState ? [MemberProgram.ClientPort, MachinePort.Port] : [MemberProgram.ClientPort, MachinePort.Port, HsmAddress.Port];
+        var portStates = await Task.WhenAll(portNumbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
+        var observed = new ObservedMachine(machine, await stateTask, StoreOf(machine, await members));
+        if (observed.Store != MachineStatus.Silent)
         {
-            return seen;
+            return observed;
         }
 
-        return seen with
+        return observed with
         {
-            Ports = ports.Max(),
-            IsMemberRunning = ports[0] == PortState.Open,
-            ReachedBy = ports.Max() == PortState.Open ? null : await budget.OrAsync(third, null),
+            Ports = portStates.Max(),
+            IsMemberRunning = portStates[0] == PortState.Open,
+            ReachedBy = portStates.Max() == PortState.Open ? null : await budget.OrAsync(reachedBy, null),
         };
     }
 
-    // Returns the name of another machine that reaches this one.
-    private static async Task<string?> FindThirdAsync(Machine machine, IEnumerable<Machine> others, CancellationToken cancel)
+    private static async Task<string?> FindMachineThatReachesAsync(Machine machine, IEnumerable<Machine> others, CancellationToken cancel)
     {
-        var asked = others
+        var answers = others
             .Where(third => third != machine)
             .Select(async third => (third.Name, Closed: await MachinePort.AskForClosedPortsAsync(third, machine.Name, cancel)));
-        await foreach (var answer in Task.WhenEach(asked))
+        await foreach (var answer in Task.WhenEach(answers))
         {
             if (await answer is (var name, { } closed))
             {
@@ -127,23 +131,23 @@ public static class MachinesReader
             _ => "voter",
         };
 
-    private static bool IsUnknown(Machine own, ObservedMachine[] all)
+    private static bool IsTrustedByNoPeer(Machine own, ObservedMachine[] all)
     {
-        var lists = all.Where(seen => seen is { IsOwn: false, State.Trusts: [_, ..] }).Select(seen => seen.State!.Trusts).ToArray();
-        return lists is not [] && !lists.Any(trusted => trusted.Contains(MemberFiles.HashOf(own.Certificate)));
+        var trustLists = all.Where(peer => peer is { IsOwn: false, State.Trusts: [_, ..] }).Select(peer => peer.State!.Trusts).ToArray();
+        return trustLists is not [] && !trustLists.Any(hashes => hashes.Contains(MemberFiles.HashOf(own.Certificate)));
     }
 
-    private static async Task<string?> FindAlarmAsync(EtcdAdministrator etcd, Task<MemberView> members, CancellationToken cancel)
+    private static async Task<string?> FindAlarmAsync(IEtcdAdministrator etcd, Task<MemberView> members, CancellationToken cancel)
     {
         var view = await members;
         try
         {
-            if (view.Voter is null || await etcd.ListAlarmsAsync(view.Voter, cancel) is not [var first, ..])
+            if (view.Voter is not null && await etcd.ListAlarmsAsync(view.Voter, cancel) is [var alarm, ..])
             {
-                return view.Answers.Values.Any(member => member.UsedBytes > MemberProgram.KmsQuotaBytes) ? "etcd has passed the KMS's limit of 6 GiB" : null;
+                return alarm.IsOfQuota ? "etcd has reached its quota of 8 GiB" : "etcd has found a damaged member";
             }
 
-            return first.IsOfQuota ? "etcd has reached its quota of 8 GiB" : "etcd has found a damaged member";
+            return view.Answers.Values.Any(member => member.UsedBytes > MemberProgram.KmsQuotaBytes) ? "etcd has passed the KMS's limit of 6 GiB" : null;
         }
         catch (StoreAwayException)
         {

@@ -37,31 +37,31 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
 
     internal ObservedMachine[] Observed { get; private init; } = [];
 
-    private string? Slow => Array.Find(Observed, seen => seen.State?.Speed is { IsSlow: true } && !seen.State.Serves)?.Machine.Name;
+    private string? Slow => Array.Find(Observed, observed => observed.State?.Speed is { IsSlow: true } && !observed.State.Serves)?.Machine.Name;
 
-    private bool HasSlowLink => Observed.Any(seen => seen.State?.ListFaults().Contains(FindingKind.OneLinkSlow) == true);
+    private bool HasSlowLink => Observed.Any(observed => observed.State?.ListFaults().Contains(FindingKind.OneLinkSlow) == true);
 
     private int SpareVoters { get; init; }
 
     /// <summary>Whether a majority of etcd's voters has answered.</summary>
     internal bool HasLeader { get; private init; } = true;
 
-    internal bool IsMajorityRunning => 2 * Observed.Count(seen => seen.IsMemberRunning) > Observed.Length;
+    internal bool IsMajorityRunning => 2 * Observed.Count(observed => observed.IsMemberRunning) > Observed.Length;
 
     /// <summary>Whether a step may suggest the removal of a lost machine.</summary>
     internal bool MayRemove { get; private init; }
 
     /// <summary>The HSMs that belong to these machines.</summary>
-    internal IEnumerable<string> Hsms => Observed.SelectMany(seen => seen.Machine.Hsms);
+    internal IEnumerable<string> Hsms => Observed.SelectMany(observed => observed.Machine.Hsms);
 
     /// <param name="spareVoters">See <see cref="MemberView.Spare"/>.</param>
     internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
     {
-        var spare = observed is [] ? 0 : Math.Min(spareVoters, observed.Count(seen => seen.State is { Serves: true }) - 1);
-        string[] away = [.. observed.Where(seen => seen is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open }).Select(seen => seen.Machine.Name)];
-        return new MachinesStatus([], spare, observed.Max(seen => seen.State?.OffSiteBackup), alarm)
+        var spare = observed is [] ? 0 : Math.Min(spareVoters, observed.Count(peer => peer.State is { Serves: true }) - 1);
+        string[] away = [.. observed.Where(peer => peer is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open }).Select(peer => peer.Machine.Name)];
+        return new MachinesStatus([], spare, observed.Max(peer => peer.State?.OffSiteBackup), alarm)
         {
-            Observed = Array.ConvertAll(observed, seen => seen with { Away = away }),
+            Observed = Array.ConvertAll(observed, peer => peer with { Away = away }),
             SpareVoters = spareVoters,
             HasLeader = observed is [] || spareVoters >= 0,
         }.Advising(mayRemove: spare >= 0);
@@ -80,17 +80,17 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     /// </summary>
     internal MachinesStatus AgreeingWith(FindingList findings, HsmStatus[] hsms)
     {
-        if (Array.Find(Observed, seen => seen.IsOwn) is not { State: { } reported } own)
+        if (Array.Find(Observed, observed => observed.IsOwn) is not { State: { } reported } own)
         {
             return this;
         }
 
         var agreeing = own with { State = OwnState.Of(reported, hsms.Where(hsm => own.Machine.Hsms.Contains(hsm.Hsm)), findings) };
-        return Of(Array.ConvertAll(Observed, seen => seen.IsOwn ? agreeing : seen), SpareVoters, Alarm);
+        return Of(Array.ConvertAll(Observed, observed => observed.IsOwn ? agreeing : observed), SpareVoters, Alarm);
     }
 
     internal MachinesStatus Advising(bool mayRemove) =>
-        IsRemoved ? this : this with { MayRemove = mayRemove, Machines = Array.ConvertAll(Observed, seen => MachineStatus.Of(seen, mayRemove)) };
+        IsRemoved ? this : this with { MayRemove = mayRemove, Machines = Array.ConvertAll(Observed, observed => MachineStatus.Of(observed, mayRemove)) };
 
     private static string DescribeTwo(MachineStatus voter, MachineStatus learner) =>
         $"Two machines don't survive the loss of {voter.Name}. {learner.Name} would need `strongroom machine recover`, and may lack the last writes. Add a third with `strongroom machine invite`.";

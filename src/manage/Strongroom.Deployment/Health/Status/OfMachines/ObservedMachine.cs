@@ -30,10 +30,10 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
     /// <param name="mayRemove">Whether the others have a majority and all keys, so that a removal loses nothing.</param>
     public IEnumerable<Finding> Diagnose(bool mayRemove)
     {
-        var remove = $"strongroom machine remove {Machine.Name}{(Machine.IsStolen ? " --stolen" : "")}";
+        var removeCommand = $"strongroom machine delete {Machine.Name}{(Machine.IsStolen ? " --stolen" : "")}";
         if (Machine.IsBeingRemoved || Machine.Stage == MachineStage.Leaving)
         {
-            return [Fault(FindingKind.MachineLeaving, "its removal is not finished", $"On another machine, run: {remove}")];
+            return [Fault(FindingKind.MachineLeaving, "its removal is not finished", $"On another machine, run: {removeCommand}")];
         }
 
         if (Machine.Stage == MachineStage.Joining)
@@ -41,9 +41,10 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
             return [Fault(FindingKind.MachineJoining, "it is joining")];
         }
 
-        if (State is not null || Store != MachineStatus.Silent || IsOwn)
+        var hasAnswered = State is not null || Store != MachineStatus.Silent;
+        if (hasAnswered || IsOwn)
         {
-            return [.. OfParts(), .. Reported()];
+            return [.. FindObservedFaults(), .. ListReportedFaults()];
         }
 
         if (ReachedBy is not null)
@@ -51,9 +52,9 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
             return [Fault(FindingKind.LinkCut, $"this machine can't reach it, although {ReachedBy} can")];
         }
 
-        var ifLost = Away is [_, _, ..]
-            ? $"If {string.Join(" and ", Away)} are lost for good, run: strongroom machine remove {string.Join(' ', Away)}"
-            : $"If it is lost for good, run: {remove}";
+        var ifLost = Away is { Length: > 1 }
+            ? $"If {string.Join(" and ", Away)} are lost for good, run: strongroom machine delete {string.Join(' ', Away)}"
+            : $"If it is lost for good, run: {removeCommand}";
         if (!mayRemove)
         {
             ifLost = "Don't remove it, because its disk may have keys that the others lack.";
@@ -61,27 +62,27 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
 
         return Ports switch
         {
-            PortState.Open => [Fault(FindingKind.MachineSilent, "it runs, but has not answered", $"Wait if it is overloaded. {There("status")}")],
+            PortState.Open => [Fault(FindingKind.MachineSilent, "it runs, but has not answered", $"Wait if it is overloaded. {RunThere("status")}")],
             PortState.Closed =>
             [
                 Fault(
                     FindingKind.NotRunning,
                     "it refuses connections, so Strongroom is not running there, or a firewall rejects them",
-                    $"{There("up")}\nIf a service runs Strongroom there, start the service instead.\n{ifLost}"
+                    $"{RunThere("up")}\nIf a service runs Strongroom there, start the service instead.\n{ifLost}"
                 ),
             ],
             _ => [Fault(FindingKind.MachineUnreachable, "it does not answer", $"Repair it or its network.\n{ifLost}")],
         };
     }
 
-    private IEnumerable<Finding> OfParts()
+    private IEnumerable<Finding> FindObservedFaults()
     {
         if (State is null)
         {
             yield return Fault(
                 FindingKind.MachineSilent,
                 $"its servers don't answer on port {MachinePort.Port}",
-                IsOwn ? "Read the cause: strongroom logs --hsm servers" : There("status")
+                IsOwn ? "Read the cause: strongroom logs --hsm servers" : RunThere("status")
             );
         }
 
@@ -100,17 +101,17 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
         }
         else if (Store == MachineStatus.Silent)
         {
-            yield return Fault(FindingKind.MemberSilent, "its member of etcd does not answer", There("status"));
+            yield return Fault(FindingKind.MemberSilent, "its member of etcd does not answer", RunThere("status"));
         }
     }
 
     // Anybody can read a machine's report, so it has only codes.
-    private IEnumerable<Finding> Reported() =>
+    private IEnumerable<Finding> ListReportedFaults() =>
         from kind in State?.ListFaults() ?? []
         where kind != FindingKind.ClockWrong || ClockFault is null
-        select Fault(kind, kind.Clause, There(kind == FindingKind.HsmSealed ? "unseal" : "status"));
+        select Fault(kind, kind.Clause, RunThere(kind == FindingKind.HsmSealed ? "unseal" : "status"));
 
-    private string There(string command) => $"On {Machine.Name}, run: strongroom {command}";
+    private string RunThere(string command) => $"On {Machine.Name}, run: strongroom {command}";
 
     private Finding Fault(FindingKind kind, string text, string? remedy = null) =>
         new(kind, Machine.Name, text, remedy ?? kind.Step) { Machine = Machine.Name };

@@ -10,19 +10,24 @@ internal static class OwnState
     /// <param name="hsms">The machine's HSMs in the cluster.</param>
     public static MachineState Of(MachineState state, IEnumerable<HsmStatus> hsms, FindingList findings)
     {
-        var isFailing = findings.FindObstacle(Calls.ToServers) is not null || findings.Of(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
-        var apis = isFailing ? MachineState.Failing : "ok";
+        var isFailing = AreApisFailing(findings);
+        var apis = isFailing ? MachineState.Failing : MachineState.Ok;
         return state with
         {
-            Hsm = hsms.FirstOrDefault(one => !one.IsServing) switch
+            Hsm = hsms.FirstOrDefault(hsm => !hsm.IsServing) switch
             {
                 null => MachineState.Active,
                 { State: HsmRunState.Active } => MachineState.WithoutStore,
+                { IsSilent: true } => MachineState.NoAnswer,
                 var other => other.State.ToText(),
             },
             Apis = state.Apis == MachineState.NoApis ? state.Apis : apis,
+            IsOnlySlow = isFailing && !AreApisFailing(findings.Without(FindingKind.TooSlow)),
             IsHsmUnusable = findings.FindObstacle(Calls.Hsm) is not null,
             Faults = [.. findings.AtLeast(Severity.Fault).Where(finding => finding.Machine is null).Select(finding => finding.Kind.Code).Distinct()],
         };
     }
+
+    private static bool AreApisFailing(FindingList findings) =>
+        findings.FindObstacle(Calls.ToServers) is not null || findings.Of(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
 }

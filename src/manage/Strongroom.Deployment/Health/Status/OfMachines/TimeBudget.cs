@@ -7,7 +7,6 @@ namespace Strongroom.Deployment.Health.Status.OfMachines;
 /// The time for one look at a deployment. Each first question has a deadline of about three seconds, and all are asked at once. Questions that need an
 /// earlier answer get what is left. Like those deadlines, the budget lasts longer on an overloaded machine.
 /// </summary>
-/// <param name="over">Is cancelled when the time is over.</param>
 internal sealed class TimeBudget(CancellationToken over)
 {
     // Enough for a part that does not hang, even if an earlier one has used up the budget.

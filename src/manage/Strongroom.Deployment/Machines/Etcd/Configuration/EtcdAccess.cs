@@ -21,16 +21,18 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
             return null;
         }
 
-        return (File("ca="), File("cert="), File("key=")) is ({ } ca, { } certificate, { } key) ? new(members.Split(','), ca, certificate, key) : null;
+        return (FindPath("ca="), FindPath("cert="), FindPath("key=")) is ({ } ca, { } certificate, { } key)
+            ? new(members.Split(','), ca, certificate, key)
+            : null;
 
-        string? File(string name) =>
+        string? FindPath(string name) =>
             query.Split('&').FirstOrDefault(part => part.StartsWith(name, StringComparison.Ordinal)) is { } found
                 ? Uri.UnescapeDataString(found[name.Length..])
                 : null;
     }
 
     /// <summary>Checks a list of members that are separated by commas.</summary>
-    public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(Member)];
+    public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(ParseEndpoint)];
 
     /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
     internal static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key)
@@ -43,7 +45,7 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
         return new(ParseEndpoints(string.Join(',', endpoints)), ca, certificate, key);
     }
 
-    private static string Member(string endpoint)
+    private static string ParseEndpoint(string endpoint)
     {
         const string Tls = "https://";
         var member = (endpoint.StartsWith(Tls, StringComparison.Ordinal) ? endpoint[Tls.Length..] : endpoint).Trim().TrimEnd('/');
@@ -55,11 +57,8 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
             );
         }
 
-        if (
-            Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
-            && uri.PathAndQuery == "/"
-            && member.EndsWith($":{uri.Port}", StringComparison.Ordinal)
-        )
+        var hasNoPath = Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri) && uri.PathAndQuery == "/";
+        if (hasNoPath && member.EndsWith($":{uri!.Port}", StringComparison.Ordinal))
         {
             return member;
         }

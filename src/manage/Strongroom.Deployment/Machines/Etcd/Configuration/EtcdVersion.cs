@@ -33,8 +33,8 @@ public static class EtcdVersion
         }
 
         var (_, output, _) = await ChildProcess.CaptureAsync(new ProcessStartInfo(program, ["--version"]), input: default, cancel);
-        var first = output.Split('\n')[0];
-        return Version.TryParse(first.Split(' ')[^1].Split('-')[0], out var version) ? version : null;
+        var firstLine = output.Split('\n')[0];
+        return Version.TryParse(firstLine.Split(' ')[^1].Split('-')[0], out var version) ? version : null;
     }
 
     /// <summary>Returns the version for a new member.</summary>

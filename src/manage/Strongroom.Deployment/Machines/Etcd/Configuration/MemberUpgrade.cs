@@ -8,16 +8,16 @@ namespace Strongroom.Deployment.Machines.Etcd.Configuration;
 internal sealed class MemberUpgrade(MemberFiles files, string store)
 {
     /// <summary>Whether the member's last start was refused. Its data is sound then, and must not be replaced.</summary>
-    public bool IsRefused => Noted is { IsRefused: true };
+    public bool IsRefused => Recorded is { IsRefused: true };
 
-    private MemberVersion? Noted => files.ReadVersion() is { } noted && noted.Store == store ? noted : null;
+    private MemberVersion? Recorded => files.ReadVersion() is { } recorded && recorded.Store == store ? recorded : null;
 
-    public void NoteRunning(Version version) => Note(new(store, version, IsRefused: false));
+    public void NoteRunning(Version version) => WriteIfChanged(new(store, version, IsRefused: false));
 
     /// <summary>Returns a finding if the member must not start with this etcd.</summary>
     public Finding? Check(Version? installed)
     {
-        if (installed is null || Noted is not { } noted || EtcdVersion.FindSkipped(noted.Version, installed) is not { } skipped)
+        if (installed is null || Recorded is not { } recorded || EtcdVersion.FindSkipped(recorded.Version, installed) is not { } skipped)
         {
             return null;
         }
@@ -25,7 +25,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         return new(
             FindingKind.EtcdVersionSkipped,
             "etcd",
-            $"this machine's member last ran etcd {noted.Version}, so it will not start with the installed etcd {installed}",
+            $"this machine's member last ran etcd {recorded.Version}, so it will not start with the installed etcd {installed}",
             $"Install etcd {skipped}, and run it on all machines first."
         );
     }
@@ -34,7 +34,8 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
     public string? FindObstacle(Version? installed)
     {
         var obstacle = Check(installed) is { } finding ? $"{finding.Text}. {finding.Remedy}" : null;
-        if (Noted is { } noted && Note(noted with { IsRefused = obstacle is not null }) && obstacle is not null)
+        var hasChanged = Recorded is { } last && WriteIfChanged(last with { IsRefused = obstacle is not null });
+        if (hasChanged && obstacle is not null)
         {
             // `strongroom status` sends the operator to this log.
             files.AppendToLog(obstacle);
@@ -49,7 +50,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         Version? installed = null;
         try
         {
-            installed = Noted is null ? null : Task.Run(() => EtcdVersion.FindAsync(CancellationToken.None)).GetAwaiter().GetResult();
+            installed = Recorded is null ? null : Task.Run(() => EtcdVersion.FindAsync(CancellationToken.None)).GetAwaiter().GetResult();
             return FindObstacle(installed);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or Win32Exception)
@@ -59,10 +60,10 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         }
     }
 
-    // Returns whether that is a change.
-    private bool Note(MemberVersion version)
+    // Returns whether it has written.
+    private bool WriteIfChanged(MemberVersion version)
     {
-        if (version == Noted)
+        if (version == Recorded)
         {
             return false;
         }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Machines.Etcd.Configuration;
@@ -38,9 +39,9 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <summary>Throws if the program etcd is not installed.</summary>
     /// <param name="path">The folders in which programs are searched, as in PATH.</param>
     /// <exception cref="RefusalException">etcd is not installed.</exception>
-    public static void RequireInstalled(string path = SystemPrograms.SearchPath)
+    public static void RequireInstalled(string? path = null)
     {
-        if (!ThisHost.HasProgram("etcd", path))
+        if (!ThisHost.HasProgram("etcd", path ?? SystemPrograms.SearchPath))
         {
             throw new RefusalException("etcd is not installed.", Problem.EtcdMissing);
         }
@@ -52,21 +53,21 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         RequireInstalled();
         layout.Create();
-        var taken = DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet();
+        var takenAddresses = DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet();
         var members = new List<EtcdMember>();
         foreach (var name in Names)
         {
-            var address = HsmAddress.Choose(taken, Ports.EtcdClient, Ports.EtcdPeer).ToString();
-            taken.Add(address);
+            var address = HsmAddress.Choose(takenAddresses, Ports.EtcdClient, Ports.EtcdPeer).ToString();
+            takenAddresses.Add(address);
             members.Add(new EtcdMember(name, address));
         }
 
         var files = new OwnEtcdFiles(layout, cluster.Id);
         files.CreateFolder();
         files.CreateCertificates(members, (time ?? TimeProvider.System).GetUtcNow());
-        var made = cluster with { Etcd = [.. members] };
-        DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, made] });
-        return made;
+        var withEtcd = cluster with { Etcd = [.. members] };
+        DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, withEtcd] });
+        return withEtcd;
     }
 
     /// <summary>
@@ -110,21 +111,15 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <exception cref="RefusalException">There is no leader after a minute. The message contains the end of a member's log.</exception>
     public async Task WaitAsync(CancellationToken cancel)
     {
-        for (
-            var poll = new PollTimer(ReadyWithin, _time);
-            !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy);
-
-        )
+        if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(IsAnyHealthyAsync, cancel))
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException(
-                    $"etcd was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {LogFile(members[0])}:\n{string.Join('\n', LogTail.Read(LogFile(members[0]), 5))}"
-                );
-            }
-
-            await poll.PauseAsync(cancel);
+            var log = LogFile(members[0]);
+            throw new RefusalException(
+                $"etcd was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 5))}"
+            );
         }
+
+        async Task<bool> IsAnyHealthyAsync() => (await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Contains(true);
     }
 
     /// <summary>Whether a member answers and is connected to a majority of the members.</summary>

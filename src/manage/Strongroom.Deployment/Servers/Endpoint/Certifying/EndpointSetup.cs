@@ -29,10 +29,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         string region = EndpointRecord.DefaultRegion,
         bool plainHttp = false,
         string? names = null
-    )
-    {
-        return _files.Read() ?? Make(address, port, region, plainHttp, names);
-    }
+    ) => _files.Read() ?? Create(address, port, region, plainHttp, names);
 
     /// <summary>Issues a new certificate for the endpoint, signed by the CA that the servers of its KMS share.</summary>
     /// <param name="names">Other names and addresses, in the form of <see cref="EndpointRecord.Names"/>. The other machines add them too. Null keeps the current ones.</param>
@@ -40,7 +37,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     public EndpointRecord Certify(string? names)
     {
         Require();
-        Share(Setting.EndpointNames, names);
+        ShareSetting(Setting.EndpointNames, names);
         Authority.Prepare(time.GetUtcNow());
         return Change(record => Issue(names is null ? record : record with { Names = names, IsOfDrill = false }));
     }
@@ -51,7 +48,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     public EndpointRecord AllowOrigins(IReadOnlyList<string> origins)
     {
         Require();
-        Share(Setting.EndpointOrigins, string.Join(',', origins.Distinct()));
+        ShareSetting(Setting.EndpointOrigins, string.Join(',', origins.Distinct()));
         return Change(WithOrigins);
     }
 
@@ -92,8 +89,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         Change(record =>
         {
             var local = _files.Records.Local;
-            var shared = Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
-            var named = shared.Except(record.AllNames).Any() ? record with { Names = string.Join(',', record.AllNames.Union(shared)) } : record;
+            var sharedNames = Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
+            var lacksNames = sharedNames.Except(record.AllNames).Any();
+            var named = lacksNames ? record with { Names = string.Join(',', record.AllNames.Union(sharedNames)) } : record;
 
             // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
             var isDue = record.AwaitsCertificate
@@ -124,18 +122,10 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             address = null;
         }
 
-        isWhereItWas =
-            record is not null
-            && HsmAddress.TryBind(record.Listens.Address, record.Port) is null
-            && (record.Listens.Address.Equals(address) || (IPAddress.IsLoopback(record.Listens.Address) ? address is null : !isTrial));
-        var moved = record
-            ?? new(
-                EndpointRecord.CurrentFormat,
-                AddressFor(EndpointRecord.DefaultPort),
-                EndpointRecord.DefaultPort,
-                EndpointRecord.DefaultRegion,
-                PlainHttp: false
-            );
+        bool MayKeep(IPAddress former) => former.Equals(address) || (IPAddress.IsLoopback(former) ? address is null : !isTrial);
+        isWhereItWas = record is not null && HsmAddress.TryBind(record.Listens.Address, record.Port) is null && MayKeep(record.Listens.Address);
+        const int Port = EndpointRecord.DefaultPort;
+        var moved = record ?? new(EndpointRecord.CurrentFormat, AddressFor(Port), Port, EndpointRecord.DefaultRegion, PlainHttp: false);
         if (record is not null && !isWhereItWas)
         {
             moved = record with { Address = AddressFor(record.Port) };
@@ -147,7 +137,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         var hasAuthority = Authority.Text is not null;
         moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
         using var heldLock = _files.TakeLock();
-        _files.Write(record is null || (hasAuthority && !isWhereItWas) ? Issue(moved) : moved);
+        var needsCertificate = record is null || (hasAuthority && !isWhereItWas);
+        _files.Write(needsCertificate ? Issue(moved) : moved);
         EndpointEnvironment.Write(layout);
         return moved;
 
@@ -157,7 +148,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     private IPAddress ChooseAddress(int port) =>
         HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet(), port, EndpointRecord.MetricsPort);
 
-    private EndpointRecord Make(IPAddress? address, int port, string region, bool plainHttp, string? names)
+    private EndpointRecord Create(IPAddress? address, int port, string region, bool plainHttp, string? names)
     {
         address ??= ChooseAddress(port);
         if (plainHttp && !IPAddress.IsLoopback(address))
@@ -170,7 +161,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
         layout.Create();
         var now = time.GetUtcNow();
-        if (_files.Records.Read().Identities() is not { } known || !ReferenceEquals(WithAdministrator(known, now), known))
+        if (_files.Records.Read().Identities() is not { } identities || !ReferenceEquals(WithAdministrator(identities, now), identities))
         {
             _files.Identities.Change(record => WithAdministrator(record, now));
         }
@@ -178,7 +169,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         Authority.Prepare(now);
         if (_files.Records.Local.Home != RecordHome.SharedKms)
         {
-            Share(Setting.EndpointNames, names);
+            ShareSetting(Setting.EndpointNames, names);
         }
 
         using var heldLock = _files.TakeLock();
@@ -190,7 +181,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     private EndpointRecord Require() => _files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
 
-    private void Share(string setting, string? value)
+    private void ShareSetting(string setting, string? value)
     {
         if (value is not null)
         {

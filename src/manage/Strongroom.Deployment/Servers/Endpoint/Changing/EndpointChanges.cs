@@ -14,10 +14,10 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     /// <param name="address">Null: an unused loopback address.</param>
     public async Task CreateAsync(string? address, int port, string region, bool plainHttp, string[] names, CancellationToken cancel)
     {
-        if (new EndpointFiles(layout).Read() is { } made)
+        if (new EndpointFiles(layout).Read() is { } existing)
         {
             throw new RefusalException(
-                $"{layout.Root} already has an endpoint: {made.Url}, region {made.Region}.",
+                $"{layout.Root} already has an endpoint: {existing.Url}, region {existing.Region}.",
                 "To create another one, delete the file endpoint/endpoint.json. Users and access keys are kept."
             );
         }
@@ -67,7 +67,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         {
             throw new RefusalException(
                 "The endpoint has a certificate from your own CA.",
-                "Renew it with `strongroom endpoint install-certificate`. To return to the built-in CA, add --built-in."
+                "Renew it with `strongroom endpoint certificate install`. To return to the built-in CA, add --built-in."
             );
         }
     }
@@ -82,21 +82,21 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
             throw EndpointFiles.Missing(layout);
         }
 
-        var trusted = files.HasAuthority ? files.ReadAuthority() : "";
-        var joined = JoinNames(names);
+        var authorityBefore = files.HasAuthority ? files.ReadAuthority() : "";
+        var joinedNames = JoinNames(names);
         if (replacesAuthority)
         {
             new EndpointAuthority(files).Create(time.GetUtcNow());
         }
 
-        var record = new EndpointSetup(layout, time).Certify(joined);
+        var record = new EndpointSetup(layout, time).Certify(joinedNames);
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
-        var present = files.ReadAuthority();
-        var fingerprint = EndpointAuthority.FingerprintOf(present);
+        var authorityAfter = files.ReadAuthority();
+        var fingerprint = EndpointAuthority.FingerprintOf(authorityAfter);
         progress.Line($"Clients verify it with {files.Authority}.");
         progress.Line($"SHA-256 fingerprint of the CA: {fingerprint}");
-        if (present.Trim() != trusted.Trim())
+        if (authorityAfter.Trim() != authorityBefore.Trim())
         {
             progress.Warning(
                 "The CA in this file has changed. Copy the file to the clients on other machines. For clients with a bundle, use `strongroom app bundle` instead."
@@ -107,7 +107,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         {
             progress.Done("the new CA is in the KMS's records, and each running KMS server gets it within a second");
             progress.Line("The other servers keep their old certificates until you run this on their machines. It must print the same fingerprint:");
-            progress.Command(OwnCommand.Elsewhere(layout.Root, "endpoint certificate"));
+            progress.Command(OwnCommand.Elsewhere(layout.Root, "endpoint certificate renew"));
         }
     }
 

@@ -3,6 +3,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
@@ -26,9 +27,9 @@ public sealed class KmsEnrolment(
     public async Task RunAsync(string? clusterId, CancellationToken cancel)
     {
         var files = new KmsFiles(layout);
-        if (files.Read() is { } there)
+        if (files.Read() is { } existing)
         {
-            await ReplaceIdentityAsync(clusterId, there, cancel);
+            await ReplaceIdentityAsync(clusterId, existing, cancel);
 
             // The lock is released by now. The server needs it for a scheduled rotation that is due.
             await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
@@ -49,10 +50,10 @@ public sealed class KmsEnrolment(
         }
 
         await approve(admin, files.EnrolmentAs(name), () => files.CreateAsync(cluster, admin, cancel));
-        var made = files.Read()!;
+        var created = files.Read()!;
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        progress.Done($"the KMS makes its keys in {made.Cluster}, whose admins know it as {made.Server}");
-        if (made.IsShared)
+        progress.Done($"the KMS makes its keys in {created.Cluster}, whose admins know it as {created.Server}");
+        if (created.IsShared)
         {
             await AwaitOthersAsync(cancel);
         }
@@ -68,7 +69,7 @@ public sealed class KmsEnrolment(
         var cluster = new ClusterControl(layout).Find(clusterId ?? kms.Cluster);
         if (cluster.Cluster != kms.Cluster)
         {
-            throw new RefusalException(HasKms(kms));
+            throw new RefusalException(DescribeExistingKms(kms));
         }
 
         await using var admin = await login();
@@ -99,7 +100,7 @@ public sealed class KmsEnrolment(
         var enrolled = await admin.ListKmsServersAsync(cancel);
         if (files.IsAmong(enrolled))
         {
-            throw new RefusalException($"{HasKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
+            throw new RefusalException($"{DescribeExistingKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
         }
 
         if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel)).Count == 0)
@@ -111,20 +112,16 @@ public sealed class KmsEnrolment(
         }
     }
 
-    private string HasKms(KmsRecord kms) => $"{layout.Root} already has a KMS; its keys are made in {kms.Cluster}.";
+    private string DescribeExistingKms(KmsRecord kms) => $"{layout.Root} already has a KMS; its keys are made in {kms.Cluster}.";
 
     // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.
     private async Task AwaitOthersAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(JoinWithin, time); new EndpointFiles(layout).Read() is { AwaitsCertificate: true }; )
+        var poll = new PollTimer(JoinWithin, time);
+        if (!await poll.WaitUntilAsync(() => new EndpointFiles(layout).Read() is not { AwaitsCertificate: true }, cancel))
         {
-            if (poll.IsOver)
-            {
-                progress.Warning("The KMS does not serve yet. Before you use it, wait until `strongroom status` shows that it does.");
-                return;
-            }
-
-            await poll.PauseAsync(cancel);
+            progress.Warning("The KMS does not serve yet. Before you use it, wait until `strongroom status` shows that it does.");
+            return;
         }
 
         new EndpointSetup(layout, time).Follow();

@@ -59,12 +59,13 @@ internal static class KmsReturn
         for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
             var report = await kms.ReadAsync(cancel);
-            var asked = report.Older is { } older ? Acceptance.Parse(older) : null;
-            if (approve is not null && asked is not null && approved.Count < MaxApprovals && approved.Add(asked))
+            var question = report.Older is { } older ? Acceptance.Parse(older) : null;
+            if (approve is not null && question is not null && approved.Count < MaxApprovals && approved.Add(question))
             {
-                progress.Line($"The KMS does not serve: {OlderRecords.Describe(asked)}.");
-                await kms.AskAsync(new() { AcceptOlder = (await approve(OlderRecords.StatementOf(asked))).ToArray() }, cancel);
-                progress.Done($"the KMS's records are accepted as they were at sequence {asked.Head.Sequence}");
+                progress.Line($"The KMS does not serve: {OlderRecords.Describe(question)}.");
+                var approval = await approve(OlderRecords.StatementOf(question));
+                await kms.AskAsync(new() { AcceptOlder = approval.ToArray() }, cancel);
+                progress.Done($"the KMS's records are accepted as they were at sequence {question.Head.Sequence}");
                 poll = new PollTimer(MaxWait, time);
                 retry = new PollTimer(MaxRetry, time);
             }
@@ -89,7 +90,7 @@ internal static class KmsReturn
                 return;
             }
 
-            var needsAdmins = status.Obstacle is KmsObstacle.NotEnrolled or KmsObstacle.KeyMissing || report.Damaged is not null || asked is not null;
+            var needsAdmins = status.Obstacle is KmsObstacle.NotEnrolled or KmsObstacle.KeyMissing || report.Damaged is not null || question is not null;
             if (poll.IsOver || (retry.IsOver && needsAdmins))
             {
                 throw status.IsServing

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// <param name="keptDays">No part that is younger is deleted.</param>
 public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private readonly TimeSpan _kept = keptDays is >= 1 and <= 36500
+    private readonly TimeSpan _minAge = keptDays is >= 1 and <= 36500
         ? TimeSpan.FromDays(keptDays)
         : throw new RefusalException($"Logs can be kept for 1 to 36500 days, not for {keptDays}.");
 
@@ -23,7 +23,8 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
             var refused = 0;
             foreach (var notices in (await LogNotice.ListAsync(repository, cancel)).GroupBy(notice => (notice.Cluster, notice.Source)))
             {
-                refused += await TryExpireAsync([.. notices.OrderBy(notice => notice.Part, StringComparer.Ordinal)], isDryRun, cancel) ? 0 : 1;
+                var isHandled = await TryExpireAsync([.. notices.OrderBy(notice => notice.Part, StringComparer.Ordinal)], isDryRun, cancel);
+                refused += isHandled ? 0 : 1;
             }
 
             return refused;
@@ -36,13 +37,13 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
 
     private async Task<bool> TryExpireAsync(LogNotice[] notices, bool isDryRun, CancellationToken cancel)
     {
-        var (cluster, name, last) = notices[^1];
+        var (cluster, name, lastPart) = notices[^1];
         var logs = new LogRepository(repository, regionKey: [], cluster);
-        var stored = await logs.ReadClockAsync(cancel);
-        var now = stored < time.GetUtcNow() ? stored : time.GetUtcNow();
+        var repositoryTime = await logs.ReadClockAsync(cancel);
+        var now = repositoryTime < time.GetUtcNow() ? repositoryTime : time.GetUtcNow();
         var source = await ExpiringSource.ListAsync(logs, name, cancel);
-        var announced = await source.FindExpiredAsync((part, _) => string.CompareOrdinal(part, last) <= 0, cancel);
-        var due = await source.FindExpiredAsync((part, end) => string.CompareOrdinal(part, last) <= 0 && now - end >= _kept, cancel);
+        var announced = await source.FindExpiredAsync((part, _) => string.CompareOrdinal(part, lastPart) <= 0, cancel);
+        var due = await source.FindExpiredAsync((part, end) => string.CompareOrdinal(part, lastPart) <= 0 && now - end >= _minAge, cancel);
         var isEarly = due.Count < announced.Count;
         if (isEarly)
         {

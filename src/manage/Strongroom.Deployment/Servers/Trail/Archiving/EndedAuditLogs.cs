@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
@@ -23,13 +24,9 @@ internal sealed class EndedAuditLogs(Layout layout)
             async (repository, limit) =>
             {
                 var folder = LocalLogs.AuditFolder(layout, hsm);
-                var poll = new PollTimer(ClosesWithin);
-                while (!KeptAuditLogs.IsClosed(folder) && !poll.IsOver)
-                {
-                    await poll.PauseAsync(limit);
-                }
+                await new PollTimer(ClosesWithin).WaitUntilAsync(() => KeptAuditLogs.IsClosed(folder), limit);
 
-                await SendAsync(repository, hsm.Hsm, folder, _ => false, limit);
+                await SendAsync(repository, hsm.Hsm, folder, isExpired: _ => false, limit);
             },
             cancel
         );
@@ -42,7 +39,7 @@ internal sealed class EndedAuditLogs(Layout layout)
             {
                 if (KeptAuditLogs.ListFolders(layout, cluster).TryGetValue(hsm, out var folder))
                 {
-                    await SendAsync(repository, hsm, folder, _ => false, limit);
+                    await SendAsync(repository, hsm, folder, isExpired: _ => false, limit);
                 }
             },
             cancel
@@ -91,7 +88,7 @@ internal sealed class EndedAuditLogs(Layout layout)
         limit.CancelAfter(SendWithin);
         try
         {
-            if (LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is { } repository)
+            if (LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster)) is { } repository)
             {
                 await send(repository, limit.Token);
             }

@@ -37,7 +37,8 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         {
             if (!isOver(part, await FindEndAsync(part, cancel)))
             {
-                var isOnlyProof = expired is [var one] && _finished[one].Select(piece => piece.File).Concat(_growing[one]).All(name => name == MarksOf(one));
+                var isOnlyProof =
+                    expired is [var only] && _finished[only].Select(piece => piece.File).Concat(_growing[only]).All(name => name == MarksOf(only));
                 return isOnlyProof ? [] : expired;
             }
 
@@ -53,8 +54,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
     {
         for (var at = 0; at < expired.Count; at++)
         {
-            var part = expired[at];
-            await DeleteFilesAsync(part, except: MarksOf(part), cancel);
+            await DeleteAllButMarksAsync(expired[at], cancel);
             if (at > 0)
             {
                 await DeleteFileAsync(MarksOf(expired[at - 1]), cancel);
@@ -77,23 +77,23 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
     // The writer's clock has named a part of the trail, and the repository's clock has dated it. Either can have been behind.
     private async Task<DateTimeOffset> FindEndAsync(string part, CancellationToken cancel)
     {
-        List<LogPiece> all = [.. _finished[part]];
+        List<LogPiece> partPieces = [.. _finished[part]];
         foreach (var name in _growing[part])
         {
-            all.AddRange(await repository.ListPiecesAsync(source, name, cancel));
+            partPieces.AddRange(await repository.ListPiecesAsync(source, name, cancel));
         }
 
-        if (all is [] && _parts.Length == 1)
+        if (partPieces is [] && _parts.Length == 1)
         {
             return DateTimeOffset.MaxValue; // The first piece of a new log is on its way.
         }
 
-        return all.Select(piece => piece.Written).Append(TrailPart.Parse(MarksOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch).Max();
+        return partPieces.Select(piece => piece.Written).Append(TrailPart.Parse(MarksOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch).Max();
     }
 
-    private async Task DeleteFilesAsync(string part, string except, CancellationToken cancel)
+    private async Task DeleteAllButMarksAsync(string part, CancellationToken cancel)
     {
-        foreach (var name in _growing[part].Union(_finished[part].Select(piece => piece.File)).Where(name => name != except))
+        foreach (var name in _growing[part].Union(_finished[part].Select(piece => piece.File)).Where(name => name != MarksOf(part)))
         {
             await DeleteFileAsync(name, cancel);
         }

@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// <param name="listRepositories">Returns the present repository of each cluster.</param>
 internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listRepositories)
 {
-    private FormerLogFiles[] _seen = [];
+    private FormerLogFiles[] _lastListing = [];
 
     public FormerLogs(Layout layout)
         : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogRepository.Of(layout, cluster)).OfType<LogRepository>()]) { }
@@ -15,10 +15,10 @@ internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listReposi
     /// <exception cref="IOException">Some logs were not copied.</exception>
     public async Task CopyAsync(CancellationToken cancel)
     {
-        var before = _seen;
-        _seen = [.. new RegionFiles(layout).Stored.SelectMany(region => FormerLogFiles.In(layout, region))];
+        var previousListing = _lastListing;
+        _lastListing = [.. new RegionFiles(layout).Stored.SelectMany(region => FormerLogFiles.In(layout, region))];
         string? failure = null;
-        foreach (var files in _seen.Intersect(before))
+        foreach (var files in _lastListing.Intersect(previousListing))
         {
             try
             {

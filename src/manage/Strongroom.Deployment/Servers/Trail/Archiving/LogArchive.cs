@@ -23,8 +23,8 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
     // The part that was growing in the last complete run, until it is read back.
     private string? _unfinished;
-    private DateTimeOffset _listed;
-    private DateTimeOffset _used;
+    private DateTimeOffset _lastListing;
+    private DateTimeOffset _lastSuccess;
 
     public LogRepository Store => repository;
 
@@ -51,12 +51,13 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         var parts = files.Where(file => LogPiece.HasAllRecords(file.Path)).Select(file => PartOf(file.Path)).ToArray();
         if (_unfinished is not null && parts is [var oldest, ..] && string.CompareOrdinal(oldest, _unfinished) > 0)
         {
-            Loss = (_used, time.GetUtcNow());
+            Loss = (_lastSuccess, time.GetUtcNow());
         }
 
         // A log can be put back while this process runs. Only a new shipper compares it with the repository.
         var end = files.LastOrDefault(file => file.Final > 0);
-        if (string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final))
+        var wasPutBack = string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final);
+        if (wasPutBack)
         {
             _shipper = null;
         }
@@ -83,7 +84,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         }
 
         _shipper = shipper;
-        _used = time.GetUtcNow();
+        _lastSuccess = time.GetUtcNow();
         IsFailing = false;
     }
 
@@ -92,41 +93,41 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
     // Only a run that succeeds puts its shipper back.
     private LogShipper TakeShipper()
     {
-        var known = _shipper;
+        var previous = _shipper;
         var now = time.GetUtcNow();
         _shipper = null;
-        if (known is not null && (now - _used).Duration() < MaxPause && now - _listed < ListEvery)
+        if (previous is not null && (now - _lastSuccess).Duration() < MaxPause && now - _lastListing < ListEvery)
         {
-            return known;
+            return previous;
         }
 
-        _listed = now;
+        _lastListing = now;
         return new(repository, log) { NoteMissing = name => _readBack.Remove(LogPiece.StemOf(name)) };
     }
 
     // The newest bytes are left out. So a part is checked when its local copy will soon go, and a restart does not download the whole log.
     private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytes, CancellationToken cancel)
     {
-        var whole = files
+        var completeParts = files
             .Where(file => LogPiece.HasAllRecords(file.Path))
             .Select(file => (Part: PartOf(file.Path), Bytes: LocalLogs.CountWritten(file.Path)))
             .ToArray();
-        _readBack.IntersectWith(whole.Select(one => one.Part));
+        _readBack.IntersectWith(completeParts.Select(entry => entry.Part));
         var filesOf = files.ToLookup(file => PartOf(file.Path));
-        var left = whole.Sum(one => one.Bytes);
-        var read = 0L;
-        foreach (var (part, bytes) in whole)
+        var bytesLeft = completeParts.Sum(entry => entry.Bytes);
+        var bytesRead = 0L;
+        foreach (var (part, bytes) in completeParts)
         {
-            if (left <= newestBytes || read >= MaxBytesReadBack)
+            if (bytesLeft <= newestBytes || bytesRead >= MaxBytesReadBack)
             {
                 return;
             }
 
-            left -= bytes;
+            bytesLeft -= bytes;
             if (!_readBack.Contains(part) && await IsStoredAsync(part))
             {
                 _readBack.Add(part);
-                read += bytes;
+                bytesRead += bytes;
             }
         }
 

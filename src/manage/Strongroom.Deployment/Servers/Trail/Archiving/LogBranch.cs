@@ -13,12 +13,16 @@ internal readonly record struct LogBranch(string Log, int Number)
     /// <summary>The name of its folder.</summary>
     public string Source => Number == 1 ? Log : string.Create(CultureInfo.InvariantCulture, $"{Log}.{Number}");
 
-    public static LogBranch Parse(string source) =>
-        source.Split('.') is [var log, [not '0', ..] suffix]
-        && ushort.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && number > 1
-            ? new(log, number)
-            : new(source, 1);
+    public static LogBranch Parse(string source)
+    {
+        if (source.Split('.') is not [var log, var suffix] || suffix.StartsWith('0'))
+        {
+            return new(source, 1);
+        }
+
+        var isBranch = ushort.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 1;
+        return isBranch ? new(log, number) : new(source, 1);
+    }
 
     /// <summary>Returns the newest branch of a log, or its first one if it has none yet.</summary>
     public static LogBranch Newest(string log, IEnumerable<string> sources) =>
@@ -35,10 +39,10 @@ internal readonly record struct LogBranch(string Log, int Number)
             newest = Newest(log, await LogTransfer.ListFormerSourcesAsync(repository, cancel));
         }
 
-        var own = files.Where(HasRecords).ToDictionary(file => Path.GetFileName(file));
+        var onDisk = files.Where(HasRecords).ToDictionary(file => Path.GetFileName(file));
         foreach (var piece in await newest.ListEndsAsync(repository, cancel))
         {
-            if (!await newest.IsInAsync(repository, piece, own, cancel))
+            if (!await newest.MatchesDiskAsync(repository, piece, onDisk, cancel))
             {
                 return new(log, newest.Number + 1);
             }
@@ -58,22 +62,23 @@ internal readonly record struct LogBranch(string Log, int Number)
             pieces.AddRange(await repository.ListPiecesAsync(Source, name, cancel));
         }
 
-        var part = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.StemOf(piece.File)).MaxBy(same => same.Key, StringComparer.Ordinal);
-        return part is null ? [] : [.. part.GroupBy(piece => piece.File, (_, same) => same.MaxBy(piece => piece.Offset + piece.Length)!)];
+        var parts = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.StemOf(piece.File));
+        var newestPart = parts.MaxBy(part => part.Key, StringComparer.Ordinal);
+        return newestPart is null ? [] : [.. newestPart.GroupBy(piece => piece.File, (_, same) => same.MaxBy(piece => piece.Offset + piece.Length)!)];
     }
 
-    private async Task<bool> IsInAsync(LogRepository repository, LogPiece piece, Dictionary<string, string> own, CancellationToken cancel)
+    private async Task<bool> MatchesDiskAsync(LogRepository repository, LogPiece piece, Dictionary<string, string> onDisk, CancellationToken cancel)
     {
-        if ((own.GetValueOrDefault(piece.File) ?? own.GetValueOrDefault($"{piece.File}.gz")) is not { } path)
+        if ((onDisk.GetValueOrDefault(piece.File) ?? onDisk.GetValueOrDefault($"{piece.File}.gz")) is not { } path)
         {
             // The disk may have thinned or deleted this part while the repository was away.
-            return LogPiece.LaterForms(piece.File).Any(own.ContainsKey) || own.Keys.All(name => string.CompareOrdinal(name, piece.File) > 0);
+            return LogPiece.LaterForms(piece.File).Any(onDisk.ContainsKey) || onDisk.Keys.All(name => string.CompareOrdinal(name, piece.File) > 0);
         }
 
         try
         {
             var stored = await repository.TryGetWithAnyKeyAsync(Source, piece, cancel);
-            var local = await LocalLogs.ReadPieceAsync(path, decompresses: !own.ContainsKey(piece.File), piece, cancel);
+            var local = await LocalLogs.ReadPieceAsync(path, decompresses: !onDisk.ContainsKey(piece.File), piece, cancel);
             return stored is not null && stored.AsSpan().SequenceEqual(local);
         }
         catch (Exception damaged)

@@ -25,9 +25,14 @@ internal sealed class LogExpiry(LogRepository repository, Func<DateTimeOffset, T
             }
 
             var expired = await source.FindExpiredAsync((_, end) => now - end >= age && hasPassed(end, age), cancel);
+            if (expired is [])
+            {
+                continue;
+            }
+
             try
             {
-                await (expired is [] ? Task.CompletedTask : source.DeleteAsync(expired, cancel));
+                await source.DeleteAsync(expired, cancel);
             }
             catch (DeletionRefusedException)
             {

@@ -22,8 +22,8 @@ internal static class LogForecast
         var days = DaysFor(limits.Bytes - onlyHere.Sum(part => part.Bytes), BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
 
         // No disk can keep a log without a time limit, so such a log is measured against the default.
-        var wanted = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
-        return (now - onlyHere[0].End).TotalDays + days < wanted ? days : null;
+        var wantedDays = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
+        return (now - onlyHere[0].End).TotalDays + days < wantedDays ? days : null;
     }
 
     /// <summary>Returns the bytes by which a log in the repository grows each day, after those that expire.</summary>

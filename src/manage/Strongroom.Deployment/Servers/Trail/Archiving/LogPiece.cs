@@ -18,11 +18,11 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     public static bool IsName(string text) => text is [not '.', ..] && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-');
 
     public static LogPiece? Parse(StoredFile stored) =>
-        stored.Name.Split('~') is [var file, var start, var size, var whole]
+        stored.Name.Split('~') is [var file, var offsetText, var lengthText, var totalText]
         && IsName(file)
-        && long.TryParse(start, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
-        && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-        && long.TryParse(whole, NumberStyles.None, CultureInfo.InvariantCulture, out var total)
+        && long.TryParse(offsetText, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+        && int.TryParse(lengthText, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+        && long.TryParse(totalText, NumberStyles.None, CultureInfo.InvariantCulture, out var total)
         && length <= MaxLength
             ? new(file, offset, length, total) { Written = stored.Written }
             : null;

@@ -86,7 +86,10 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
 
         using var repository = Open(string.Join('/', path[..^1]));
-        await (isListed ? Task.CompletedTask : repository.UploadAsync(path[^1] + FolderEnding, [], cancel));
+        if (!isListed)
+        {
+            await repository.UploadAsync(path[^1] + FolderEnding, [], cancel);
+        }
     }
 
     /// <summary>Deletes the pieces of a growing file, and then its folder.</summary>
@@ -124,7 +127,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         RandomNumberGenerator.Fill(stored.AsSpan(..NonceSize));
         using var cipher = CipherOf(source, piece);
         cipher.Encrypt(stored.AsSpan(..NonceSize), packed.ToArray(), stored.AsSpan(NonceSize..^TagSize), stored.AsSpan(^TagSize..));
-        using var repository = Open(source, piece);
+        using var repository = Open(FolderOf(source, piece));
         await repository.PutAsync(piece.Name, new MemoryStream(stored), cancel);
     }
 
@@ -133,7 +136,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         var stored = new byte[(2 * piece.Length) + 1024];
         var content = new byte[piece.Length];
         using var target = new MemoryStream(stored);
-        using var repository = Open(source, piece);
+        using var repository = Open(FolderOf(source, piece));
         using var cipher = CipherOf(source, piece);
         try
         {
@@ -192,24 +195,20 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
 
     private static List<LogPiece> PiecesIn(IEnumerable<StoredFile> files) => [.. files.Select(LogPiece.Parse).OfType<LogPiece>()];
 
-    private static string[] FoldersIn(IEnumerable<StoredFile> files) =>
-        [
-            .. files
-                .Where(file => file.Name.EndsWith(FolderEnding, StringComparison.Ordinal))
-                .Select(file => file.Name[..^FolderEnding.Length])
-                .Where(LogPiece.IsName),
-        ];
+    private static string[] FoldersIn(IEnumerable<StoredFile> files)
+    {
+        var markers = files.Where(file => file.Name.EndsWith(FolderEnding, StringComparison.Ordinal));
+        return [.. markers.Select(marker => marker.Name[..^FolderEnding.Length]).Where(LogPiece.IsName)];
+    }
 
     private static string FolderOf(string source, LogPiece piece) => piece.IsOfGrowingFile ? $"{source}/{piece.File}" : source;
 
-    private IBackupRepository Open(string source, LogPiece piece) => Open(FolderOf(source, piece));
-
     // Each piece has a key of its own, which also binds it to its place.
-    private AesGcm CipherOf(string source, LogPiece piece) =>
-        new(
-            HKDF.DeriveKey(HashAlgorithmName.SHA256, regionKey, 32, info: Encoding.UTF8.GetBytes($"strongroom log 1\n{cluster}\n{source}\n{piece.Name}")),
-            TagSize
-        );
+    private AesGcm CipherOf(string source, LogPiece piece)
+    {
+        var place = Encoding.UTF8.GetBytes($"strongroom log 1\n{cluster}\n{source}\n{piece.Name}");
+        return new(HKDF.DeriveKey(HashAlgorithmName.SHA256, regionKey, 32, info: place), TagSize);
+    }
 
     private IBackupRepository Open(string source) => BackupRepositories.OpenBelow(record, $"logs/{cluster}/{source}", hasManyFiles: source.Length > 0);
 

@@ -25,7 +25,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     // The bytes of each growing file that the repository has; null until they are needed.
     private Dictionary<string, long?> _growing = [];
 
-    // The repository's credentials may not delete.
+    // False once the repository has refused a deletion.
     private bool _canDelete = true;
 
     /// <summary>Gets the name of each finished file that the repository lacks, before it is sent.</summary>
@@ -104,7 +104,8 @@ internal sealed class LogShipper(LogRepository repository, string log)
     private async Task ListAsync(IEnumerable<string> files, CancellationToken cancel)
     {
         _source = (await LogBranch.ChooseAsync(repository, log, files, cancel)).Source;
-        await repository.AddFolderAsync([_source], (await repository.ListSourcesAsync(cancel)).Contains(_source), cancel);
+        var sources = await repository.ListSourcesAsync(cancel);
+        await repository.AddFolderAsync([_source], isListed: sources.Contains(_source), cancel);
         var (pieces, growing) = await repository.ListFilesAsync(_source, cancel);
         _finished = pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList());
         _growing = growing.ToDictionary(name => name, _ => (long?)null);
@@ -140,8 +141,8 @@ internal sealed class LogShipper(LogRepository repository, string log)
         var name = Path.GetFileName(path);
         var total = LocalLogs.CountWritten(path);
         var pieces = _finished.GetValueOrDefault(name) ?? [];
-        var sent = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
-        if (sent >= total)
+        var sentBytes = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
+        if (sentBytes >= total)
         {
             return;
         }
@@ -153,7 +154,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return;
         }
 
-        _finished[name] = [.. pieces, .. await PutAsync(path, sent ?? 0, total, total, cancel)];
+        _finished[name] = [.. pieces, .. await PutAsync(path, sentBytes ?? 0, total, total, cancel)];
     }
 
     // The servers can rewrite the trail's files. The lines are a hash chain, so the last stored piece stands for all before it.

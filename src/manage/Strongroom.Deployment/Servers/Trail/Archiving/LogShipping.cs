@@ -9,18 +9,18 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// <summary>Sends this machine's trail and the audit logs of its HSMs to the repository. One loop sends, and any thread can read the properties.</summary>
 internal sealed class LogShipping(Layout layout, TimeProvider time)
 {
-    private const string OfTrail = "trail";
+    private const string TrailSubject = "trail";
 
     private readonly TrailFolders _folders = new(layout);
     private readonly TrailRetention _retention = new(layout);
     private readonly EndedAuditLogs _ended = new(layout);
 
-    // By the HSM's id, or by OfTrail.
+    // By the HSM's id, or by TrailSubject.
     private readonly ConcurrentDictionary<string, LogArchive> _archives = [];
     private volatile ReportedFinding[] _forecasts = [];
 
     /// <summary>The local parts of the trail that were read back from the repository, oldest first.</summary>
-    public string[] StoredParts => _archives.GetValueOrDefault(OfTrail)?.Confirmed ?? [];
+    public string[] StoredParts => _archives.GetValueOrDefault(TrailSubject)?.Confirmed ?? [];
 
     /// <summary>The logs that will soon lose records.</summary>
     public ReportedFinding[] Forecasts => _forecasts;
@@ -30,11 +30,8 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     /// <summary>Sends the log up to its newest mark, so the repository has only lines that are durable here.</summary>
     public async Task SendCallsAsync(CancellationToken cancel)
     {
-        if (
-            MarkFile.FindSigned(_folders.Own) is { Mark.Log: var id }
-            && TrailLink.IsLogId(id)
-            && Open(OfTrail, id, new TrailAnchoring(layout).Cluster) is { } archive
-        )
+        var id = MarkFile.FindSigned(_folders.Own)?.Mark.Log;
+        if (id is not null && TrailLink.IsLogId(id) && Open(TrailSubject, id, new TrailAnchoring(layout).Cluster) is { } archive)
         {
             await archive.SendAsync(LocalLogs.ListCallFiles(_folders.Own), TrailLimits, cancel);
         }
@@ -44,11 +41,11 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     public Task SendAuditLogsAsync(CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        var present =
+        var sends =
             from hsm in deployment.Hsms
             where LocalLogs.HasAuditLog(layout, hsm)
             select SendAuditLogAsync(hsm, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster), cancel);
-        return Task.WhenAll(present.Append(_ended.SendAllAsync(time.GetUtcNow(), cancel)));
+        return Task.WhenAll(sends.Append(_ended.SendAllAsync(time.GetUtcNow(), cancel)));
     }
 
     /// <summary>Whether the trail must free a part. After a start or an outage, it gets a little more space until a part is read back.</summary>
@@ -59,7 +56,8 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             return false;
         }
 
-        return bytes > limit + (limit / 20) || StoredParts is not [] || LogRepository.Of(layout, new TrailAnchoring(layout).Cluster) is null;
+        var isExtraSpaceUsed = bytes > limit + (limit / 20);
+        return isExtraSpaceUsed || StoredParts is not [] || LogRepository.Of(layout, new TrailAnchoring(layout).Cluster) is null;
     }
 
     /// <summary>Updates <see cref="Forecasts"/>.</summary>
@@ -67,7 +65,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     {
         try
         {
-            var ofTrail = ForecastOf(OfTrail, "the trail", () => TrailPart.In(_folders.Own).Select(part => part.File), TrailLimits);
+            var ofTrail = ForecastOf(TrailSubject, "the trail", () => TrailPart.In(_folders.Own).Select(part => part.File), TrailLimits);
             var ofHsms =
                 from hsm in DeploymentFile.Read(layout).Hsms
                 where LocalLogs.HasAuditLog(layout, hsm)
@@ -114,15 +112,15 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             return null;
         }
 
-        if (_archives.TryGetValue(subject, out var known) && known.Log == log && known.Store.IsSameAs(repository))
+        if (_archives.TryGetValue(subject, out var archive) && archive.Log == log && archive.Store.IsSameAs(repository))
         {
-            return known;
+            return archive;
         }
 
         return _archives[subject] = new(repository, log, time);
     }
 
-    private ReportedFinding? ForecastOf(string subject, string title, Func<IEnumerable<string>> list, LogLimits limits)
+    private ReportedFinding? ForecastOf(string subject, string title, Func<IEnumerable<string>> listFiles, LogLimits limits)
     {
         var archive = _archives.GetValueOrDefault(subject);
         if (archive is { IsFailing: false, Differing: { } file })
@@ -150,7 +148,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
 
         // The open file is left out, because it will shrink when it is compressed.
         var parts =
-            from path in list()
+            from path in listFiles()
             where LogPiece.HasAllRecords(path) && Path.GetExtension(path) == ".gz"
             select (LocalLogs.EndOf(path), LocalLogs.CountWritten(path), string.CompareOrdinal(Path.GetFileName(path), archive?.LastSent) < 0);
         if (LogForecast.FindDaysUntilLoss([.. parts], limits, time.GetUtcNow()) is not { } days)

@@ -36,10 +36,10 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         foreach (var branches in sources.Select(LogBranch.Parse).OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
         {
             var listed = await present.ListSourcesAsync(cancel);
-            var written = LogBranch.Newest(branches.Key, listed);
-            if (listed.Contains(written.Source) && written.Number < branches.First().Number)
+            var newestInPresent = LogBranch.Newest(branches.Key, listed);
+            if (listed.Contains(newestInPresent.Source) && newestInPresent.Number < branches.First().Number)
             {
-                conflict = written.Source;
+                conflict = newestInPresent.Source;
                 continue;
             }
 
@@ -65,11 +65,8 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         await CopyPiecesAsync(source, pieces, arrived.Pieces, cancel);
 
         var finished = (await present.ListFilesAsync(source, cancel)).Pieces.ToLookup(piece => piece.File);
-        foreach (
-            var name in growing
-                .Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null)
-                .Order(StringComparer.Ordinal)
-        )
+        var unfinished = growing.Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null);
+        foreach (var name in unfinished.Order(StringComparer.Ordinal))
         {
             await present.AddFolderAsync([source, name], arrived.Growing.Contains(name), cancel);
             await CopyPiecesAsync(source, await former.ListPiecesAsync(source, name, cancel), await present.ListPiecesAsync(source, name, cancel), cancel);
@@ -78,12 +75,12 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
 
     private async Task CopyPiecesAsync(string source, List<LogPiece> pieces, List<LogPiece> arrived, CancellationToken cancel)
     {
-        var names = arrived.Select(piece => piece.Name).ToHashSet();
+        var arrivedNames = arrived.Select(piece => piece.Name).ToHashSet();
 
         // By their names, a part's lines come before its marks.
-        foreach (var piece in pieces.OrderBy(one => one.File, StringComparer.Ordinal).ThenBy(one => one.Offset))
+        foreach (var piece in pieces.OrderBy(next => next.File, StringComparer.Ordinal).ThenBy(next => next.Offset))
         {
-            if (names.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null)
+            if (arrivedNames.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null)
             {
                 continue;
             }

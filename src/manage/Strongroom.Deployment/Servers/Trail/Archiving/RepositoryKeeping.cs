@@ -26,13 +26,9 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
             }
         }
 
-        _forecasts =
-        [
-            .. measured
-                .GroupBy(one => one.Store.Record.Store)
-                .Select(same => ForecastOf(same.First().Store, same.Sum(one => one.Growth)))
-                .OfType<ReportedFinding>(),
-        ];
+        var byLocation = measured.GroupBy(entry => entry.Store.Record.Store);
+        var forecasts = byLocation.Select(same => ForecastOf(same.First().Store, same.Sum(entry => entry.Growth)));
+        _forecasts = [.. forecasts.OfType<ReportedFinding>()];
     }
 
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>

@@ -23,7 +23,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
     private Position? _read;
     private Position? _acknowledged;
     private Position? _saved;
-    private ulong _head;
+    private ulong _lastHeadSequence;
 
     public bool IsAtEnd => _records is null;
 
@@ -68,10 +68,14 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
     private IEnumerable<ForwardedMessage> ReadToEnd()
     {
-        _read ??= _saved = ReadSavedPosition();
+        if (_read is null)
+        {
+            _saved = ReadSavedPosition();
+            _read = _saved;
+        }
 
         var parts = TrailPart.In(folder);
-        if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsIn(read, parts))
+        if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsStillInLog(read, parts))
         {
             // The log was cut or put back. Its new calls can be in any part of that day.
             _read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed) ?? newest, 0);
@@ -82,9 +86,9 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
             yield return message;
         }
 
-        if (MarkFile.FindSigned(folder) is { Signature.Head: var head } && head.Sequence != _head)
+        if (MarkFile.FindSigned(folder) is { Signature.Head: var head } && head.Sequence != _lastHeadSequence)
         {
-            _head = head.Sequence;
+            _lastHeadSequence = head.Sequence;
             yield return new(head.Time, Severity.Informational, machine, 0, "Head", head.ToJson());
         }
     }
@@ -98,7 +102,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
     private static int Compare(TrailPart one, TrailPart other) => (one.Day, one.Number).CompareTo((other.Day, other.Number));
 
     // Whether the log still has the last line that was read.
-    private static bool IsIn(Position read, TrailPart[] parts)
+    private static bool IsStillInLog(Position read, TrailPart[] parts)
     {
         if (Array.Find(parts, part => part.Name == read.Part.Name) is not { } listed)
         {
@@ -117,10 +121,10 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
     private static bool HasEnding(TrailPart part, Position read)
     {
-        var found = new byte[(read.Ending.Length / 2) + 1];
-        using var content = part.Open(Math.Max(0, read.Bytes - found.Length));
-        content.ReadExactly(found);
-        return found[^1] == '\n' && EndingOf(found.AsSpan(..^1)) == read.Ending;
+        var ending = new byte[(read.Ending.Length / 2) + 1];
+        using var content = part.Open(Math.Max(0, read.Bytes - ending.Length));
+        content.ReadExactly(ending);
+        return ending[^1] == '\n' && EndingOf(ending.AsSpan(..^1)) == read.Ending;
     }
 
     private static string EndingOf(ReadOnlySpan<byte> line) => Convert.ToHexString(line[Math.Max(0, line.Length - EndingBytes)..]);

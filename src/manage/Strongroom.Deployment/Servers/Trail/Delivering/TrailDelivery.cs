@@ -28,7 +28,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private readonly TaskCompletionSource _lastMark = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Counts the signatures, so that each is sent on at once.
-    private long _signed;
+    private long _signatureCount;
 
     // Runs since the first mark that no HSM has signed. The servers send one mark at a time.
     private PollTimer? _silence;
@@ -48,12 +48,15 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     public ReportedFinding[] Failures => [.. _jobs.Failures, .. _receivers.Findings, .. _shipping.Forecasts, .. _repository.Forecasts];
 
     /// <summary>The machine's name in the log.</summary>
-    public string Machine =>
-        string.Concat(
-            (DeploymentFile.Read(layout).Clusters.Select(cluster => cluster.Member?.Name).FirstOrDefault(name => name is not null) ?? Environment.MachineName)
-                .Where(letter => letter is > ' ' and <= '~')
-                .Take(64)
-        );
+    public string Machine
+    {
+        get
+        {
+            var memberNames = DeploymentFile.Read(layout).Clusters.Select(cluster => cluster.Member?.Name);
+            var name = memberNames.OfType<string>().FirstOrDefault() ?? Environment.MachineName;
+            return string.Concat(name.Where(letter => letter is > ' ' and <= '~').Take(64));
+        }
+    }
 
     public void AddTo(ControlAnswers answers)
     {
@@ -71,7 +74,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
         var signature = await _anchoring.SignAsync(_folders.Present, mark, cancel);
-        Interlocked.Add(ref _signed, signature is null ? 0 : 1);
+        Interlocked.Add(ref _signatureCount, signature is null ? 0 : 1);
         _silence = signature is null ? _silence ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
         if (_silence is { IsOver: true })
         {
@@ -129,24 +132,24 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private async Task ShipAsync(CancellationToken stop)
     {
         const string Job = "sending logs to the backup repository";
-        var sent = 0L;
+        var signaturesSent = 0L;
         var timer = new PollTimer(TimeSpan.Zero);
         await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
 
         // The machine may stop for good.
-        using var last = new CancellationTokenSource(4 * Second);
-        await _lastMark.Task.WaitAsync(last.Token);
-        last.CancelAfter(4 * Second);
-        await SendAsync(withAuditLogs: true, last.Token);
+        using var finalDeadline = new CancellationTokenSource(4 * Second);
+        await _lastMark.Task.WaitAsync(finalDeadline.Token);
+        finalDeadline.CancelAfter(4 * Second);
+        await SendAsync(withAuditLogs: true, finalDeadline.Token);
 
         // After a failure, only the timer starts the next attempt.
         Task StepAsync(CancellationToken cancel)
         {
-            var signed = Interlocked.Read(ref _signed);
+            var signatures = Interlocked.Read(ref _signatureCount);
             var isDue = timer.IsOver;
-            var isNew = signed != sent && !_jobs.Fails(Job);
+            var isNew = signatures != signaturesSent && !_jobs.Fails(Job);
             timer = isDue ? new PollTimer(ShipEvery) : timer;
-            sent = signed;
+            signaturesSent = signatures;
             return isDue || isNew ? SendAsync(isDue, cancel) : Task.CompletedTask;
         }
 

@@ -21,7 +21,7 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
         var wanted = DeploymentFile
             .Read(layout)
             .Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm))
-            .DistinctBy(one => one.Name)
+            .DistinctBy(settings => settings.Name)
             .Select(settings => (settings, folder))
             .ToArray();
         await StopAsync(_running.Keys.Except(wanted));

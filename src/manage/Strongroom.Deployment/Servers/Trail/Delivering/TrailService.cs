@@ -43,7 +43,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     {
         var commands = new CommandEvents(layout);
         var marker = default(TrailMarker);
-        var looked = default(DateTimeOffset?);
+        var lastMove = default(DateTimeOffset?);
         await _jobs.RepeatAsync("signing the trail", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
         using var limit = new CancellationTokenSource(Second);
         await _jobs.TryAsync("signing the trail", cancel => StepAsync(isLast: true, cancel), limit.Token);
@@ -59,17 +59,17 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
                     NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
                     Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
                 };
-                var closes = Environment.TickCount64 < Volatile.Read(ref _closedUntil);
-                _isClosed = closes || calls.Open().IsClosed;
+                var mustStayClosed = Environment.TickCount64 < Volatile.Read(ref _closedUntil);
+                _isClosed = mustStayClosed || calls.Open().IsClosed;
                 if (_isClosed)
                 {
-                    await new TrailClosure(calls.Open(), marker, BoundaryEvent).RunAsync(closes, cancel);
+                    await new TrailClosure(calls.Open(), marker, BoundaryEvent).RunAsync(mustStayClosed, cancel);
                     return;
                 }
 
                 var now = time.GetUtcNow();
-                commands.MoveTo(calls, looked ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time ?? DateTimeOffset.MinValue, now);
-                looked = now;
+                commands.MoveTo(calls, lastMove ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time ?? DateTimeOffset.MinValue, now);
+                lastMove = now;
                 await marker.RunAsync(isLast, cancel);
             }
         }
@@ -94,14 +94,9 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     // The control plane knows the approved retention, and whether that much time has really passed.
     private bool IsExpired(DateTimeOffset written) => written + _folders.Retention <= time.GetUtcNow() && control.Ask(ControlRequests.IsExpired, written);
 
-    private void ReportDeletion(TrailPart part) =>
-        calls.Append(
-            CallLog.EventOf(
-                "Strongroom",
-                "AwsServiceEvent",
-                part.Form == PartForm.Gone ? "DeleteExpiredCalls" : "DeleteUsesOfKeys",
-                new() { ["part"] = part.Name },
-                time.GetUtcNow()
-            )
-        );
+    private void ReportDeletion(TrailPart part)
+    {
+        var name = part.Form == PartForm.Gone ? "DeleteExpiredCalls" : "DeleteUsesOfKeys";
+        calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, new() { ["part"] = part.Name }, time.GetUtcNow()));
+    }
 }

@@ -14,7 +14,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
 {
     private static readonly string[] Reads = ["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"];
 
-    private string[]? _needed;
+    private string[]? _requiredTexts;
 
     /// <summary>An ARN, a name of <see cref="TrueCaller"/>, an access key's id, or a part of an ARN.</summary>
     public string User { get; init; } = "";
@@ -44,8 +44,8 @@ public sealed class ActivitySearch(string account, string firstAccount)
         KeySelection.IsAlias(Target) || IsId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
 
     // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
-    private string[] Needed =>
-        _needed ??= [
+    private string[] RequiredTexts =>
+        _requiredTexts ??= [
             .. new[] { User.Split(':')[^1], KeysOfAlias.Count == 0 ? Target.Split(':', '/')[^1] : "", Operation, Request }.Where(text =>
                 text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/')
             ),
@@ -86,7 +86,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
         try
         {
             // Writing the event reads all its texts, so a damaged text fails here and not in a page.
-            return Array.TrueForAll(Needed, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
+            return Array.TrueForAll(RequiredTexts, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
                 && JsonNode.Parse(line) is JsonObject logged
                 && Takes(logged, line)
                 && (!line.Contains("\\ud", StringComparison.OrdinalIgnoreCase) || logged.ToJsonString().Length > 0);
@@ -103,52 +103,59 @@ public sealed class ActivitySearch(string account, string firstAccount)
 
     private static bool IsArn(string text) => text.StartsWith("arn:", StringComparison.Ordinal);
 
-    private static bool Has(JsonNode? value, string text) =>
+    private static bool ContainsText(JsonNode? value, string text) =>
         text.Length == 0
         || value switch
         {
-            JsonObject members => members.Any(member => Has(member.Value, text)),
-            JsonArray items => items.Any(item => Has(item, text)),
+            JsonObject members => members.Any(member => ContainsText(member.Value, text)),
+            JsonArray items => items.Any(item => ContainsText(item, text)),
             _ => $"{value}".Contains(text, StringComparison.OrdinalIgnoreCase),
         };
 
     // Also finds the call that created the access key.
     private static bool HasAccessKey(JsonObject logged, string id) =>
-        LoggedCaller.IsKeyId(id) && ($"{logged["userIdentity"]?["accessKeyId"]}" == id || Has(logged["responseElements"], id));
+        LoggedCaller.IsKeyId(id) && ($"{logged["userIdentity"]?["accessKeyId"]}" == id || ContainsText(logged["responseElements"], id));
 
     private bool Takes(JsonObject logged, string line)
     {
         var resources = (logged["resources"] as JsonArray ?? []).Select(resource => $"{resource?["ARN"]}").ToArray();
         var recipient = $"{logged["recipientAccountId"]}" is { Length: > 0 } named ? named : firstAccount;
-        return DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var at)
-            && at >= Since
-            && at < Until
+        return DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var eventTime)
+            && eventTime >= Since
+            && eventTime < Until
             && (recipient == account || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account))
             && HasUser(logged)
-            && Has(logged["requestID"], Request)
-            && Has(logged["eventName"], Operation)
-            && (
-                Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient)
-            )
-            && Show switch
-            {
-                "changes" => $"{logged["readOnly"]}" == "false",
-                "refused" => logged["errorCode"] is not null,
-                "uses" => !Array.Exists(Reads, reading => $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)),
-                _ => true,
-            };
+            && ContainsText(logged["requestID"], Request)
+            && ContainsText(logged["eventName"], Operation)
+            && IsAboutTarget()
+            && IsShown(logged);
+
+        bool IsAboutTarget() =>
+            Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient);
     }
+
+    private bool IsShown(JsonObject logged) =>
+        Show switch
+        {
+            "changes" => $"{logged["readOnly"]}" == "false",
+            "refused" => logged["errorCode"] is not null,
+            "uses" => !Array.Exists(Reads, reading => $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)),
+            _ => true,
+        };
 
     // The ARN of bob must not find bobby.
     private bool HasUser(JsonObject logged)
     {
         var caller = TrueCaller.Of(logged);
         var role = $"{logged["userIdentity"]?["sessionContext"]?["sessionIssuer"]?["arn"]}";
-        return IsArn(User)
-            ? Array.Exists([caller.Arn, caller.AssumedBy, caller.FullName, role], arn => Partitions.Stored(arn) == Partitions.Stored(User))
-            : Array.Exists([caller.Arn, caller.AssumedBy], arn => arn.Contains(User, StringComparison.OrdinalIgnoreCase))
-                || caller.IsNamed(User, account)
-                || HasAccessKey(logged, User);
+        if (IsArn(User))
+        {
+            return Array.Exists([caller.Arn, caller.AssumedBy, caller.FullName, role], arn => Partitions.Stored(arn) == Partitions.Stored(User));
+        }
+
+        return Array.Exists([caller.Arn, caller.AssumedBy], arn => arn.Contains(User, StringComparison.OrdinalIgnoreCase))
+            || caller.IsNamed(User, account)
+            || HasAccessKey(logged, User);
     }
 
     private bool HasTarget(JsonObject logged, string[] resources, string recipient)
@@ -161,7 +168,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
                 || parameters.Select(member => $"{member.Value}").Concat(resources).Any(arn => Partitions.Stored(arn) == Partitions.Stored(Target));
         }
 
-        return Has(logged["requestParameters"], Target)
+        return ContainsText(logged["requestParameters"], Target)
             || resources.Any(arn => arn.Contains(Target, StringComparison.OrdinalIgnoreCase))
             || HasAccessKey(logged, Target);
     }

@@ -23,7 +23,7 @@ public static class ArchivedAuditLogs
 
         try
         {
-            var store = LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster));
+            var store = LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster));
             archive.ExpiredBefore = TimeProvider.System.GetUtcNow() - FindRetention(layout, cluster, hasRepository: store is not null);
             if (store is not null)
             {
@@ -56,14 +56,14 @@ public static class ArchivedAuditLogs
         foreach (var log in branches.OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
         {
             // An earlier branch has other events under the same numbers. Only its segments before the later branch belong to the same log.
-            var end = uint.MaxValue;
+            var endNumber = uint.MaxValue;
             foreach (var branch in log)
             {
                 var (pieces, growing) = await store.ListFilesAsync(branch.Source, cancel);
                 var finished = pieces.ToLookup(piece => piece.File);
-                var copies = CopiesOf(store, branch, finished, growing).Where(copy => copy.Number < end).ToArray();
+                var copies = CopiesOf(store, branch, finished, growing).Where(copy => copy.Number < endNumber).ToArray();
                 archive.Segments.AddRange(copies);
-                end = copies.Select(copy => copy.Number).Append(end).Min();
+                endNumber = copies.Select(copy => copy.Number).Append(endNumber).Min();
                 if (finished.Contains(LogFiles.Certificates))
                 {
                     archive.Certificates.TryAdd(log.Key, (to, stop) => DownloadAsync(store, branch, finished[LogFiles.Certificates], to, long.MaxValue, stop));

@@ -38,8 +38,8 @@ public static class AuditArchiveRelay
         return archive;
     }
 
-    /// <param name="list">Gets the id of a cluster, which may not exist.</param>
-    internal static void AddTo(ControlAnswers answers, Func<string, CancellationToken, Task<AuditArchive>> list)
+    /// <param name="listArchive">Gets the id of a cluster, which may not exist.</param>
+    internal static void AddTo(ControlAnswers answers, Func<string, CancellationToken, Task<AuditArchive>> listArchive)
     {
         var listings = new ConcurrentDictionary<string, Dictionary<AuditCopy, SegmentCopy>>();
         answers.Add(ControlRequests.ListAuditCopies, ListAsync);
@@ -58,11 +58,11 @@ public static class AuditArchiveRelay
 
         async Task<AuditCopies> ListAsync(string cluster, CancellationToken cancel)
         {
-            var archive = await list(cluster, cancel);
+            var archive = await listArchive(cluster, cancel);
             var copies = archive
                 .Segments.GroupBy(copy => (copy.Hsm, copy.Number))
                 .SelectMany(same => same.Index())
-                .ToDictionary(one => new AuditCopy(one.Item.Hsm, one.Item.Number, one.Index), one => one.Item);
+                .ToDictionary(row => new AuditCopy(row.Item.Hsm, row.Item.Number, row.Index), row => row.Item);
             if (copies.Count > 0)
             {
                 listings[cluster] = copies;

@@ -35,7 +35,7 @@ public sealed record CallFilter
         && (User is null || IsUser(call))
         && (Key is null || Key.Takes(call))
         && (Operation is null || Same(call.Operation, Operation))
-        && (Result is null || (call.Error.Length == 0 ? Same(Result, Success) : Same(Result, call.Error) || Same(Result + "Exception", call.Error)))
+        && (Result is null || HasResult(call, Result))
         && (Request is null || Same(call.Request, Request))
         && (!OnlyFailures || call.Error.Length > 0);
 
@@ -65,18 +65,17 @@ public sealed record CallFilter
 
     private static bool Same(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 
+    private static bool HasResult(LoggedCall call, string result) =>
+        call.Error.Length == 0 ? Same(result, Success) : Same(result, call.Error) || Same(result + "Exception", call.Error);
+
     // The caller chooses the name of a session, so a match needs more than that name.
-    private bool IsUser(LoggedCall call) =>
-        new[]
-        {
-            call.Caller,
-            call.User,
-            call.User.Split('/')[call.IsSession ? 0 : ^1],
-            call.AssumedBy,
-            LoggedCall.NameIn(call.AssumedBy),
-            call.AssumedBy.Split('/')[^1],
-        }.Any(name => name.Length > 0 && Same(name, User))
-        || (User!.Split(':') is ["arn", var partition, "iam", "", var account, var role] && IsSessionOf(call, partition, account, role));
+    private bool IsUser(LoggedCall call)
+    {
+        var shortName = call.User.Split('/')[call.IsSession ? 0 : ^1];
+        string[] names = [call.Caller, call.User, shortName, call.AssumedBy, LoggedCall.NameIn(call.AssumedBy), call.AssumedBy.Split('/')[^1]];
+        return names.Any(name => name.Length > 0 && Same(name, User))
+            || (User!.Split(':') is ["arn", var partition, "iam", "", var account, var role] && IsSessionOf(call, partition, account, role));
+    }
 
     private static bool IsSessionOf(LoggedCall call, string partition, string account, string role) =>
         call.Caller.StartsWith($"arn:{partition}:sts::{account}:assumed-{role.Split('/')[0]}/{role.Split('/')[^1]}/", StringComparison.Ordinal);

@@ -20,8 +20,6 @@ public sealed class DeploymentLogs
 
     private readonly Layout _layout;
     private readonly TrailAnchoring _anchoring;
-    private readonly WireTrailAnchor[]? _anchors;
-    private readonly TrailListing _listing;
     private readonly TrailEnds _ends;
     private readonly TimeProvider _time;
     private readonly List<(DateTimeOffset Since, DateTimeOffset Until)> _counted = [];
@@ -31,8 +29,6 @@ public sealed class DeploymentLogs
     {
         _layout = layout;
         _anchoring = anchoring;
-        _anchors = ends.Anchors;
-        _listing = ends.Listing;
         _ends = ends;
         _time = time;
     }
@@ -44,10 +40,12 @@ public sealed class DeploymentLogs
     public bool HasOtherMachines => _anchoring.HasOtherMachines;
 
     /// <summary>Why the cluster's anchors are not known; null if they are.</summary>
-    public string? Unanchored => _anchors is null ? _anchoring.Cause : null;
+    public string? Unanchored => _ends.Anchors is null ? _anchoring.Cause : null;
 
     /// <summary>This machine's log is first.</summary>
-    public TrailSource[] Logs => _listing.Logs;
+    public TrailSource[] Logs => Listing.Logs;
+
+    private TrailListing Listing => _ends.Listing;
 
     private TimeSpan Retention => _retention ??= new TrailRetention(_layout).Find()?.Age ?? new TrailFolders(_layout).Retention;
 
@@ -96,19 +94,19 @@ public sealed class DeploymentLogs
     /// <param name="takes">The search's own test, for the events of commands that are not in the log yet.</param>
     public List<string> ReadNewest(TrailSearch search, Func<string, bool> takes, int count, CancellationToken cancel)
     {
-        var waiting = new CommandEvents(_layout).Read().Select(one => (Id: $"{one.Event["eventID"]}", Line: one.Event.ToJsonString())).ToArray();
-        List<string>[] found = [.. Logs.Select(log => search.NotingCounted(_counted).ReadNewest(log, count, cancel))];
+        var waiting = new CommandEvents(_layout).Read().Select(command => (Id: $"{command.Event["eventID"]}", Line: command.Event.ToJsonString())).ToArray();
+        List<string>[] byLog = [.. Logs.Select(log => search.NotingCounted(_counted).ReadNewest(log, count, cancel))];
         var commands = waiting
-            .Where(one => takes(one.Line) && !found[0].Exists(line => line.Contains(one.Id, StringComparison.Ordinal)))
-            .Select(one => one.Line);
+            .Where(command => takes(command.Line) && !byLog[0].Exists(line => line.Contains(command.Id, StringComparison.Ordinal)))
+            .Select(command => command.Line);
 
         // The branches of a log begin with the same lines.
-        return [.. found.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf).TakeLast(count)];
+        return [.. byLog.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf).TakeLast(count)];
     }
 
     /// <summary>Returns all events that match, one log after the other. Only a log with several branches needs memory for them, to omit repeats.</summary>
     public IEnumerable<string> Read(TrailSearch search) =>
-        Logs.GroupBy(_listing.IdOf)
+        Logs.GroupBy(Listing.IdOf)
             .SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
 
     /// <summary>Returns a search whose refusals that were only counted become gaps of <see cref="GapsIn"/>.</summary>
@@ -198,14 +196,14 @@ public sealed class DeploymentLogs
 
     private (ulong, AuditDigest)? FindDueAnchor(TrailSource log, DateTimeOffset since)
     {
-        var id = _listing.IdOf(log);
+        var id = Listing.IdOf(log);
         if (_ends.AnchorOf(id) is not { } anchor || since.ToUnixTimeSeconds() > (long)anchor.Time)
         {
             return null;
         }
 
         // A copy that is behind is a gap, and not a break.
-        var isDue = log == Logs[0] || (log == _listing.BranchesOf(id)[^1] && log.Outage is null && anchor.Sequence <= log.Newest?.Signature!.Head.Sequence);
+        var isDue = log == Logs[0] || (log == Listing.BranchesOf(id)[^1] && log.Outage is null && anchor.Sequence <= log.Newest?.Signature!.Head.Sequence);
         return isDue ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }
 
@@ -215,28 +213,26 @@ public sealed class DeploymentLogs
             "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
         return _counted is []
             ? []
-            : [LogGap.Of("", GapCause.Lost, "Some refused calls", _counted.Min(one => one.Since), _counted.Max(one => one.Until), Reason)];
+            : [LogGap.Of("", GapCause.Lost, "Some refused calls", _counted.Min(period => period.Since), _counted.Max(period => period.Until), Reason)];
     }
 
     private IEnumerable<LogGap> FindUnknownLogs()
     {
-        foreach (var hsm in _anchoring.FindSilent(_anchors))
+        foreach (var hsm in _anchoring.FindSilent(_ends.Anchors))
         {
-            yield return new(
-                "",
-                GapCause.Unreachable,
-                $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them."
-            );
+            var text = $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them.";
+            yield return new("", GapCause.Unreachable, text);
         }
 
-        if (_listing.Uncopied is { } uncopied)
+        if (Listing.Uncopied is { } uncopied)
         {
             yield return new("", GapCause.Unreachable, $"Calls may be missing: {uncopied}.");
         }
 
         // Only the repository knows all logs from before a restore.
-        var cause = HasOtherMachines ? _ends.Failure ?? Unanchored : _listing.Outage;
-        var mayHaveOthers = HasOtherMachines || Logs.Length > 1 || _anchors is not [var only] || only.Log != _listing.Own;
+        var cause = HasOtherMachines ? _ends.Failure ?? Unanchored : Listing.Outage;
+        var isOnlyOwnAnchored = _ends.Anchors is [var only] && only.Log == Listing.Own;
+        var mayHaveOthers = HasOtherMachines || Logs.Length > 1 || !isOnlyOwnAnchored;
         if (cause is not null && mayHaveOthers)
         {
             yield return new("", GapCause.Unreachable, $"Calls to the servers of other machines may be missing: {cause}.");

@@ -11,7 +11,7 @@ public sealed class KeyAliases(Layout layout)
     private const int MaxPages = 10;
     private const int PageSize = 100;
 
-    private List<KeyAlias>? _found;
+    private List<KeyAlias>? _aliases;
 
     public sealed record KeyAlias(string Name, string Arn, string KeyId)
     {
@@ -21,12 +21,12 @@ public sealed class KeyAliases(Layout layout)
     /// <summary>Returns no aliases if the KMS does not answer. People read the log especially when the KMS fails.</summary>
     public async Task<IReadOnlyList<KeyAlias>> ReadAsync(CancellationToken cancel)
     {
-        if (_found is not null)
+        if (_aliases is not null)
         {
-            return _found;
+            return _aliases;
         }
 
-        _found = [];
+        _aliases = [];
         try
         {
             using var kms = new KmsConnection(KmsAccess.Read(EndpointEnvironment.Variables(layout).GetValueOrDefault));
@@ -34,7 +34,7 @@ public sealed class KeyAliases(Layout layout)
             for (var pages = 0; pages < MaxPages; pages++)
             {
                 var page = JsonNode.Parse(await kms.CallAsync("ListAliases", request, cancel))!;
-                _found.AddRange(
+                _aliases.AddRange(
                     from alias in page["Aliases"]!.AsArray()
                     where alias["TargetKeyId"] is not null
                     select new KeyAlias((string)alias["AliasName"]!, (string)alias["AliasArn"]!, (string)alias["TargetKeyId"]!)
@@ -52,6 +52,6 @@ public sealed class KeyAliases(Layout layout)
             // Keys are then named by their ids.
         }
 
-        return _found;
+        return _aliases;
     }
 }

@@ -29,9 +29,8 @@ public sealed record KeySelection(string Name)
     {
         var digits = text.StartsWith("mrk-", StringComparison.Ordinal) ? text[4..] : text;
         var isId = text.Length >= CallFilter.ShortId && digits.All(letter => char.IsAsciiHexDigit(letter) || letter == '-');
-        return new(
-            isId || text.Length == 0 || text.Contains(':', StringComparison.Ordinal) || text.StartsWith("key/", StringComparison.Ordinal) ? text : AsAlias(text)
-        );
+        var isArn = text.Contains(':', StringComparison.Ordinal) || text.StartsWith("key/", StringComparison.Ordinal);
+        return new(isId || isArn || text.Length == 0 ? text : AsAlias(text));
     }
 
     /// <summary>Only resources and the parameters that name keys count. A caller can write any text into an encryption context.</summary>
@@ -59,7 +58,7 @@ public sealed record KeySelection(string Name)
                 [.. AliasChanges.Select(TrailTerms.Of)],
             ],
         };
-        return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (known, call) => known.After(call));
+        return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (selection, call) => selection.After(call));
     }
 
     /// <summary>Returns the gaps that can hide a change of the alias, whichever period is searched.</summary>

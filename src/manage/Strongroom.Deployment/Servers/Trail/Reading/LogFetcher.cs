@@ -38,8 +38,8 @@ internal sealed class LogFetcher(LogRepository store, string copies)
 
     private string[] ChooseFiles(ArchivedLog stored, LogCopy copy)
     {
-        var expired = copy.FindLastExpired();
-        var cached = stored
+        var lastExpiredPart = copy.FindLastExpired();
+        var partsToCache = stored
             .Growing.Select(LogPiece.StemOf)
             .Where(part => !stored.Finished.ContainsKey($"{part}.changes.gz"))
             .Concat(copy.ListUnthinnedParts())
@@ -54,13 +54,13 @@ internal sealed class LogFetcher(LogRepository store, string copies)
             }
 
             var part = LogPiece.StemOf(name);
-            if (string.CompareOrdinal(part, expired) <= 0 || (IsCache && !cached.Contains(part)))
+            if (string.CompareOrdinal(part, lastExpiredPart) <= 0 || (IsCache && !partsToCache.Contains(part)))
             {
                 return false;
             }
 
-            var fuller = name.Contains(".changes.", StringComparison.Ordinal) ? $"{part}.jsonl.gz" : $"{name}.gz";
-            return !stored.Finished.ContainsKey(fuller) && !copy.Has(fuller);
+            var fullerForm = name.Contains(".changes.", StringComparison.Ordinal) ? $"{part}.jsonl.gz" : $"{name}.gz";
+            return !stored.Finished.ContainsKey(fullerForm) && !copy.Has(fullerForm);
         }
     }
 
@@ -69,24 +69,24 @@ internal sealed class LogFetcher(LogRepository store, string copies)
         var needed = ChooseFiles(stored, copy);
 
         // Marks are listed first and written last, so that a reader never finds a mark without its lines.
-        Dictionary<string, List<LogPiece>> open = [];
+        Dictionary<string, List<LogPiece>> growingPieces = [];
         foreach (var name in needed.Intersect(stored.Growing).OrderByDescending(IsMarks))
         {
-            open[name] = await store.ListPiecesAsync(source, name, cancel);
+            growingPieces[name] = await store.ListPiecesAsync(source, name, cancel);
         }
 
         // The listing of a year is large, and the log of a former machine never changes.
-        var hasGrown = open.Any(file => LogPiece.EndOf(file.Value) > copy.LengthOf(file.Key));
-        var again = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
-        var arrived = again.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
-        if (arrived.Intersect(open.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
+        var hasGrown = growingPieces.Any(file => LogPiece.EndOf(file.Value) > copy.LengthOf(file.Key));
+        var relisted = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
+        var arrived = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
+        if (arrived.Intersect(growingPieces.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
         {
             throw new FileNotFoundException($"{source}/{finished} was replaced in the repository while it was listed. Try again.");
         }
 
         foreach (var name in needed.OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal))
         {
-            if (open.TryGetValue(name, out var added) || (IsMarks(name) && copy.Has(name)))
+            if (growingPieces.TryGetValue(name, out var added) || (IsMarks(name) && copy.Has(name)))
             {
                 await copy.AppendAsync(name, added ?? [.. stored.Finished[name]], DownloadAsync, cancel);
             }

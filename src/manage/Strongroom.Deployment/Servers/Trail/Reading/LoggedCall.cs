@@ -10,7 +10,6 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 /// <param name="AssumedBy">The ARN of the user who assumed the role.</param>
 /// <param name="Keys">The ARNs of the keys that the call used.</param>
 /// <param name="NamedKey">The key as the request names it: an id, an ARN or an alias.</param>
-/// <param name="Request">The request's id.</param>
 public sealed record LoggedCall(
     DateTimeOffset Time,
     string Caller,

@@ -30,7 +30,7 @@ internal sealed class PieceStream(LogPiece[] pieces, Func<LogPiece, byte[]> down
 
         if (Position < _offset || Position >= _offset + _content.Length)
         {
-            var piece = pieces.First(one => Position < one.Offset + one.Length);
+            var piece = pieces.First(candidate => Position < candidate.Offset + candidate.Length);
             _content = download(piece);
             _offset = piece.Offset;
         }

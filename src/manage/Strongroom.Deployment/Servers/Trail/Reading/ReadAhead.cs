@@ -8,19 +8,19 @@ internal sealed class ReadAhead(LogPiece[] row, Func<LogPiece, Task<byte[]?>> do
 {
     public const int MaxPieces = 8;
 
-    private readonly Dictionary<LogPiece, int> _places = row.Index().ToDictionary(one => one.Item, one => one.Index);
+    private readonly Dictionary<LogPiece, int> _indexes = row.Index().ToDictionary(at => at.Item, at => at.Index);
     private Dictionary<int, Task<byte[]?>> _fetched = [];
-    private int? _last;
+    private int? _lastIndex;
 
     public async Task<byte[]?> GetAsync(LogPiece piece)
     {
-        if (!_places.TryGetValue(piece, out var at))
+        if (!_indexes.TryGetValue(piece, out var at))
         {
             return await download(piece);
         }
 
-        var step = at - (_last ?? at);
-        _last = at;
+        var step = at - (_lastIndex ?? at);
+        _lastIndex = at;
         if (!_fetched.ContainsKey(at))
         {
             await FetchAsync(at, step);

@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors, string[] down)
 {
     private const string NoRepository =
-        "machines exchange their logs through the backup repository, and there is none. Choose one with `strongroom backup region store`";
+        "machines exchange their logs through the backup repository, and there is none. Choose one with `strongroom backup region set`";
 
     // A machine sends a mark just after it was signed. So a sudden loss can take this many marks with it.
     private const ulong MaxUnsentMarks = 2;
@@ -35,7 +35,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             anchor.Log != listing.Own && anchor.IsMember && !down.Contains(anchor.Hsm) && FailureOf(anchor.Log) is null && IsBehind(anchor)
         );
 
-    public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(one => one.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
+    public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(anchor => anchor.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
 
     /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
     public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore) =>
@@ -61,9 +61,9 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     private LogGap? FindGap(string id, DateTimeOffset expiredBefore)
     {
         var anchor = AnchorOf(id);
-        if (anchor is { } known && IsBehind(known))
+        if (anchor is { } signedEnd && IsBehind(signedEnd))
         {
-            return GapBefore(known, expiredBefore);
+            return GapBefore(signedEnd, expiredBefore);
         }
 
         if (id == listing.Own || NewestOf(id) is not { Signature.Head.Time: var end, Mark.Machine: var machine })
@@ -79,20 +79,16 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
         if (anchor is { IsMember: true, Hsm: var hsm } && down.Contains(hsm))
         {
-            return LogGap.Of(
-                id,
-                GapCause.UnknownEnd,
-                CallsTo(machine),
-                since,
-                null,
-                $"its trail ends at {end:u}, and the machine does not serve. Run `strongroom status`"
-            );
+            var reason = $"its trail ends at {end:u}, and the machine does not serve. Run `strongroom status`";
+            return LogGap.Of(id, GapCause.UnknownEnd, CallsTo(machine), since, null, reason);
         }
 
         var until = FindLatestCall(id, end);
 
         // A cluster that was restored has no anchor of a log that began after its backup.
-        if (anchors is null || anchor is { IsMember: true } || (until ?? end) < expiredBefore || TrailClosure.IsClosed(listing.BranchesOf(id)[^1]))
+        var hasLeft = anchors is not null && anchor is not { IsMember: true };
+        var isExpired = (until ?? end) < expiredBefore;
+        if (!hasLeft || isExpired || TrailClosure.IsClosed(listing.BranchesOf(id)[^1]))
         {
             return null;
         }
@@ -126,33 +122,30 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var canArrive = anchor.IsMember || listing.FindFailure(anchor.Log) is not null;
         return Gap(canArrive ? GapCause.Unreachable : GapCause.Lost, failure ?? "the backup repository does not have them");
 
-        LogGap Gap(GapCause cause, string reason) =>
-            LogGap.Of(
-                anchor.Log,
-                cause,
-                CallsTo(anchor.Machine),
-                head?.Time - TrailSource.MaxSigningDelay,
-                anchor.IsMember && (failure is not null || down.Contains(anchor.Hsm)) ? null : until,
-                reason
-            );
+        LogGap Gap(GapCause cause, string reason)
+        {
+            var since = head?.Time - TrailSource.MaxSigningDelay;
+            var isOpenEnded = anchor.IsMember && (failure is not null || down.Contains(anchor.Hsm));
+            return LogGap.Of(anchor.Log, cause, CallsTo(anchor.Machine), since, isOpenEnded ? null : until, reason);
+        }
     }
 
     // An idle machine signs nothing, so its last signature does not limit the time of its last call. Returns null if no limit is known.
     private DateTimeOffset? FindLatestCall(string id, DateTimeOffset signed)
     {
         string?[] signers = [AnchorOf(id)?.Hsm, NewestOf(id)?.Signature!.Hsm];
-        var known = Array.FindAll(Departures, one => signers.Contains(one.Hsm));
-        if (LatestOf(known) is { } left && left >= signed - TrailSource.MaxSigningDelay)
+        var departedSigners = Array.FindAll(Departures, former => signers.Contains(former.Hsm));
+        if (LatestOf(departedSigners) is { } departure && departure >= signed - TrailSource.MaxSigningDelay)
         {
-            return left > signed ? left : signed;
+            return departure > signed ? departure : signed;
         }
 
         // A restored cluster does not know the HSMs that joined after its backup. They left with the restore, before any new machine began its log.
         var oldestPresent = listing.Logs.Where(log => IsPresent(listing.IdOf(log))).Min(log => log.Start);
-        var restored = oldestPresent > signed ? oldestPresent : LatestOf(Departures);
-        return restored > signed ? restored : null;
+        var restoreTime = oldestPresent > signed ? oldestPresent : LatestOf(Departures);
+        return restoreTime > signed ? restoreTime : null;
 
-        static DateTimeOffset? LatestOf(WireFormerHsm[] hsms) => hsms.Max(one => (DateTimeOffset?)AuditTime.FromMicroseconds((long)one.Left));
+        static DateTimeOffset? LatestOf(WireFormerHsm[] hsms) => hsms.Max(former => (DateTimeOffset?)AuditTime.FromMicroseconds((long)former.Left));
     }
 
     private bool IsPresent(string id) => id == listing.Own || AnchorOf(id) is { IsMember: true };

@@ -9,9 +9,9 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 internal sealed class TrailListing
 {
     private readonly Dictionary<string, ArchivedLog> _archives = [];
-    private readonly Dictionary<string, string> _stale = [];
+    private readonly Dictionary<string, string> _cacheFailures = [];
     private readonly TrailFolders _folders;
-    private string? _written;
+    private string? _ownSource;
 
     private TrailListing(TrailFolders folders, string? own)
     {
@@ -58,12 +58,12 @@ internal sealed class TrailListing
     public TrailSource[] BranchesOf(string id) => [.. Logs.Where(log => IdOf(log) == id).OrderBy(log => BranchOf(log.Folder).Number)];
 
     /// <summary>Returns why a log's newest calls could not be fetched, or null.</summary>
-    public string? FindFailure(string id) => _stale.GetValueOrDefault(id) ?? Outage;
+    public string? FindFailure(string id) => _cacheFailures.GetValueOrDefault(id) ?? Outage;
 
     /// <summary>Shrinks the cache of each other log.</summary>
     public void Trim(long maxBytes)
     {
-        foreach (var (source, archive) in _archives.Where(one => one.Key != _written))
+        foreach (var (source, archive) in _archives.Where(entry => entry.Key != _ownSource))
         {
             LogCopy.Create(_folders.Copies, source).Trim(archive, maxBytes);
         }
@@ -84,10 +84,10 @@ internal sealed class TrailListing
             await store.ReadClockAsync(cancel); // Fails if the folder is only an empty mount point.
         }
 
-        _written = Own is null ? null : LogBranch.Newest(Own, sources).Source;
+        _ownSource = Own is null ? null : LogBranch.Newest(Own, sources).Source;
         foreach (var source in sources.Where(source => TrailLink.IsLogId(LogBranch.Parse(source).Log)))
         {
-            var cached = source == _written ? null : await TryCacheAsync(store, source, cancel);
+            var cached = source == _ownSource ? null : await TryCacheAsync(store, source, cancel);
             _archives[source] = cached ?? await ArchivedLog.ListAsync(store, source, cancel);
         }
     }
@@ -101,19 +101,20 @@ internal sealed class TrailListing
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            _stale[LogBranch.Parse(source).Log] = failed.Message.TrimEnd('.');
+            _cacheFailures[LogBranch.Parse(source).Log] = failed.Message.TrimEnd('.');
             return null;
         }
     }
 
     private TrailSource[] Combine()
     {
-        var stored = _archives.Keys.Where(source => source != _written).Select(source => Path.Combine(_folders.Copies, source));
+        var stored = _archives.Keys.Where(source => source != _ownSource).Select(source => Path.Combine(_folders.Copies, source));
         var folders = _folders.ListLogs().Union(stored).ToArray();
         List<TrailSource> logs = [];
         foreach (var folder in folders.OrderBy(folder => BranchOf(folder).Number))
         {
-            var archive = _archives.GetValueOrDefault(folder == _folders.Own ? _written ?? "" : Path.GetFileName(folder));
+            var sourceName = folder == _folders.Own ? _ownSource ?? "" : Path.GetFileName(folder);
+            var archive = _archives.GetValueOrDefault(sourceName);
             logs.Add(
                 new(folder, archive)
                 {

@@ -24,7 +24,7 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     /// <summary>Whether the text is a short name of the caller, of the session, or of the user who assumed the role.</summary>
     public bool IsNamed(string text, string account) =>
         new[] { account, "" }
-            .SelectMany(known => new[] { NameFor(known), ShortName(Arn, known), ShortName(AssumedBy, known) })
+            .SelectMany(assumed => new[] { NameFor(assumed), ShortName(Arn, assumed), ShortName(AssumedBy, assumed) })
             .Contains(text, StringComparer.OrdinalIgnoreCase);
 
     private static string ShortName(string arn, string account) =>

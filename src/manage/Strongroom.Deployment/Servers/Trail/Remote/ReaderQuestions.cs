@@ -51,11 +51,12 @@ public static class ReaderQuestions
     /// <exception cref="JsonException">The input is not valid.</exception>
     internal static string? FindCluster(SignedQuestion question)
     {
-        if (
-            question is not { Name: { } name, Input: { } input, Instance.Length: 32, Ticket.Length: <= MaxTicket, Signature.Length: 64 }
-            || name.Length + input.Length >= MaxText
-            || !input.All(letter => char.IsBetween(letter, ' ', '~'))
-        )
+        if (question is not { Name: { } name, Input: { } input, Instance.Length: 32, Ticket.Length: <= MaxTicket, Signature.Length: 64 })
+        {
+            return null;
+        }
+
+        if (name.Length + input.Length >= MaxText || !input.All(letter => char.IsBetween(letter, ' ', '~')))
         {
             return null;
         }

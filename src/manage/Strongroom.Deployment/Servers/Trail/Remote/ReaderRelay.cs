@@ -22,8 +22,9 @@ public sealed class ReaderRelay(ControlPlaneClient control, TimeProvider time) :
     {
         try
         {
-            var question = ReaderQuestions.Parse(await _unsigned.ReadAsync(http));
-            await RelayAsync(http, question ?? throw new AwsException(ReaderAnswers.Denied, "this is not a signed question about the logs"));
+            var question = ReaderQuestions.Parse(await _unsigned.ReadAsync(http))
+                ?? throw new AwsException(ReaderAnswers.Denied, "this is not a signed question about the logs");
+            await RelayAsync(http, question);
         }
         catch (Exception refused) when (refused is AwsException or RefusalException or IOException && !http.Response.HasStarted)
         {

@@ -172,6 +172,91 @@ public sealed class KmsInBackupsTests : IDisposable
         Assert.Equal(expected, Kms.Install(Cluster, System.Net.IPAddress.Parse("127.0.0.77"), TimeProvider.System, isTrial)?.Endpoint.Address);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Waiting_KMS_of_another_cluster_is_kept_while_that_cluster_exists(bool exists)
+    {
+        var other = new DeployedCluster(ClusterId.New().Value, "FIPS", default);
+        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [exists ? other : Cluster] });
+        Assert.True(Kms.TryReserve(other));
+        Write(Kms.Arrival, "kms", "other records");
+
+        Kms.DiscardWaiting(Cluster.Cluster);
+        Assert.Null(Kms.Install(Cluster, null, TimeProvider.System));
+        Assert.Equal(other.Cluster, Kms.WaitingCluster);
+
+        Assert.Equal(exists, Record.Exception(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint: true)) is RefusalException);
+        Assert.Equal(!exists, Kms.TryReserve(Cluster));
+        Assert.Equal(exists, Directory.Exists(Path.Combine(Kms.Arrival, "kms")));
+
+        Kms.DiscardWaiting(other.Cluster);
+        Assert.Equal(!exists, Directory.Exists(Kms.Arrival));
+    }
+
+    [Fact]
+    public void Present_KMS_is_not_moved_aside_when_the_restore_may_not_replace_it()
+    {
+        Assert.True(Kms.TryReserve(Cluster, replacesKms: true));
+        Write(Kms.Arrival, "kms", "restored records");
+        CreateKms(Layout.Root, Cluster.Cluster);
+
+        Assert.Null(Kms.SetAside(TimeProvider.System));
+        Assert.NotNull(new KmsFiles(Layout).Read());
+    }
+
+    [Fact]
+    public void Accounts_of_a_replaced_endpoint_are_noted()
+    {
+        new EndpointSetup(Layout, TimeProvider.System).Run();
+        string[] accounts = [.. new EndpointFiles(Layout).Identities.Read().Record.Accounts];
+        Assert.True(Kms.TryReserve(Cluster));
+        Write(Kms.Arrival, "kms", "restored records");
+
+        Assert.NotNull(Kms.SetAside(TimeProvider.System));
+
+        Assert.Equal(string.Join('\n', accounts) + "\n", File.ReadAllText(Layout.ReplacedAccountsFile));
+    }
+
+    [Fact]
+    public async Task Backup_of_another_cluster_has_no_part_of_the_KMS()
+    {
+        CreateKms(Layout.Root, Cluster.Cluster);
+
+        Assert.Null(await Kms.FindStoreAsync(new(ClusterId.New().Value, "FIPS", default), TestContext.Current.CancellationToken));
+        Assert.Equal(new KmsFiles(Layout).Store, await Kms.FindStoreAsync(Cluster, TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public void KMS_from_etcd_is_no_longer_shared_on_SQLite_and_its_files_are_not_lent()
+    {
+        Assert.True(Kms.TryReserve(Cluster));
+        SupervisedHsms.AddKms(Layout.RestoredKms, Cluster.Cluster, isShared: true);
+
+        Kms.Install(Cluster, TestHsm.RandomLoopback(), TimeProvider.System);
+
+        Assert.False(new KmsFiles(Layout).Read()!.IsShared);
+        Assert.Empty(Directory.GetFiles(new LentFiles(Layout).Folder));
+        Assert.False(Directory.Exists(Kms.Arrival));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task KMS_of_a_cluster_on_etcd_is_restored_there_and_read_there_once_it_is_shared(bool isShared)
+    {
+        var hsm = new HsmRecord(HsmId.New().Value, Cluster.Cluster, "127.0.0.1", "file", "a");
+        Directory.CreateDirectory(Layout.Hsm(hsm.Id));
+        PrivateFile.Write(Layout.HsmSettings(hsm.Id), $$"""{"store":"etcd://127.0.0.1:2379/{{Cluster.Cluster}}?ca=/a"}""");
+        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster], Hsms = [hsm] });
+        var files = SupervisedHsms.AddKms(Layout, Cluster.Cluster, isShared);
+        var inEtcd = $"etcd://127.0.0.1:2379/{Cluster.Cluster}-kms?ca=/a";
+        var kms = new KmsInBackups(Layout) { SharedStores = new OneStore("") };
+
+        Assert.Equal(inEtcd, kms.StoreFor(Cluster));
+        Assert.Equal(isShared ? inEtcd : files.Store, await kms.FindStoreAsync(Cluster, TestContext.Current.CancellationToken));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static void CreateKms(string root, string cluster) =>

@@ -71,6 +71,107 @@ public sealed class S3RepositoryTests : IDisposable
         Assert.Equal(["4", "7"], _batched);
     }
 
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("aws:kms", "key-1")]
+    public async Task Upload_has_the_encryption_and_the_signature_of_the_settings(string? encryption, string? kmsKey)
+    {
+        var (bucket, headers) = (new TestBucket(), new List<string>());
+        await using var server = await BucketServer.StartAsync(http =>
+        {
+            string[] names = ["x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id", "Authorization"];
+            headers.AddRange(names.Select(name => http.Request.Headers[name].ToString()));
+            return bucket.AnswerAsync(http);
+        });
+        using var repository = BackupRepositories.Open(server.Settings with { S3Region = "eu-west-1", S3Encryption = encryption, S3KmsKey = kmsKey });
+
+        await repository.UploadAsync("a", "content"u8.ToArray(), BackupSite.Cancel);
+
+        Assert.Equal("content"u8.ToArray(), bucket.Objects["p/a"]);
+        Assert.Equal((encryption ?? "", kmsKey ?? ""), (headers[0], headers[1]));
+        Assert.Matches(@"Credential=id/\d+/eu-west-1/s3/", headers[2]);
+
+        bucket.Fault = "locks";
+        await Assert.ThrowsAsync<OverwriteRefusedException>(() => repository.UploadAsync("a", "other"u8.ToArray(), BackupSite.Cancel));
+    }
+
+    [Fact]
+    public async Task Earlier_versions_are_listed_without_delete_markers_and_can_be_read()
+    {
+        const string Listing = """
+            <ListVersionsResult>
+              <Version><Key>p/a</Key><VersionId>2</VersionId><IsLatest>true</IsLatest><Size>5</Size><LastModified>2030-01-02T00:00:00Z</LastModified></Version>
+              <Version><Key>p/a</Key><VersionId>1</VersionId><IsLatest>false</IsLatest><Size>4</Size><LastModified>2030-01-01T00:00:00Z</LastModified></Version>
+              <DeleteMarker><Key>p/b</Key><VersionId>3</VersionId><IsLatest>true</IsLatest></DeleteMarker>
+            </ListVersionsResult>
+            """;
+        await using var server = await BucketServer.StartAsync(http =>
+            WriteAsync(http, 200, http.Request.Query.ContainsKey("versions") ? Listing : $"version {http.Request.Query["versionId"]}")
+        );
+        using var repository = BackupRepositories.Open(server.Settings);
+
+        StoredFile[] expected = [new("a", 5, BackupSite.Now.AddDays(1)), new("a", 4, BackupSite.Now, "1")];
+        Assert.Equal(expected, (await repository.ListAsync(withVersions: true, BackupSite.Cancel)).ToArray());
+        Assert.Equal("version 1"u8.ToArray(), await repository.ReadSmallAsync("a", "1", BackupSite.Cancel));
+    }
+
+    [Fact]
+    public async Task Listing_follows_its_pages_and_fails_when_they_do_not_end()
+    {
+        var ends = true;
+        await using var server = await BucketServer.StartAsync(http =>
+        {
+            var token = http.Request.Query["continuation-token"].ToString();
+            var more = ends && token == "next" ? "" : "<IsTruncated>true</IsTruncated><NextContinuationToken>next</NextContinuationToken>";
+            return WriteAsync(http, 200, $"<ListBucketResult>{more}<Contents><Key>p/page-{token}</Key></Contents></ListBucketResult>");
+        });
+        using var repository = BackupRepositories.Open(server.Settings);
+
+        Assert.Equal(["page-", "page-next"], (await repository.ListAsync(withVersions: false, BackupSite.Cancel)).Select(file => file.Name));
+
+        ends = false;
+        var failure = await Assert.ThrowsAsync<IOException>(() => repository.ListAsync(withVersions: false, BackupSite.Cancel));
+        Assert.Contains("does not end", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(400, "Object is WORM protected", true)]
+    [InlineData(403, "Protected by Object Lock", true)]
+    [InlineData(403, "Denied", false)]
+    [InlineData(405, "Not allowed", false)]
+    public async Task Refused_deletion_is_a_failure_only_when_the_file_exists(int status, string message, bool isLocked)
+    {
+        var bucket = new TestBucket();
+        bucket.Objects["p/a.json"] = [];
+        await using var server = await BucketServer.StartAsync(http =>
+            http.Request.Method == "DELETE"
+                ? WriteAsync(http, status, $"<Error><Code>Refused</Code><Message>{message}</Message></Error>")
+                : bucket.AnswerAsync(http)
+        );
+        using var repository = BackupRepositories.Open(server.Settings);
+
+        await repository.DeleteAsync("a", BackupSite.Cancel);
+        var refusal = await Assert.ThrowsAsync<DeletionRefusedException>(() => repository.DeleteAsync("a.json", BackupSite.Cancel));
+
+        Assert.Equal(isLocked, refusal.IsLocked);
+        Assert.EndsWith($"{message} (Refused, HTTP {status})", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "b", "b")]
+    [InlineData("", "c", "")]
+    [InlineData("refuses batches", "c", "ab")]
+    public async Task Batch_returns_the_files_that_remain(string fault, string withheld, string left)
+    {
+        var bucket = new TestBucket { Fault = fault, Withheld = $"p/{withheld}" };
+        bucket.Objects["p/a"] = bucket.Objects["p/b"] = [];
+        await using var server = await BucketServer.StartAsync(bucket.AnswerAsync);
+        using var repository = BackupRepositories.Open(server.Settings);
+
+        Assert.Equal(left, string.Concat(await repository.DeleteBatchAsync(["a", "b"], BackupSite.Cancel)));
+        Assert.Equal(left.Length, bucket.Objects.Count);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private Task DeleteAsync(string moreCredentials = "") =>

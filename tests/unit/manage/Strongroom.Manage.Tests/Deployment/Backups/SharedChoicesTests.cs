@@ -139,6 +139,22 @@ public sealed class SharedChoicesTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.Empty(RecordSet.Empty.WritesTo(Stored));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Choices_of_upgraded_machines_for_a_backup_are_combined(bool isKeptByFirst)
+    {
+        var kept = Backup with { NeverExpires = true, Tags = [new("a", "")], Policy = "{}" };
+        var tagged = Backup with { Tags = [new("b", "")] };
+        using var first = Open(A, Adopted, isKeptByFirst ? kept : tagged);
+        using var second = Open(B, Adopted, isKeptByFirst ? tagged : kept);
+
+        Settle(first, second);
+
+        BackupEntry[] results = [first.Current.Backups[0], second.Current.Backups[0]];
+        Assert.All(results, backup => Assert.True(backup is { NeverExpires: true, Tags.Length: 2, Policy: "{}" }));
+    }
+
     private static ApiFile Open(SharingMachine machine, ClusterEntry cluster, params BackupEntry[] backups)
     {
         var api = ApiFile.Open(machine.Layout);

@@ -3,6 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Bundles;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Clients;
 
@@ -109,6 +112,48 @@ public sealed class BundleTests : IDisposable
         Assert.Equal(moved, stale.UpdateFrom(moved with { Pin = "other:password", AccessKeyId = null, SecretAccessKey = null }));
         Assert.Throws<RefusalException>(() => stale.UpdateFrom(moved with { Cluster = ClusterId.New().Value }));
         Assert.Throws<RefusalException>(() => stale.UpdateFrom(moved with { Endpoint = null }));
+    }
+
+    [Fact]
+    public void Bundle_may_have_as_many_HSMs_as_a_cluster_and_needs_a_valid_next_key()
+    {
+        string[] hsms = [.. Enumerable.Range(1, ClusterLimits.MaxHsms).Select(number => $"192.0.2.{number}:2223")];
+
+        Assert.Null((_bundle with { Hsms = hsms, NextClusterKey = new string('B', 64) }).FindInvalidMember());
+        Assert.NotNull((_bundle with { Hsms = [.. hsms, "192.0.2.200:2223"] }).FindInvalidMember());
+        Assert.Equal("next_cluster_key", (_bundle with { NextClusterKey = "abcd" }).FindInvalidMember());
+        Assert.NotNull((_bundle with { Endpoint = null }).FindInvalidMember());
+    }
+
+    [Fact]
+    public async Task Bundle_names_the_HSMs_of_all_machines_and_the_first_full_name_of_the_endpoint()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var site = new ScriptedServingHsm();
+        var hsm = site.Layout.Hsm(site.Hsm.Deployed.Id);
+        HsmPlace.Keep(hsm, [new("hsm-zzzzzzzzzzz", "127.0.0.9", 2224, "b")]);
+        await File.WriteAllTextAsync(Path.Combine(hsm, "cluster.crt"), ScriptedServingHsm.Authority, cancel);
+        var files = new EndpointFiles(site.Layout);
+        files.CreateFolder();
+        files.WriteAuthority("of the endpoint");
+        Assert.Null((await Bundle.OfAsync(site.Layout, site.Cluster, cancel)).EndpointCa);
+        files.Write(new(1, "127.0.0.2", 2226, "xx-test-1", PlainHttp: false) { Names = "*.example.com,kms.example.com,other.example.com" });
+
+        var bundle = await Bundle.OfAsync(site.Layout, site.Cluster, cancel);
+
+        Assert.Equal($"{site.EndPoint} 127.0.0.9:2224", string.Join(' ', bundle.Hsms));
+        Assert.Equal("https://kms.example.com:2226 xx-test-1 of the endpoint", $"{bundle.Endpoint} {bundle.Region} {bundle.EndpointCa}");
+    }
+
+    [Fact]
+    public void UpdateFrom_keeps_the_name_and_the_date_of_an_application_without_an_access_key()
+    {
+        var newer = _bundle with { Endpoint = null, Region = null };
+        var own = newer with { Pin = null, Application = "shop", AccessKeyId = null, SecretAccessKey = null, Issued = DateTimeOffset.UnixEpoch };
+
+        Assert.Equal(own, own.UpdateFrom(newer));
+        Assert.False(own.IsSame(newer));
+        Assert.False(own.IsSame(own with { Hsms = ["192.0.2.9:2223"] }));
     }
 
     private void Change(string member, string? json)

@@ -3,8 +3,11 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Approving;
+using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Manage.Tests.Deployment.Clients;
 
@@ -33,13 +36,15 @@ public sealed class RenewalRequestTests : IDisposable
     {
         string[] hsms = [.. "abcdefg".Select(letter => $"hsm-{new string(letter, 11)}")];
         var request = new RenewalRequest(hsms, WithCluster: true);
+        string[] present = [.. hsms.Select(IdentityOf), _cluster];
 
-        var arguments = request.ToArguments(Answer(request, [.. hsms.Select(IdentityOf), _cluster]));
+        var arguments = request.ToArguments(RenewalRequest.QuestionOf(present), Answer(request, present));
 
         Assert.All([arguments["cluster"], arguments["customer_ca"], arguments["identities"]![hsms[6]]![1]], pem =>
             Assert.True(Parse((string)pem!).NotAfter > Now.AddYears(9))
         );
         Assert.Equal(ClusterTrust.KeySha256(Parse(_cluster)), ClusterTrust.KeySha256(Parse((string)arguments["cluster"]!)));
+        Assert.Equal(Parse(_cluster).GetCertHashString(HashAlgorithmName.SHA256), (string?)arguments["replaces"]);
     }
 
     [Theory]
@@ -59,6 +64,59 @@ public sealed class RenewalRequestTests : IDisposable
         };
 
         Assert.Contains(cause, Assert.Throws<RefusalException>(() => Answer(new([Hsm], WithCluster: true), present)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Request_without_the_cluster_gives_each_hsm_a_certificate_of_each_root()
+    {
+        string[] hsms = ["hsm-aaaaaaaaaaa", "hsm-bbbbbbbbbbb"];
+        var request = new RenewalRequest(hsms, WithCluster: false);
+        string[] present = [.. hsms.Select(IdentityOf)];
+
+        var arguments = request.ToArguments(RenewalRequest.QuestionOf(present), Answer(request, present));
+
+        var identity = arguments["identities"]![hsms[1]]!;
+        Assert.True(HsmCertificates.IsIssuer((string)arguments["owner_root"]!, (string)identity[0]!));
+        Assert.True(HsmCertificates.IsIssuer((string)arguments["manufacturer_root"]!, (string)identity[1]!));
+        Assert.True(HsmCertificates.IsIssuer(_roots.Certificate(RootKind.Owner), (string)identity[0]!));
+        Assert.Equal(ClusterTrust.KeySha256(Parse(present[1])), ClusterTrust.KeySha256(Parse((string)identity[0]!)));
+        Assert.Null(arguments["cluster"] ?? arguments["customer_ca"] ?? arguments["replaces"]);
+        Assert.Equal((true, false), (request.IsFor(arguments), (request with { WithCluster = true }).IsFor(arguments)));
+    }
+
+    [Fact]
+    public void Cluster_is_renewed_only_by_its_own_ca_and_short_roots_are_extended()
+    {
+        var request = new RenewalRequest([], WithCluster: true);
+        var (question, key) = (RenewalRequest.QuestionOf([_cluster]), ClusterTrust.KeySha256(Parse(_cluster)));
+        var other = new CustomerAuthority(Path.Combine(_folder, "other"));
+        Assert.StartsWith("This request also needs your CA", RefusalOf(null));
+        Assert.StartsWith("This request also needs your CA", RefusalOf(other));
+        other.CreateMissing(Then, "Other CA");
+        Assert.StartsWith("The CA in --ca-folder has not signed the present certificate of the cluster.", RefusalOf(other));
+
+        var answer = request.Answer(question, key, _roots, _customer, default, Now.AddMonths(1));
+
+        var arguments = request.ToArguments(question, answer);
+        Assert.True(Parse((string)arguments["owner_root"]!).NotAfter > Now.AddYears(19));
+        Assert.Equal(_customer.ReadCertificate().Trim(), ((string)arguments["customer_ca"]!).Trim());
+        Assert.Throws<RefusalException>(() => PackedCertificates.Unpack(answer, 3));
+
+        string RefusalOf(CustomerAuthority? customer) =>
+            Assert.Throws<RefusalException>(() => request.Answer(question, key, _roots, customer, default, Now)).Message;
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Request_is_found_only_by_its_exact_text(bool withCluster)
+    {
+        var text = new RenewalRequest(["hsm-aaaaaaaaaaa", "hsm-bbbbbbbbbbb"], withCluster).OperationText;
+
+        var found = RenewalRequest.Find(new(1, "id", 0, text, "", "", "", 1, false))!;
+
+        Assert.Equal(("hsm-aaaaaaaaaaa hsm-bbbbbbbbbbb", withCluster), (string.Join(' ', found.Hsms), found.WithCluster));
+        Assert.Null(RenewalRequest.Find(new(1, "id", 0, text + "\ndelete bob", "", "", "", 1, false)));
     }
 
     private static X509Certificate2 Parse(string pem) => X509Certificate2.CreateFromPem(pem);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk;
@@ -38,6 +39,47 @@ public sealed class ReplacedKeysTests : IDisposable
         (string, string, DateTimeOffset)[] expected = isListed ? [(IdOf(key), "web", rotation.AddMinutes(usedAt))] : [];
         Assert.Equal(expected, replaced.ListUsedSince(rotation.AddMinutes(since)));
     }
+
+    [Fact]
+    public async Task Replaced_key_is_deleted_and_logged_when_its_first_overlap_ends()
+    {
+        var (layout, clock) = (new Layout(_folder.Path), new TestClock());
+        var files = new EndpointFiles(layout);
+        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", clock.Now));
+        AddKey(files, "old", clock.Now);
+        AddKey(files, "new", clock.Now);
+        var replaced = new ReplacedKeys(layout, clock);
+        replaced.Add(IdOf("old"), clock.Now.AddSeconds(60));
+        replaced.Add(IdOf("old"), clock.Now.AddDays(1));
+        replaced.Add(IdOf("gone"), clock.Now);
+        replaced.Add(IdOf("lost"), clock.Now);
+        files.Records.Change(all => ConsoleAccess.Revoke(all, "AIDAOTHER", clock.Now));
+        var revoked = clock.Now;
+
+        clock.Advance(TimeSpan.FromSeconds(59));
+        await EndDueAsync(replaced, TestContext.Current.CancellationToken);
+        Assert.Equal(2, ListKeys().Length);
+        Assert.False(replaced.Has(IdOf("gone")) || replaced.Has(IdOf("lost")));
+        Assert.True(ConsoleAccess.IsRevoked(files.Records.Read(), "AIDAOTHER", revoked));
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await EndDueAsync(replaced, TestContext.Current.CancellationToken);
+        Assert.Equal(IdOf("new"), Assert.Single(ListKeys()).Id);
+        Assert.False(replaced.Has(IdOf("old")));
+        var logged = Assert.Single(new CommandEvents(layout).Read()).Event;
+        var parameters = logged["requestParameters"]!;
+        Assert.Equal(
+            $"iam.amazonaws.com DeleteAccessKey {files.Identities.Read().Record.Accounts[0]} web {IdOf("old")}",
+            $"{logged["eventSource"]} {logged["eventName"]} {logged["recipientAccountId"]} {parameters["userName"]} {parameters["accessKeyId"]}"
+        );
+
+        AccessKey[] ListKeys() => ApplicationPolicy.FindUser(files.Identities.Read().Record, "web")!.Keys;
+    }
+
+    // The loop that calls this method pauses in real time.
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "EndDueAsync")]
+    private static extern Task EndDueAsync(ReplacedKeys keys, CancellationToken cancel);
 
     private static string IdOf(string key) => $"AKIA{key.ToUpperInvariant()}".PadRight(20, 'A');
 

@@ -1,4 +1,6 @@
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
@@ -33,4 +35,25 @@ public sealed class EarlierHsmsTests
     [InlineData('a', 1025, false)]
     [InlineData('é', 513, false)]
     public void Limit_of_a_statement_counts_bytes(char letter, int count, bool fits) => Assert.Equal(fits, EarlierHsms.FitsEveryRelease(new(letter, count)));
+
+    [Theory]
+    [InlineData("0.9.0", true)]
+    [InlineData("0.10.0", false)]
+    public async Task Version_of_the_running_hsm_decides_about_keys_and_long_statements(string version, bool isEarlier)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var machine = new ScriptedHsms();
+        var hsm = machine.Add();
+        hsm.Report = hsm.Report with { Version = version };
+        var earlier = new EarlierHsms(new(machine.Layout), machine.Cluster);
+        var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west") { Key = new byte[32] };
+
+        await earlier.RequireReadableAsync("short", cancel);
+        var failure = await Record.ExceptionAsync(() => earlier.RequireReadableAsync(new('a', 1025), cancel));
+
+        Assert.Equal(isEarlier ? typeof(RefusalException) : null, failure?.GetType());
+        Assert.Equal(isEarlier, (await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
+        hsm.Stop();
+        Assert.False((await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
+    }
 }

@@ -43,6 +43,27 @@ public sealed class HsmAddressesTests : IDisposable
     }
 
     [Fact]
+    public void Each_cluster_follows_only_its_own_HSMs_that_have_moved()
+    {
+        const string Third = "hsm-ccccccccccc";
+        var other = Hsm(Third, "127.0.0.1") with { Cluster = "cluster-zzzzzzzzzzz" };
+        DeploymentFile.Change(Layout, record => record with { Hsms = [other, .. record.Hsms] });
+        var serving = new Dictionary<string, string>
+        {
+            [First] = "127.0.0.1",
+            [Second] = "127.0.0.5",
+            [Third] = "127.0.0.6",
+            ["hsm-ddddddddddd"] = "127.0.0.7",
+        };
+
+        Assert.Equal([Third, Second], new HsmAddresses(Layout).Follow(serving));
+
+        Assert.Empty(new HsmAddresses(Layout).Follow(serving));
+        Assert.Equal(["127.0.0.6", "127.0.0.1", "127.0.0.5"], DeploymentFile.Read(Layout).Hsms.Select(hsm => hsm.Address));
+        Assert.Matches("""(?s)"10\.0\.0\.9".*"127\.0\.0\.1".*"127\.0\.0\.5".*""", File.ReadAllText(ClientConfiguration.PathIn(Layout)));
+    }
+
+    [Fact]
     public void Set_changes_only_the_address_in_a_file_with_comments()
     {
         const string Text = """

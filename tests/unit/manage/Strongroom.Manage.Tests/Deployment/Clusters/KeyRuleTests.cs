@@ -71,6 +71,42 @@ public sealed class KeyRuleTests : IDisposable
     public void Invalid_file_is_refused_with_the_cause(string rules, string cause) =>
         Assert.Contains(cause, Assert.Throws<RefusalException>(() => Read(rules)).Message, StringComparison.Ordinal);
 
+    [Fact]
+    public void Findings_name_each_weak_service_and_the_reason_of_each_key()
+    {
+        KeyFacts[] keys =
+        [
+            Good with
+            {
+                IsExtractable = true,
+            },
+            Good with
+            {
+                IsExtractable = true,
+                Owner = null,
+            },
+            Good with
+            {
+                MaterialSince = null,
+                Refusal = "denied",
+            },
+        ];
+
+        var findings = RuleCheck.OfCluster(Read(All), Cluster, new GetQuorumSettingsReply(2, 1, 0, 600, 600), keys, Now);
+
+        Assert.Equal(
+            """
+            the quorum service quorum needs only one admin
+            the quorum service cluster needs only one admin
+            it is extractable
+            its material was imported, so a copy can exist elsewhere
+            denied
+            """,
+            string.Join('\n', findings.Select(finding => finding.Reason))
+        );
+        Assert.Empty(Check("""{"clusters": {"*": {"rotate_within_days": 30}}}""", Good with { IsExtractable = null, Approvals = 0 }));
+    }
+
     private (string Rule, bool IsViolation)[] Check(string rules, KeyFacts key, ulong usersQuorum = 2) =>
         [
             .. RuleCheck

@@ -48,5 +48,58 @@ public sealed class DeploymentFileTests : IDisposable
         Assert.Contains(Layout.DeploymentFile, Assert.Throws<RefusalException>(() => DeploymentFile.Read(Layout)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("hsm.log", false, true)]
+    [InlineData("hsm.log", true, false)]
+    [InlineData("hsm.json", false, false)]
+    public void Missing_file_is_refused_when_an_hsm_has_run_outside_development_mode(string ofHsm, bool isDevelopment, bool isRefused)
+    {
+        Directory.CreateDirectory(_folder["hsms/one"]);
+        File.WriteAllText(_folder[$"hsms/one/{ofHsm}"], "");
+        File.WriteAllText(isDevelopment ? Layout.DevelopmentFile : _folder["other"], "");
+
+        Assert.Equal(isRefused, Record.Exception(() => DeploymentFile.Read(Layout)) is RefusalException);
+    }
+
+    [Fact]
+    public void Write_fault_is_reported_only_when_the_path_exists_and_cannot_be_written()
+    {
+        Assert.Null(DeploymentFile.FindWriteFault(new Layout(_folder["missing"])));
+        Assert.Null(DeploymentFile.FindWriteFault(Layout));
+        DeploymentFile.Change(Layout, record => record);
+        Assert.Null(DeploymentFile.FindWriteFault(Layout));
+
+        File.Delete(Layout.DeploymentFile);
+        Directory.CreateDirectory(Layout.DeploymentFile);
+
+        Assert.NotNull(DeploymentFile.FindWriteFault(Layout));
+    }
+
+    [Fact]
+    public void Change_of_a_cluster_starts_from_its_stored_record_and_keeps_the_others()
+    {
+        DeployedCluster first = new("cluster-aaaaaaaaaaa", "FIPS", default);
+        DeployedCluster second = new("cluster-bbbbbbbbbbb", "FIPS", default);
+        DeploymentFile.Change(Layout, first, cluster => cluster);
+        DeploymentFile.Change(Layout, second, cluster => cluster with { Mode = "NON" });
+
+        var changed = DeploymentFile.Change(Layout, second, cluster => cluster with { Mode = cluster.Mode + "_FIPS" });
+
+        Assert.Equal(second with { Mode = "NON_FIPS" }, changed);
+        Assert.Equal([first, changed], DeploymentFile.Read(Layout).Clusters);
+    }
+
+    [Theory]
+    [InlineData("""{"format":1,"clusters":[]}""", Problem.Other)]
+    [InlineData("""{"format":1,"hsms":[]}""", Problem.Other)]
+    [InlineData("""{"format":0,"clusters":[],"hsms":[]}""", Problem.Other)]
+    [InlineData("""{"format":2}""", Problem.NewerFormat)]
+    public void Read_tells_a_damaged_file_from_a_newer_one(string text, Problem problem)
+    {
+        File.WriteAllText(Layout.DeploymentFile, text);
+
+        Assert.Equal(problem, Assert.Throws<RefusalException>(() => DeploymentFile.Read(Layout)).Problem);
+    }
+
     public void Dispose() => _folder.Dispose();
 }

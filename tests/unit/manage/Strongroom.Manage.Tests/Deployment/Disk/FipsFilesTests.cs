@@ -1,3 +1,5 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk;
@@ -14,4 +16,21 @@ public sealed class FipsFilesTests
 
     [Fact]
     public void Public_file_is_accepted() => Assert.Null(FipsFiles.FindHidden("/etc/passwd"));
+
+    [Fact]
+    public void Provider_of_the_machine_is_read_back_unless_its_file_is_damaged()
+    {
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        Assert.Null(FipsFiles.OfMachine(layout) ?? FipsFiles.Of(layout, HsmId.New()));
+
+        new FipsFiles("/fips.so", "/fips.cnf").SaveForMachine(layout);
+        Assert.Equal(["--fips-module", "/fips.so", "--fips-config", "/fips.cnf"], FipsFiles.OfMachine(layout)!.Options);
+
+        new FipsFiles("/a", "/b", 4985).SaveForMachine(layout);
+        Assert.Equal(["--fips-module", "/a", "--fips-config", "/b", "--fips-certificate", "4985"], FipsFiles.OfMachine(layout)!.Options);
+
+        File.WriteAllText(folder["fips.json"], "{");
+        Assert.Contains("is damaged", Assert.Throws<RefusalException>(() => FipsFiles.OfMachine(layout)).Message, StringComparison.Ordinal);
+    }
 }

@@ -86,6 +86,30 @@ public sealed class FolderMoveTests : IDisposable
         Assert.Equal(Path.Combine(moved.Root, "lent"), Path.GetDirectoryName(new LentFiles(moved).Find(Path.Combine(moved.Root, "tls.key"))));
     }
 
+    [Fact]
+    public void Start_corrects_the_paths_when_no_supervisor_runs()
+    {
+        var layout = new Layout(_folder["new"]);
+        Write(layout, Files(new(_folder["old"]), "store.db"));
+
+        new FolderMove(layout).FollowWithPrograms();
+
+        Assert.Equal(Files(layout, "store.db")["kms/kms.json"], File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
+    }
+
+    [Fact]
+    public void Follow_keeps_the_path_of_a_store_that_is_not_in_this_folder()
+    {
+        var layout = new Layout(_folder["new"]);
+        var files = Files(new(_folder["old"]), "store.db");
+        files.Remove($"clusters/{Cluster}/store.db");
+        Write(layout, files);
+
+        new FolderMove(layout).Follow();
+
+        Assert.All(files, file => Assert.Equal(file.Value, File.ReadAllText(Path.Combine(layout.Root, file.Key))));
+    }
+
     private static Dictionary<string, string> Files(Layout layout, string store)
     {
         var file = $"{layout.Root}/clusters/{Cluster}/{store}";

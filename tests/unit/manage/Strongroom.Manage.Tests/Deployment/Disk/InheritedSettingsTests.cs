@@ -76,6 +76,29 @@ public sealed class InheritedSettingsTests : IDisposable
         Assert.Equal(Kept, JsonNode.Parse(File.ReadAllText(file))!.ToJsonString());
     }
 
+    [Fact]
+    public void Of_ignores_the_excepted_hsm_and_other_clusters_and_refuses_a_damaged_file()
+    {
+        var hsm = Add(Durable);
+
+        Assert.Equal("{}", InheritedSettings.Of(Layout, Cluster, except: hsm.Value).Json);
+        Assert.Equal("{}", InheritedSettings.Of(Layout, Cluster with { Cluster = "cluster-bbbbbbbbbbb" }, except: "").Json);
+
+        Add("[]");
+        Assert.Throws<RefusalException>(() => InheritedSettings.Of(Layout, Cluster, except: ""));
+    }
+
+    [Fact]
+    public void CA_of_a_receiver_is_copied_when_this_machine_has_another_one_at_its_path()
+    {
+        var (hsm, file) = (Add("{}"), _folder["ca.crt"]);
+        File.WriteAllText(file, "another CA");
+
+        new InheritedSettings($$"""{"audit": {"forward": [{"name": "a"}, {"ca": "{{file}}"}] } }""", new() { [file] = "the CA" }).GiveTo(Layout, hsm);
+
+        Assert.Equal("the CA", File.ReadAllText(Path.Combine(Layout.Hsm(hsm), "receiver-2-ca.crt")));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private HsmId Add(string? settings)

@@ -21,4 +21,59 @@ public sealed class LogTailTests
         await stop.CancelAsync();
         await following;
     }
+
+    [Fact]
+    public async Task Following_loses_no_line_when_the_file_changes_or_is_emptied()
+    {
+        using var folder = new TemporaryDirectory();
+        using var stop = new CancellationTokenSource();
+        var clock = new TestClock();
+        var newest = folder["a"];
+        List<string> lines = [];
+        await AppendAsync("before\n");
+        var following = LogTail.FollowAsync(() => newest, lines.Add, clock, stop.Token);
+        var pause = await clock.NextWaitAsync();
+
+        await AppendAsync("end of a\n");
+        newest = folder["b"];
+        await AppendAsync("start of b\n");
+        clock.Advance(pause);
+        await clock.NextWaitAsync();
+        File.Delete(newest);
+        await AppendAsync("new\nla");
+        clock.Advance(pause);
+        await clock.NextWaitAsync();
+        await AppendAsync("st\n");
+        await stop.CancelAsync();
+        await following;
+
+        Assert.Equal(["end of a", "start of b", "new", "last"], lines);
+
+        Task AppendAsync(string text) => File.AppendAllTextAsync(newest, text, TestContext.Current.CancellationToken);
+    }
+
+    [Theory]
+    [InlineData("a\nb\nc\n", 2, "b c", 2)]
+    [InlineData("a\nb", 5, "a b", 2)]
+    [InlineData("", 5, "", 0)]
+    public void Read_returns_the_last_lines(string text, int wanted, string lines, int count)
+    {
+        using var folder = new TemporaryDirectory();
+        Assert.Empty(LogTail.Read(folder["log"], wanted));
+        File.WriteAllText(folder["log"], text);
+
+        var read = LogTail.Read(folder["log"], wanted);
+
+        Assert.Equal((lines, count), (string.Join(' ', read), read.Length));
+    }
+
+    [Fact]
+    public void Read_returns_the_end_of_a_long_file()
+    {
+        using var folder = new TemporaryDirectory();
+        var line = new string('b', 900_000);
+        File.WriteAllText(folder["log"], $"{new string('a', 900_000)}\n{line}\nlast\n");
+
+        Assert.Equal([line, "last"], LogTail.Read(folder["log"], 2));
+    }
 }

@@ -40,4 +40,15 @@ public sealed class MachineDefaultTests : IDisposable
         Assert.Equal([written], Directory.GetFiles(Defaults));
         Assert.Equal("{}", File.ReadAllText(written));
     }
+
+    [Fact]
+    public void Repeated_command_reports_no_former_folder_and_all_users_can_reach_the_links()
+    {
+        var layout = new Layout(_folder.File("web"));
+        new MachineDefault(Defaults).Set(layout);
+        File.WriteAllText(Path.Combine(Defaults, "cloudhsm-cli.cfg.new"), "left by a killed command");
+
+        Assert.Null(new MachineDefault(Defaults).Set(layout));
+        Assert.All(new[] { Defaults, _folder.File("opt") }, path => Assert.Equal("755", Convert.ToString((int)File.GetUnixFileMode(path), 8)));
+    }
 }

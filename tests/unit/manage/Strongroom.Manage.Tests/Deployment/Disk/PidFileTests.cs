@@ -44,5 +44,38 @@ public sealed class PidFileTests : IDisposable
         Assert.False(held.IsInPlace());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Second_supervisor_waits_longer_when_the_first_does_not_listen(bool isServed)
+    {
+        using var first = PidFile.TryTake(Layout, TimeProvider.System);
+        var clock = new TestClock { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
+        var questions = 0;
+
+        using var second = PidFile.TryTake(Layout, clock, () => ++questions > 0 && isServed);
+
+        Assert.Null(second);
+        Assert.Equal(isServed, questions == 1);
+        Assert.Equal(Environment.ProcessId, PidFile.Holder(Layout));
+    }
+
+    [Fact]
+    public void Second_supervisor_gets_the_lock_when_the_first_ends_meanwhile()
+    {
+        var first = PidFile.TryTake(Layout, TimeProvider.System)!;
+
+        using var second = PidFile.TryTake(Layout, new TestClock { AutoAdvanceAmount = TimeSpan.FromSeconds(1) }, EndFirst);
+
+        Assert.True(second!.IsInPlace());
+
+        bool EndFirst()
+        {
+            first.Dispose();
+            Assert.False(File.Exists(Layout.PidFile));
+            return false;
+        }
+    }
+
     public void Dispose() => _folder.Dispose();
 }

@@ -20,6 +20,22 @@ public sealed class ShellEnvironmentTests
         Assert.Equal(text, shell.StandardOutput.ReadToEnd());
     }
 
+    [Fact]
+    public void LeaveSharedFolder_replaces_only_the_line_that_sources_the_servers_file()
+    {
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        ShellEnvironment.LeaveSharedFolder(layout);
+        Assert.False(File.Exists(layout.EnvironmentFile));
+        const string Shared = """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""";
+        File.WriteAllText(layout.EnvironmentFile, $"export A=1\n{Shared}\nexport B=2\n");
+
+        ShellEnvironment.LeaveSharedFolder(layout);
+
+        var own = Shared.Replace("endpoint/env", "endpoint-env", StringComparison.Ordinal);
+        Assert.Equal($"export A=1\n{own}\nexport B=2\n", File.ReadAllText(layout.EnvironmentFile));
+    }
+
     [Theory]
     [InlineData("cluster-bbbbbbbbbbb", "PIN= URL=")]
     [InlineData("cluster-aaaaaaaaaaa", "PIN=app:secret URL=")]
@@ -45,6 +61,47 @@ public sealed class ShellEnvironmentTests
         )!;
 
         Assert.Equal(left, shell.StandardOutput.ReadToEnd().Trim());
+    }
+
+    [Theory]
+    [InlineData("AWS_ENDPOINT_URL_KMS=http://first AWS_ENDPOINT_URL_IAM=http://first", "KMS= IAM=")]
+    [InlineData("AWS_ENDPOINT_URL_KMS=http://first", "KMS= IAM=http://own")]
+    [InlineData("AWS_REGION=xx-central-1", "KMS=http://own IAM=http://own")]
+    public void Another_deployment_does_not_inherit_the_endpoints_of_single_services(string exported, string left)
+    {
+        using var first = new TemporaryDirectory();
+        using var second = new TemporaryDirectory();
+        Write(first.Path, "endpoint/env", $"export {exported}");
+        Write(first.Path, "env", $"export STRONGROOM_DIR={first.Path}\n. {first.Path}/endpoint/env\n");
+        Write(second.Path, "env", string.Join('\n', ShellEnvironment.Begin(new Layout(second.Path))) + "\n");
+        var script = $$"""
+            AWS_ENDPOINT_URL_KMS=http://own AWS_ENDPOINT_URL_IAM=http://own
+            . {{first.Path}}/env
+            . {{second.Path}}/env
+            echo "KMS=${AWS_ENDPOINT_URL_KMS:-} IAM=${AWS_ENDPOINT_URL_IAM:-}"
+            """;
+
+        using var shell = Process.Start(new ProcessStartInfo("/bin/sh", ["-euc", script]) { RedirectStandardOutput = true })!;
+
+        Assert.Equal(left, shell.StandardOutput.ReadToEnd().Trim());
+    }
+
+    [Fact]
+    public void IncludeEndpoint_sources_only_the_owners_file_once_the_servers_have_a_user()
+    {
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        Write(layout.Root, "env", "export OWN=1\n");
+        Write(layout.Root, "client/env", "outdated");
+        ShellEnvironment.IncludeEndpoint(layout);
+        Directory.CreateDirectory(layout.Servers);
+
+        ShellEnvironment.IncludeEndpoint(layout);
+        ShellEnvironment.IncludeEndpoint(layout);
+
+        string[] expected = ["export OWN=1", """if [ -r "$STRONGROOM_DIR/endpoint-env" ]; then . "$STRONGROOM_DIR/endpoint-env"; fi"""];
+        Assert.Equal(expected, File.ReadAllLines(layout.EnvironmentFile));
+        Assert.False(File.Exists(folder["client/env"]));
     }
 
     private static void Write(string root, string file, string text)

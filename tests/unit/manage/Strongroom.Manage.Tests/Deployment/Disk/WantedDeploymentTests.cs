@@ -22,6 +22,27 @@ public sealed class WantedDeploymentTests
         Assert.Null(Assert.Single(Read("""{"cluster":{"hsms":[{"zone":"a","address":null}]}}""").Cluster!.Hsms).Address);
     }
 
+    [Theory]
+    [InlineData("null")]
+    [InlineData("""{"host":[]}""")]
+    [InlineData("""{"cluster":{}}""")]
+    [InlineData("""{"regions":{"eu":{"store":"s"}}}""")]
+    public void Empty_misspelt_or_incomplete_description_is_refused(string description) => Assert.Throws<RefusalException>(() => Read(description));
+
+    [Fact]
+    public void Omitted_members_keep_their_defaults()
+    {
+        var wanted = Read("""{"endpoint":{},"cluster":{"hsms":[]},"regions":{"eu":{"store":"s","key":"k"}},"hosts":[{"address":"a","zone":"b","reach":[]}]}""");
+
+        var host = Assert.Single(wanted.Hosts);
+        Assert.Equal(("xx-central-1", 2226, "NON_FIPS"), (wanted.Endpoint!.Region, wanted.Endpoint.Port, wanted.Cluster!.Mode));
+        Assert.Equal("us-east-1", wanted.Regions["eu"].S3Region);
+        Assert.Equal(
+            ("/srv/strongroom", "/etc/etcd/ca.crt", "/etc/etcd/hsm-host.crt", "/etc/etcd/hsm-host.key"),
+            (host.Directory, host.EtcdCa, host.EtcdCert, host.EtcdKey)
+        );
+    }
+
     private static WantedDeployment Read(string description)
     {
         using var folder = new TemporaryDirectory();

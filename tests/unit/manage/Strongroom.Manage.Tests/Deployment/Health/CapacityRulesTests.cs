@@ -23,4 +23,40 @@ public sealed class CapacityRulesTests
             findings.Select(finding => finding.Text)
         );
     }
+
+    [Fact]
+    public void Findings_name_their_subject_and_its_numbers()
+    {
+        var module = new ModuleReport
+        {
+            Audit = new(9UL << 20, 10UL << 20, false, false),
+            Users = 90,
+            MaxUsers = 100,
+            Approvals = new(3, 2, true, []),
+        };
+
+        var findings = CapacityRules.Find(
+            Healthy.Status with
+            {
+                Hsms =
+                [
+                    Healthy.Hsm with
+                    {
+                        Hsm = "h",
+                        Cluster = "c",
+                        Report = new() { Module = module },
+                    },
+                ],
+            }
+        );
+
+        Assert.Equal(
+            [
+                "h: the audit log of h has used 9 of 10 MiB",
+                "c: c has 90 of at most 100 users",
+                "c: only 2 admins of c can approve, and changes need 3. If one approval key is lost, nobody can make those changes",
+            ],
+            findings.Select(finding => $"{finding.Subject}: {finding.Text}")
+        );
+    }
 }

@@ -154,7 +154,7 @@ public sealed class DiagnosisTests
 
         Assert.Equal([kind.Code], findings.AtLeast(Severity.Warning).Select(finding => finding.Kind.Code));
         Assert.Equal(isReady ? null : kind, findings.FindObstacle(Calls.Hsm | Calls.Aws)?.Kind);
-        Assert.Equal(name == "lost machine", TextOf(facts).Contains("machine remove", StringComparison.Ordinal));
+        Assert.Equal(name == "lost machine", TextOf(facts).Contains("machine delete", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -200,7 +200,7 @@ public sealed class DiagnosisTests
         Assert.All(all, machines =>
         {
             var status = Healthy.Status with { Machines = MachinesStatus.Of(machines, machines.Count(one => one.Store == "voter") - 2, null) };
-            Assert.DoesNotMatch("stopped|not running|machine remove|machine recover", TextOf(Of(status)));
+            Assert.DoesNotMatch("stopped|not running|machine delete|machine recover", TextOf(Of(status)));
         });
     }
 

@@ -32,6 +32,7 @@ internal static partial class HealthCases
             Row(FindingKind.MachineJoining, MachineStage.Joining, MachineStage.Member, WithStage),
             Row(FindingKind.MachineLeaving, MachineStage.Leaving, MachineStage.Member, WithStage),
             Row(FindingKind.MachineRemoved, Of(Healthy.Status with { Machines = MachinesStatus.OfRemoved(Own.Machine) })),
+            Row(FindingKind.ProcedureUnfinished, WithThird(Third with { State = Quick with { IsMoveInterrupted = true } })),
             Row(FindingKind.MemberSilent, WithThird(Third with { Store = MachineStatus.Silent })),
             Row(FindingKind.MemberCutOff, WithThird(Third with { Store = MachineStatus.NoMajority })),
             Row(FindingKind.MemberDamaged, WithThird(Third with { State = Quick with { IsMemberSuspended = true } })),

@@ -117,6 +117,30 @@ public sealed class SpeedTests
         Assert.Equal(codes.Contains("too-slow", StringComparison.Ordinal), new FindingList(facts.Diagnose()).FindObstacle(Calls.Aws) is not null);
     }
 
+    [Fact]
+    public void One_link_is_blamed_only_after_the_other_machine_had_time_to_judge_its_network()
+    {
+        var link = new LinkHistory();
+        var verdicts = Enumerable
+            .Range(0, 9)
+            .Select(_ =>
+            {
+                link.Add([new(null), new(Ms(1))]);
+                SpeedFacts.Link[] links = [new("b", Ms(1), link.IsSlow ? "lossy" : null) { IsNewlySlow = link.IsNewlySlow }, new("c", Ms(1), null)];
+                return new SpeedFacts(Ms(5), false, links).Diagnose().Any() ? 'S' : '.';
+            });
+        Assert.Equal(".......SS", string.Concat(verdicts));
+    }
+
+    [Fact]
+    public void Loss_on_one_link_gives_all_links_more_samples()
+    {
+        LinkHistory[] links = [new(), new()];
+        Assert.Equal(2, LinkHistory.HandshakesFor(links));
+        links[1].Add([new(null), new(Ms(1))]);
+        Assert.Equal(10, LinkHistory.HandshakesFor(links));
+    }
+
     [Theory]
     [InlineData(true, "one-link-slow")]
     [InlineData(false, "cluster-slow")]

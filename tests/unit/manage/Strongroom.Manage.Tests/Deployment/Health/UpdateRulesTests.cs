@@ -36,6 +36,12 @@ public sealed class UpdateRulesTests
         Assert.Matches("run:\n.* upgrade", finding.Remedy);
     }
 
+    [Theory]
+    [InlineData("d c b a", ": a, b, c, d")]
+    [InlineData("e d c b a", ": a, b, c, d and others")]
+    public void At_most_four_files_are_named(string files, string shown) =>
+        Assert.EndsWith(shown, Assert.Single(Find(WithHsm(InstalledPrograms.Version, files.Split(' ')))).Text, StringComparison.Ordinal);
+
     private static HealthFacts WithHsm(string version, params string[] replaced) =>
         new(
             Healthy.Status with

@@ -50,6 +50,17 @@ public sealed class VersionRulesTests
         Assert.Single(new HealthFacts(status, default).Diagnose().AtLeast(Severity.Warning), finding => finding.Text.Contains(text, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("0.1.0", "the KMS server b: Install 0.2.0 on its machine, and run `strongroom upgrade` there.")]
+    [InlineData("0.2.0", null)]
+    [InlineData("unknown", null)]
+    public void Find_names_an_older_KMS_server_of_another_machine(string version, string? found)
+    {
+        var status = new DeploymentStatus("/srv", 1, []) { OtherServers = [new("b", version)] };
+
+        Assert.Equal(found, VersionRules.Find(status, "0.2.0").Select(one => $"{one.Subject}: {one.Remedy}").SingleOrDefault());
+    }
+
     private static IEnumerable<Finding> Find(string installed, string? hsm, string? servers, string? remote)
     {
         var status = new DeploymentStatus(

@@ -3,10 +3,16 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Manage.Tests.Deployment.Clients.Credentials;
+using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 
@@ -77,6 +83,86 @@ public sealed class HsmAdmissionTests : IDisposable
             HsmAdmission.OperationsOf(Valid),
             StringComparison.Ordinal
         );
+
+    [Theory]
+    [InlineData(null, "")]
+    [InlineData("kms-1", "; enrol kms-1 1 alice")]
+    public async Task Member_admits_the_hsm_and_its_server_and_passes_on_its_settings(string? server, string enrolment)
+    {
+        await using var site = new ScriptedServingHsm();
+        File.WriteAllText(site.Layout.HsmSettings(site.Hsm.Deployed.Id), """{"zeroizeAfterFailedUnseals":5}""");
+        site.Note(
+            (AdmitRemoteHsmRequest asked) =>
+                $"admit {asked.OwnerCertificate} {asked.ManufacturerCertificate} {asked.OwnerRoot} {asked.ManufacturerRoot} {asked.Words[0].User}",
+            new AdmitRemoteHsmReply(new byte[] { 7 })
+        );
+        site.Note((ChangeKmsServerRequest asked) => $"enrol {asked.Name} {asked.PublicKey.Span[0]} {asked.Words[0].User}", new ChangeKmsServerReply(1));
+        var application = Valid with { KmsServer = server, RootOfTrust = "file", UnchosenRootOfTrust = "file" };
+        WireAdminWord[] admins = [new("alice", default, default)];
+        var admission = new HsmAdmission(site.Layout, site.Cluster with { Created = DateTimeOffset.UnixEpoch });
+
+        var sent = await admission.AdmitAsync(application, new("a", "b", "c", "d"), admins, TestContext.Current.CancellationToken);
+
+        Assert.Equal($"admit a b c d alice{enrolment}", site.Calls);
+        Assert.Equal(
+            new SentAdmission(Valid.Cluster, "NON_FIPS", DateTimeOffset.UnixEpoch, Valid.Hsm, "a", "b", sent.Admission),
+            sent with
+            {
+                Settings = null,
+            }
+        );
+        Assert.Equal("07", Convert.ToHexString(sent.Admission));
+        Assert.Equal("""{"zeroizeAfterFailedUnseals":5}""", sent.Settings?.Json);
+        Assert.Equal(server is not null, HsmAdmission.OperationsOf(application).EndsWith("kms-1 with the identity 01", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Host_with_servers_needs_a_KMS_and_the_approvals_and_gets_the_endpoint()
+    {
+        var (file, cancel) = (_directory["admission"], TestContext.Current.CancellationToken);
+        await using var site = new ScriptedServingHsm();
+        await using var kms = new ScriptedKms(site.Layout);
+        var host = new HostAdmission(site.Layout, site.Folder, site.Time) { Waits = false };
+        var pems = Enumerable.Range(1, 4).Select(number => PemEncoding.WriteString("CERTIFICATE", [(byte)number]) + "\n").ToArray();
+        var missing = 1UL;
+        site.Hsm.On<OpenRequestRequest, OpenRequestReply>(asked =>
+        {
+            site.Note($"open {asked.Acts == HsmAdmission.OperationsOf(Valid) && asked.Question == Valid.IdentityRequest}");
+            return new([new WirePendingRequest(1, "id", 0, asked.Acts, asked.Question, string.Concat(pems), "", missing--, false)]);
+        });
+        site.Note((AdmitRemoteHsmRequest asked) => $"admit {asked.Words.Length}", new AdmitRemoteHsmReply(new byte[] { 7 }));
+        site.Note((ChangeKmsServerRequest asked) => $"enrol {asked.Name}", new ChangeKmsServerReply(1));
+
+        Assert.StartsWith("This machine has no KMS", await RefusalAsync());
+        kms.Create();
+        new KmsFiles(site.Layout).Write(new(1, "cluster-zzzzzzzzzzz", "a"));
+        Assert.StartsWith("This machine has no KMS", await RefusalAsync());
+        new KmsFiles(site.Layout).Write(new(1, Valid.Cluster, "a"));
+        Assert.EndsWith("waits for 1 admin.", await RefusalAsync());
+        var sent = SentFile.Read(file, await host.RunAsync(Valid, file, cancel), SentJson.Default.SentAdmission);
+
+        Assert.Equal("open True; open True; admit 1; enrol kms-1", site.Calls);
+        Assert.Equal((pems[0], pems[1]), (sent.OwnerCertificate, sent.ManufacturerCertificate));
+        Assert.Equal(new EndpointFiles(site.Layout).Read()!.Url, sent.Endpoint?.Url);
+
+        async Task<string> RefusalAsync() => (await Assert.ThrowsAsync<RefusalException>(() => host.RunAsync(Valid, file, cancel))).Message;
+    }
+
+    [Fact]
+    public async Task Admission_with_the_identity_CAs_enrols_no_server()
+    {
+        await using var site = new ScriptedServingHsm();
+        var file = site.Folder.PathOf("admission");
+        new CeremonyRoots(_directory.Path).Create("Example", [], site.Time.GetUtcNow());
+        site.Note((AdmitRemoteHsmRequest asked) => $"admit {asked.Words[0].User}", new AdmitRemoteHsmReply(new byte[] { 7 }));
+        site.Note((ChangeKmsServerRequest _) => "enrol", new ChangeKmsServerReply(1));
+        var host = new HostAdmission(site.Layout, site.Folder, site.Time);
+
+        var sha256 = await host.AdmitAsync(Valid, _directory.Path, default, [new("alice", default, default)], file, TestContext.Current.CancellationToken);
+
+        Assert.Equal("admit alice", site.Calls);
+        Assert.Null(SentFile.Read(file, sha256, SentJson.Default.SentAdmission).Endpoint);
+    }
 
     public void Dispose() => _directory.Dispose();
 

@@ -60,6 +60,100 @@ public sealed class PoolHostsTests : IDisposable
         Assert.Equal("127.0.0.1: Host key verification failed.", refusal.Message);
     }
 
+    [Fact]
+    public async Task Interrupted_join_keeps_its_machine_until_the_hsm_is_deleted()
+    {
+        const string Hsm = "hsm-aaaaaaaaaaa";
+        var (cancel, cluster) = (TestContext.Current.CancellationToken, new DeployedCluster("cluster-aaaaaaaaaaa", "FIPS", default));
+        var (hosts, host) = (new PoolHosts(new Layout(_folder["dir"]), TimeProvider.System), RecordingHost());
+        await hosts.AddAsync(host with { Zone = "c" }, cancel);
+        await hosts.AddAsync(host, cancel);
+        Assert.Null(hosts.Choose(Hsm, cluster.Cluster, "c"));
+        Assert.Equal(host.Address, hosts.Choose(Hsm, cluster.Cluster, "b")?.Address);
+
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => hosts.JoinAsync(host, cluster, Hsm, ["a:1", "b:2"], "", cancel));
+            Assert.StartsWith("The application of 127.0.0.1 is of another kind", refusal.Message, StringComparison.Ordinal);
+        }
+
+        Assert.StartsWith(
+            $"host enroll --dir {_folder.Path} --cluster {cluster.Cluster} --hsm {Hsm} --zone b --address 127.0.0.1 --etcd-endpoints a:1,b:2 --etcd-ca /ca --etcd-cert /crt --etcd-key /key --out ",
+            LastCall(),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(new PoolHsm(Hsm, cluster.Cluster, host.Address), Assert.Single(hosts.Read().Hsms));
+        Assert.Null(hosts.Choose("hsm-bbbbbbbbbbb", cluster.Cluster, "b"));
+        Assert.NotNull(hosts.Choose("hsm-bbbbbbbbbbb", "cluster-bbbbbbbbbbb", "b"));
+        Assert.NotNull(hosts.Choose(Hsm, cluster.Cluster, "b"));
+        Assert.Throws<RefusalException>(() => hosts.Remove(host.Address));
+
+        await File.WriteAllTextAsync(_folder["strongroom.json"], Hsm, cancel);
+        await hosts.DeleteAsync(host, cluster.Cluster, "hsm-bbbbbbbbbbb", cancel);
+        Assert.StartsWith("host enroll", LastCall(), StringComparison.Ordinal);
+        Assert.NotNull(hosts.HostOf(Hsm));
+
+        await hosts.DeleteAsync(host, cluster.Cluster, Hsm, cancel);
+        Assert.Equal($"cluster delete --dir {_folder.Path} --cluster {cluster.Cluster} --yes", LastCall());
+        hosts.Remove(host.Address);
+        Assert.Empty(hosts.Read().Hosts);
+    }
+
+    [Fact]
+    public async Task Erase_returns_the_receipt_only_when_the_command_succeeds()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+
+        var receipt = await PoolHosts.EraseAsync(RecordingHost(), "hsm-aaaaaaaaaaa", cancel);
+
+        Assert.Equal("written"u8.ToArray(), receipt.ToArray());
+        Assert.StartsWith($"host leave --dir {_folder.Path} --hsm hsm-aaaaaaaaaaa --out ", LastCall(), StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => PoolHosts.EraseAsync(RecordingHost(exitCode: 3), "hsm-aaaaaaaaaaa", cancel));
+        Assert.Equal("127.0.0.1: sh failed with exit code 3 and said nothing.", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Join_asks_for_a_FIPS_module_when_an_hsm_of_the_cluster_has_one()
+    {
+        using var machine = new MachineFolder();
+        machine.AddHsm();
+        machine.AddHsm(json: """{"fips":{"module":"/fips.so","config":"/cnf"}}""");
+        var hosts = new PoolHosts(machine.Layout, TimeProvider.System);
+
+        await Assert.ThrowsAsync<RefusalException>(() =>
+            hosts.JoinAsync(RecordingHost(), machine.Cluster, "hsm-aaaaaaaaaaa", ["a:1"], "", TestContext.Current.CancellationToken)
+        );
+
+        Assert.Contains("--etcd-key /key --machine-fips-module --out ", LastCall(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Add_refuses_a_machine_that_cannot_be_reached()
+    {
+        var hosts = new PoolHosts(new Layout(_folder.Path), TimeProvider.System);
+
+        await Assert.ThrowsAsync<RefusalException>(() => hosts.AddAsync(Host(_folder["missing"]), TestContext.Current.CancellationToken));
+
+        Assert.Empty(hosts.Read().Hosts);
+    }
+
+    // On this machine, strongroom is a shell function. It records its arguments, and `host` commands write the file that --out names.
+    private PoolHost RecordingHost(int exitCode = 0)
+    {
+        var script = $$"""
+            strongroom() {
+                printf %s "$*" >'{{_folder["call"]}}'
+                for last; do :; done
+                if [ "$1" = host ]; then printf written >"$last"; fi
+                return {{exitCode}}
+            }
+            eval "$1"
+            """;
+        return new("127.0.0.1", "b", ["sh", "-c", script, "sh"], _folder.Path, "/ca", "/crt", "/key");
+    }
+
+    private string LastCall() => File.ReadAllText(_folder["call"]);
+
     private static PoolHost Host(params string[] reach) => new("127.0.0.1", "b", reach, "/srv/strongroom", "", "", "");
 
     public void Dispose() => _folder.Dispose();

@@ -1,3 +1,4 @@
+using System.Net;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
@@ -23,6 +24,21 @@ public sealed class BalancerConfigurationTests : IDisposable
         _configuration = new(layout, [At("a", "192.0.2.1"), At("b", "192.0.2.2"), At("c", "192.0.2.3")]);
 
         static Machine At(string name, string address) => new(name, name, address, "", "") { KmsServer = name };
+    }
+
+    [Fact]
+    public void Haproxy_lists_only_services_that_are_on_and_machines_with_servers()
+    {
+        Machine[] machines = [new("a", "a", "192.0.2.1", "", ""), new("b", "b", "192.0.2.2", "", "") { KmsServer = "kms-b" }];
+
+        var text = new BalancerConfiguration(new(_folder.Path), machines).OfHaproxy(IPAddress.Parse("192.0.2.9"));
+
+        Assert.EndsWith(
+            " inter 500ms fall 2 rise 1 on-marked-down shutdown-sessions\n\n"
+                + "listen kms\n    bind 192.0.2.9:2226\n    option httpchk GET /healthz/kms\n    server b 192.0.2.2:2226\n",
+            text,
+            StringComparison.Ordinal
+        );
     }
 
     // The lab checks the user of a running HAProxy.

@@ -1,9 +1,38 @@
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Clocks;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 
 public sealed class MachineClocksTests
 {
+    [Fact]
+    public void Each_zone_of_working_hsms_has_one_vote_and_a_fault_names_its_direction()
+    {
+        var clocks = MachineClocks.OfHsms([Probed("failing", "b", 50, "failure"), Probed("first", "b", 5, ""), Probed("second", "b", 9, "")]);
+
+        Assert.Equal(2, clocks.Offsets.Count);
+        Assert.Equal("its clock is 5 minutes ahead of that of this machine", clocks.FaultOf("first"));
+        Assert.Equal("its clock is 5 minutes behind that of first", clocks.FaultOf(MachineClocks.Own));
+        Assert.Null(clocks.FaultOf("second"));
+        Assert.Null(MachineClocks.OfHsms([Probed("near", "b", 2, "")]).FaultOf("near"));
+
+        static HsmDescription Probed(string name, string zone, int minutes, string failure) =>
+            new(name, CloudHsmState.Active, "", "", zone) { Probe = new("", failure, TimeSpan.FromMinutes(minutes)) };
+    }
+
+    [Fact]
+    public async Task Own_clock_counts_without_a_question_and_machines_that_leave_do_not()
+    {
+        using var machine = new MachineFolder();
+        machine.AddMember();
+        machine.List.Keep([MachineFolder.Named('a'), MachineFolder.Named('b') with { Stage = MachineStage.Leaving }]);
+
+        var own = Assert.Single((await MachineClocks.ReadAsync(machine.List, TestContext.Current.CancellationToken)).Offsets);
+
+        Assert.Equal(("a", TimeSpan.Zero), (own.Key, own.Value));
+    }
+
     [Theory]
     [InlineData(new int[0], "", "", 0, 0)]
     [InlineData(new[] { 0 }, "", "", 0, 0)]

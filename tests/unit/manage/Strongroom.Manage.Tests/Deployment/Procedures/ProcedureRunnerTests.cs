@@ -21,6 +21,49 @@ public sealed class ProcedureRunnerTests : IDisposable
     private Layout Layout => new(_directory.Path);
 
     [Fact]
+    public async Task Paused_procedure_keeps_its_entry_and_only_an_interrupted_one_is_announced()
+    {
+        using var machine = new MachineFolder();
+        var (journal, backup) = (new Journal(machine.Layout), new LoadedBackup("abc", true, false));
+        var runner = new ProcedureRunner(machine.Layout, machine, new TestClock());
+        var procedure = new Procedure("restore", [Create])
+        {
+            Cluster = Cluster,
+            OptionsToContinue = ["--backup", "b"],
+            Pauses = () => true,
+        };
+        journal.Change("restore", Cluster, _ => new("restore", Cluster, [], "load") { Backup = backup });
+
+        await runner.RunAsync(procedure, TestContext.Current.CancellationToken);
+        await runner.RunAsync(procedure, TestContext.Current.CancellationToken);
+
+        var entry = Assert.Single(journal.Read());
+        Assert.Equal(new JournalEntry("restore", Cluster, entry.Options, "create") { IsPaused = true, Backup = backup }, entry);
+        Assert.False(entry.IsInterrupted);
+        Assert.Equal(new ProgressReport(ProgressKind.Note, "Continuing an earlier run, whose last step was to load."), Assert.Single(machine.Reports));
+    }
+
+    [Fact]
+    public async Task Long_step_is_shown_with_its_result_and_a_failed_one_ends_without_it()
+    {
+        using var machine = new MachineFolder();
+        var clock = new TestClock();
+        var copy = ProcedureStep.Change("copy", () => clock.Advance(TimeSpan.FromSeconds(2))).Reporting(() => "copied");
+        var procedure = new Procedure("move", [copy, Fail.Reporting(() => "loaded")]) { TakesLock = false };
+
+        await Assert.ThrowsAsync<RefusalException>(() =>
+            new ProcedureRunner(machine.Layout, machine, clock).RunAsync(procedure, TestContext.Current.CancellationToken)
+        );
+
+        Assert.Equal(
+            $"StepBegan copy|StepEnded copied ({2.0:0.0} s)|StepBegan load|StepEnded ",
+            string.Join('|', machine.Reports.Select(report => $"{report.Kind} {report.Text}"))
+        );
+        Assert.False(File.Exists(Path.Combine(machine.Layout.Root, "changes.lock")));
+        Assert.Empty(new Journal(machine.Layout).Read());
+    }
+
+    [Fact]
     public async Task Check_after_a_change_is_refused_before_any_step() =>
         await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync(Fail, ProcedureStep.Check("late", () => { })));
 

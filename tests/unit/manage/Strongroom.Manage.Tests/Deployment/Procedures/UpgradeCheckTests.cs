@@ -11,6 +11,26 @@ public sealed class UpgradeCheckTests : IDisposable
 
     public void Dispose() => Directory.Delete(_etc, recursive: true);
 
+    [Fact]
+    public void Each_fact_adds_only_its_own_step()
+    {
+        var plain = new UpgradeFacts(new(0, 9, 0));
+        (UpgradeFacts Facts, string Step)[] cases =
+        [
+            (plain with { NeedsPerson = true }, "have the passphrase or shares ready"),
+            (plain with { TagTesters = ["ann", "ben"] }, "the policies of ann, ben rely"),
+            (plain with { WithoutRoom = ["hsm-a"] }, "The disk of hsm-a"),
+            (plain with { SyslogReceivers = ["siem"] }, "If siem needs"),
+            (plain with { Settings = ["wrap-with-trusted"] }, "will refuse AES-GCM"),
+            (plain with { Settings = ["require-fips-provider"] }, "strongroom fips use"),
+            (plain with { IsInFipsMode = true }, "triple DES"),
+            (plain with { HasRepository = true }, "will also keep the logs"),
+        ];
+
+        Assert.All(cases, row => Assert.Contains(row.Step, Assert.Single(UpgradeCheck.FindSteps(row.Facts)[..^1]), StringComparison.Ordinal));
+        Assert.Equal(2, cases.Sum(row => UpgradeCheck.FindSteps(row.Facts with { Oldest = new(0, 10, 0) }).Length));
+    }
+
     [Theory]
     [InlineData("other", "", null)]
     [InlineData("strongroom.cred", "", "will read its passphrase")]
@@ -35,7 +55,7 @@ public sealed class UpgradeCheckTests : IDisposable
     [InlineData("0.9.0", 7, "without a restore, until")]
     [InlineData("0.8.0", 7, "only by restoring")]
     [InlineData("0.10.0", 2, "without a restore, until")]
-    [InlineData("0.11.0", 0, "without a restore.")]
+    [InlineData("0.11.0", 1, "without a restore.")]
     public void Steps_and_the_way_back_depend_on_the_running_version(string running, int count, string wayBack)
     {
         var facts = new UpgradeFacts(Version.Parse(running))
@@ -51,4 +71,8 @@ public sealed class UpgradeCheckTests : IDisposable
         Assert.Equal(count, UpgradeCheck.FindSteps(facts).Length);
         Assert.Contains(wayBack, UpgradeCheck.DescribeWayBack(facts.Oldest, new(0, 11, 0)), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Shares_are_not_needed_while_the_cluster_allows_the_hand_over() =>
+        Assert.Empty(UpgradeCheck.FindSteps(new(new(0, 11, 0)) { NeedsPerson = true, Settings = ["restart-unsealed"] }));
 }

@@ -1,3 +1,5 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Processes;
@@ -24,4 +26,40 @@ public sealed class ServiceUnitTests
     [InlineData("/tmp", true)]
     public void Sandbox_protects_only_the_system_the_homes_and_temporary_files(string folder, bool isProtected) =>
         Assert.Equal(isProtected, ServiceUnit.IsProtected(folder));
+
+    [Fact]
+    public async Task Lend_lends_nothing_when_the_supervisor_cannot_read_one_file()
+    {
+        using var machine = new MachineFolder();
+        var (layout, key, hidden) = (machine.Layout, machine.PathOf("key"), machine.PathOf("hidden"));
+        var lent = new LentFiles(layout);
+        await File.WriteAllTextAsync(key, "key", TestContext.Current.CancellationToken);
+        lent.Begin(() => []);
+        Directory.CreateDirectory(layout.Servers);
+        Assert.True(ServiceUnit.CanRead(layout, hidden));
+        await using var supervisor = new ScriptedSupervisor(layout.SupervisorSocket);
+
+        Assert.Equal((true, false), (ServiceUnit.CanWrite(layout, layout.Root), ServiceUnit.CanWrite(layout, key)));
+        Assert.Contains($"can't read {hidden}", Assert.Throws<RefusalException>(() => ServiceUnit.Lend(layout, [key, hidden])).Message);
+        Assert.Equal(key, lent.Find(key));
+
+        ServiceUnit.Lend(layout, [key]);
+        Assert.NotEqual(key, lent.Find(key));
+    }
+
+    [Theory]
+    [InlineData("/root/key", "/root/")]
+    [InlineData("/var/tmp/key", "/var/tmp/")]
+    [InlineData("/run/user/1000/key", "/run/user/")]
+    [InlineData("/etc/strongroom/key", null)]
+    [InlineData("/homes/key", null)]
+    public void Sandbox_hides_only_the_homes_and_temporary_files(string file, string? folder) => Assert.Equal(folder, ServiceUnit.FindHiddenFolder(file));
+
+    [Fact]
+    public void Service_has_a_user_only_when_that_exists()
+    {
+        Assert.Equal("root", ServiceUnit.FindUser("root"));
+        Assert.Null(ServiceUnit.FindUser("strongroom@no-such-user"));
+        Assert.False(ServiceUnit.IsOurs("strongroom@no-such-user"));
+    }
 }

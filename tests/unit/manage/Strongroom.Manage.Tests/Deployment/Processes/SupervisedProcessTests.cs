@@ -146,6 +146,119 @@ public sealed class SupervisedProcessTests : IDisposable
         await StopAsync(run);
     }
 
+    [Theory]
+    [InlineData(0, true, 1)]
+    [InlineData(1, true, 2)]
+    [InlineData(0, false, 2)]
+    public async Task Program_stays_ended_only_after_a_success_that_means_this(int exitCode, bool staysEnded, int minStarts)
+    {
+        var clock = new TestClock();
+        var process = new SupervisedProcess(Shell($"exit {exitCode}") with { StaysEndedAfterSuccess = staysEnded }, clock, NullLogger.Instance);
+        var run = process.RunAsync(_stop.Token);
+
+        await WaitAsync(process, report => report.State == ChildState.Waiting && report.Starts >= minStarts);
+        await StopAsync(run);
+
+        Assert.Equal(minStarts, Math.Min(process.Report.Starts, 2));
+        Assert.Equal($"ended with exit code {exitCode}", process.Report.Cause);
+    }
+
+    [Fact]
+    public async Task Program_is_prepared_and_started_only_when_its_obstacle_has_gone()
+    {
+        var clock = new TestClock();
+        var (obstacle, preparations) = ((string?)"no disk", 0);
+        var program = Shell("exec sleep 1000") with { FindObstacle = () => obstacle, Prepare = _ => Task.FromResult(++preparations) };
+        var process = new SupervisedProcess(program, clock, NullLogger.Instance);
+        var run = process.RunAsync(_stop.Token);
+
+        var pause = await clock.NextWaitAsync();
+        Assert.Equal((ChildState.Waiting, 0, "no disk", 0), (process.Report.State, process.Report.Starts, process.Report.Cause, preparations));
+        obstacle = null;
+        clock.Advance(pause);
+        await WaitAsync(process, report => report.State == ChildState.Running);
+
+        await _stop.CancelAsync();
+        await Waiting.UntilAsync(() =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            return run.IsCompleted;
+        });
+        Assert.Equal(1, preparations);
+    }
+
+    [Theory]
+    [InlineData(false, false, 0, 0)]
+    [InlineData(true, false, 1, 0)]
+    [InlineData(false, true, 0, NamedShell.Killed)]
+    public async Task Running_program_is_taken_over_unless_it_is_replaceable(bool isReplaceable, bool stopsByKill, int starts, int exitCode)
+    {
+        using var earlier = new NamedShell("sh", [_folder.Path]);
+        var program = Shell("exec sleep 1000") with { IsReplaceable = isReplaceable, StopsByKill = stopsByKill };
+        var process = new SupervisedProcess(program, TimeProvider.System, NullLogger.Instance);
+        var run = process.RunAsync(_stop.Token);
+
+        var report = await WaitAsync(process, one => one.State == ChildState.Running);
+        await StopAsync(run);
+
+        Assert.Equal((starts, !isReplaceable), (report.Starts, report.Pid == earlier.Id));
+        Assert.Equal(exitCode, await earlier.ExitCodeAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Program_starts_in_the_root_folder_and_has_an_input_only_when_it_ends_with_its_parent(bool endsWithParent)
+    {
+        var program = Shell("echo $(pwd) $(/bin/readlink /proc/self/fd/0)") with { EndsWithParent = endsWithParent };
+
+        Assert.Contains(endsWithParent ? "last line: / pipe:" : "last line: / /dev/null", await RunOnceAsync(program), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Stand_in_runs_in_the_place_of_the_program_and_replaces_one_that_runs_without_it()
+    {
+        using var earlier = new NamedShell("sh", [_folder.Path]);
+        var program = Shell("script") with { StopsByKill = true, StandIn = ["/bin/echo", "instead"] };
+
+        Assert.EndsWith($"last line: instead -c script {_folder.Path}", await RunOnceAsync(program), StringComparison.Ordinal);
+        Assert.Equal(NamedShell.Killed, await earlier.ExitCodeAsync());
+    }
+
+    [Fact]
+    public async Task Program_starts_when_its_path_has_an_equals_sign()
+    {
+        var shell = Path.Combine(Directory.CreateDirectory(_folder["a=b"]).FullName, "sh");
+        File.CreateSymbolicLink(shell, "/bin/sh");
+
+        Assert.Equal("ended with exit code 0; last line: started", await RunOnceAsync(Shell("echo started") with { File = shell }));
+    }
+
+    [Fact]
+    public async Task Running_stand_in_is_taken_over_and_is_asked_to_end()
+    {
+        using var standIn = new NamedShell("strongroom", ["serve", "--part", "etcd", _folder.Path]);
+        var process = new SupervisedProcess(Shell("exit 0") with { StopsByKill = true, StandIn = ["/bin/true"] }, TimeProvider.System, NullLogger.Instance);
+        var run = process.RunAsync(_stop.Token);
+
+        Assert.Equal(standIn.Id, process.Report.Pid);
+        await StopAsync(run);
+        Assert.Equal(0, await standIn.ExitCodeAsync());
+    }
+
+    // Returns how the program has ended.
+    private async Task<string> RunOnceAsync(ChildProgram program)
+    {
+        var process = new SupervisedProcess(program with { StaysEndedAfterSuccess = true }, TimeProvider.System, NullLogger.Instance);
+        var run = process.RunAsync(_stop.Token);
+        var report = await WaitAsync(process, one => one.Cause.Length > 0);
+        await StopAsync(run);
+        return report.Cause;
+    }
+
+    private ChildProgram Shell(string script) =>
+        new("x", "/bin/sh", ["-c", script, _folder.Path], new Dictionary<string, string>(), _folder["log"]) { Identity = [_folder.Path] };
+
     public void Dispose()
     {
         _stop.Dispose();

@@ -1,6 +1,16 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.XksServing;
+using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Manage.Tests.Deployment.Processes;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
 using Strongroom.Xks;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers;
@@ -53,4 +63,72 @@ public sealed class XksSetupTests
 
     [Fact]
     public void A_store_without_keys_is_refused() => Assert.Throws<RefusalException>(() => Stores.With(Store with { Keys = [] }, [], []));
+
+    [Fact]
+    public async Task Serve_tries_the_password_and_stores_all_settings_and_keeps_the_clients_when_it_is_repeated()
+    {
+        var (cancel, clock) = (TestContext.Current.CancellationToken, new TestClock());
+        await using var site = new ScriptedServingHsm();
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+        var (setup, options) = (new XksSetup(site.Layout, clock), PrepareProxy(site));
+        site.Hsm.On((AttachRequest asked) => new AttachReply(asked.Ticket is { Length: > 0 }));
+        site.Note((LoginRequest asked) => $"{(UserType)asked.UserType} {Encoding.UTF8.GetString(asked.Pin.Span)}", new LoginReply(new byte[1], 3600));
+        var expected = new XksRecord(XksRecord.CurrentFormat, site.Cluster.Cluster, options.Listen, options.Certificate, options.Key, "proxy", "first")
+        {
+            ClientAuthority = options.ClientAuthority,
+            ClientName = "aws",
+            Said = clock.Now,
+        };
+        Assert.False(XksSetup.IsOn(site.Layout));
+
+        Assert.Equal(expected, await setup.ServeAsync(options, () => "first"u8.ToArray(), cancel));
+        await setup.ServeAsync(options with { ClientAuthority = null, ClientName = null }, () => "second"u8.ToArray(), cancel);
+        site.Hsm.Refuse(Function.Login, Ckr.PinIncorrect, "wrong password");
+        await Assert.ThrowsAnyAsync<HsmRefusedException>(() => setup.ServeAsync(options, () => "wrong"u8.ToArray(), cancel));
+
+        Assert.Equal(expected with { Password = "second" }, XksSetup.FileOf(site.Layout).Read());
+        Assert.Equal("User proxy:first; User proxy:second", site.Calls);
+        Assert.Equal(2, supervisor.Verbs.Count(verb => verb == SupervisorVerb.Reload));
+        Assert.True(XksSetup.IsOn(site.Layout));
+    }
+
+    [Fact]
+    public async Task Serve_refuses_wrong_options_before_it_asks_for_the_password()
+    {
+        await using var site = new ScriptedServingHsm();
+        var options = PrepareProxy(site);
+        (XksProxyOptions Options, string Reason)[] cases =
+        [
+            (options with { Cluster = "cluster-zzzzzzzzzzz" }, "There is no cluster cluster-zzzzzzzzzzz"),
+            (options with { Listen = "nowhere" }, "'nowhere' is not an IP address and port"),
+            (options with { Listen = $"{site.EndPoint.Address}" }, "is not an IP address and port"),
+            (options with { Listen = $"{site.EndPoint}" }, $"Another program already listens at {site.EndPoint}."),
+            (options with { ClientAuthority = options.Key }, $"{options.Key} has no certificate."),
+            (options with { ClientAuthority = null }, "--client-name needs --client-authority"),
+        ];
+
+        foreach (var (wrong, reason) in cases)
+        {
+            var setup = new XksSetup(site.Layout, TimeProvider.System);
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+                setup.ServeAsync(wrong, () => throw new InvalidOperationException(), TestContext.Current.CancellationToken)
+            );
+            Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    private static XksProxyOptions PrepareProxy(ScriptedServingHsm site)
+    {
+        var folder = site.Folder;
+        var listens = $"{site.EndPoint.Address}:18443";
+        var options = new XksProxyOptions(null, listens, folder.PathOf("proxy.crt"), folder.PathOf("proxy.key"), "proxy", folder.PathOf("ca.crt"), "aws");
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var now = DateTimeOffset.UtcNow;
+        using var certificate = new CertificateRequest("CN=proxy", key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        File.WriteAllText(options.Certificate, certificate.ExportCertificatePem());
+        File.WriteAllText(options.Key, key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText(options.ClientAuthority!, ScriptedServingHsm.Authority);
+        new EndpointFiles(site.Layout).CreateFolder();
+        return options;
+    }
 }

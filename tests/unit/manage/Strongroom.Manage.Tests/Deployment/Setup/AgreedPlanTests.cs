@@ -38,6 +38,28 @@ public sealed class AgreedPlanTests
         Assert.Empty(_done);
     }
 
+    [Fact]
+    public async Task Lock_is_held_for_reading_and_for_the_steps_but_not_for_the_question()
+    {
+        MemoryStream? held = null;
+        var step = new PlannedStep("step", _ => Task.FromResult(Note("run")));
+        var plan = new AgreedPlan(
+            () => Task.FromResult<IDisposable>(held = new MemoryStream()),
+            () => Task.FromResult<IReadOnlyList<PlannedStep>>(Note("read") ? [step] : []),
+            _ => Note("ask")
+        );
+
+        await plan.RunAsync(_ => Note("done"), TestContext.Current.CancellationToken);
+
+        Assert.Equal("read True, ask False, read True, run True, done True", string.Join(", ", _done));
+
+        bool Note(string name)
+        {
+            _done.Add($"{name} {held?.CanRead}");
+            return true;
+        }
+    }
+
     // Each reading finds the next of these plans.
     private Task<bool> RunAsync(bool agrees, params string[][] plans)
     {

@@ -50,6 +50,25 @@ public sealed class RootRenewalTests : IDisposable
         Assert.Equal(days < 3650, IsValid(File.ReadAllText(files.Certificate), clientsHave, now));
     }
 
+    [Fact]
+    public void Only_a_root_is_extended_and_it_keeps_its_start_but_not_its_authority_key_id()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=root", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(new byte[] { 1 }));
+        using var root = request.CreateSelfSigned(Start, Start.AddDays(1));
+        using var issued = new CertificateRequest("CN=issued", key, HashAlgorithmName.SHA256).Create(root, Start, Start.AddDays(1), CertificateSerial.Draw());
+        using var issuedWithKey = issued.CopyWithPrivateKey(key);
+
+        using var renewed = X509Certificate2.CreateFromPem(RootRenewal.Extend(root, Start.AddDays(9)));
+
+        Assert.Equal((root.NotBefore, Start.AddDays(9).UtcDateTime), (renewed.NotBefore, renewed.NotAfter.ToUniversalTime()));
+        Assert.IsType<X509BasicConstraintsExtension>(Assert.Single(renewed.Extensions));
+        Assert.Matches("^[4-7][0-9A-F]{31}$", renewed.SerialNumber);
+        Assert.Throws<RefusalException>(() => RootRenewal.Extend(issuedWithKey, Start.AddDays(9)));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static bool IsValid(string certificate, string root, DateTimeOffset at)

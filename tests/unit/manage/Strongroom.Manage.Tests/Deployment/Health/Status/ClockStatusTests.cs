@@ -36,6 +36,37 @@ public sealed class ClockStatusTests
         Assert.StartsWith("the machine was off, so", status.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(46.2, "up to 47 hours")]
+    [InlineData(48, "up to 2 days")]
+    [InlineData(49, "up to 3 days")]
+    public void Delay_is_rounded_up(double hours, string text) =>
+        Assert.Contains(text, new ClockStatus(TimeSpan.FromHours(hours), null).Text, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(2, 5)]
+    [InlineData(5, 2)]
+    public void Longer_delay_of_the_backups_and_the_KMS_is_reported(int ofBackups, int ofKms)
+    {
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+
+        // The dates of files beside a new record would count as time without power.
+        Jump(layout.TimeFile, ofBackups);
+        Directory.CreateDirectory(folder["kms"]);
+        Jump(folder["kms/time.json"], ofKms);
+
+        Assert.InRange(ClockStatus.Read(layout)!.Late.TotalHours, 4.5, 5.5);
+
+        static void Jump(string file, int hours)
+        {
+            var clock = new TestClock();
+            var passed = new PassedTime(file, clock, clock.Boot);
+            clock.Jump(TimeSpan.FromHours(hours));
+            passed.Look();
+        }
+    }
+
     private static TimeRecord At(int uptime, int ahead) =>
         TimeRecord
             .Begin(Boot, TimeSpan.FromDays(1), Start + TimeSpan.FromDays(1), Start + TimeSpan.FromDays(1))

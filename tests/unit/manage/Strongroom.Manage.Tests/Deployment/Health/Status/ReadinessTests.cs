@@ -1,8 +1,13 @@
 using System.Text.Json;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Processes;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Status;
 
@@ -34,5 +39,56 @@ public sealed class ReadinessTests
         Assert.Equal("/opt/newer/strongroom", new FileInfo(link).LinkTarget);
         await stop.CancelAsync();
         await serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [Theory]
+    [InlineData(HsmState.Active, 3)]
+    [InlineData(HsmState.Failed, 1)]
+    public async Task Start_follows_the_addresses_and_waits_for_the_servers_only_while_the_hsms_serve(HsmState state, int questions)
+    {
+        await using var site = new ScriptedHsms();
+        var hsm = site.Add();
+        hsm.Enter(state);
+        hsm.Report = hsm.Report with
+        {
+            Address = "127.0.0.5:2223",
+            Module = new() { StoreMembers = [new("member", "address", true)] },
+        };
+        using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+        await using var servers = new ScriptedSupervisor(site.Layout.ServersSocket);
+        servers.Children = () => [new("vault", CountQuestions() < 3 ? ChildState.Waiting : ChildState.Running, 0, 1, "")];
+
+        var status = await new Readiness(site.Layout).StartAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal((questions, state == HsmState.Active), (CountQuestions(), status.ServersServe));
+        Assert.Equal("member", Assert.Single(status.Etcd).Name);
+        Assert.Equal("127.0.0.5", Assert.Single(DeploymentFile.Read(site.Layout).Hsms).Address);
+        Assert.Equal(InstalledPrograms.Hsm, new FileInfo(Path.Combine(site.Layout.Programs, "strongroom-hsm")).LinkTarget);
+
+        int CountQuestions() => servers.Verbs.Count(verb => verb == SupervisorVerb.Report);
+    }
+
+    [Theory]
+    [InlineData(true, HsmRunState.Starting, 5, 5)]
+    [InlineData(false, HsmRunState.Active, 7, 9)]
+    public async Task Wait_for_one_hsm_ends_after_three_more_starts_only_on_request(bool givesUp, HsmRunState state, int minStarts, int maxStarts)
+    {
+        await using var site = new ScriptedHsms();
+        site.Add();
+        var hsm = site.Add();
+        hsm.Enter(HsmState.Sealed);
+        using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+        supervisor.Children = () =>
+        {
+            hsm.Enter(supervisor.Verbs.Count < 8 ? HsmState.Sealed : HsmState.Active);
+            return [new(hsm.Name, ChildState.Running, 7, supervisor.Verbs.Count, "")];
+        };
+
+        var status = await new Readiness(site.Layout) { GivesUp = givesUp }.StartOneAsync(hsm.Name, TestContext.Current.CancellationToken);
+
+        Assert.Equal((hsm.Name, state, SupervisorVerb.Reload), (status.Hsm, status.State, supervisor.Verbs.First()));
+        Assert.InRange(status.Starts, minStarts, maxStarts);
     }
 }

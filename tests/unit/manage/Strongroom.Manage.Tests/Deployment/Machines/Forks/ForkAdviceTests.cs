@@ -35,6 +35,52 @@ public sealed class ForkAdviceTests
 
     public static MatrixTheoryData<string, string> All => new(States.Keys, [WitnessedHead.Own, "hsm-a", "backup-x"]);
 
+    [Fact]
+    public void Recovery_continues_from_the_machine_with_most_commits_after_the_others_have_stopped()
+    {
+        var stopped = new MachineStatus("a", "", "", "voter", "unaccepted", "ok", null, null);
+        var most = Saved with { Commits = 9, Difference = new("1 alias", "2 grants", "3 settings") };
+        MachineStatus[] machines = [stopped with { Fork = Saved with { Commits = 8 } }, stopped with { Name = "b", Fork = most }, stopped with { Name = "c" }];
+
+        var fork = new ForkAdvice("/d", "cluster-x", new([], []), machines, null).Find()!;
+
+        const string Folder = "--dir \"${STRONGROOM_DIR:-/d}\"";
+        Assert.Equal(("cluster-x", "the store of cluster-x is forked: the machine b has commits that the cluster's store lacks"), (fork.Cluster, fork.Text));
+        Assert.Equal("Only b has: 1 alias. Only the cluster's store has: 2 grants. Different: 3 settings.", fork.Steps[0]);
+        Assert.StartsWith("Both sides are saved in DIR/backups on b, as own.backup and store.backup. own", fork.Steps[1]);
+        Assert.Equal(
+            $"    a$ strongroom stop {Folder}|    c$ strongroom stop {Folder}|    b$ strongroom machine recover {Folder} --off a --off c",
+            string.Join('|', fork.Steps[3..6])
+        );
+        Assert.StartsWith("Then let a and c join again", fork.Steps[6]);
+
+        // A machine that has not read its side yet may have even more.
+        machines[2] = machines[2] with { Fork = new("1/9") };
+        Assert.StartsWith("c is saving both sides", new ForkAdvice("/d", "cluster-x", new([], []), machines, null).Find()!.Steps[0]);
+        machines[2] = machines[2] with { Fork = new("1/9") { HasFailed = true } };
+        Assert.StartsWith("Only b has", new ForkAdvice("/d", "cluster-x", new([], []), machines, null).Find()!.Steps[0]);
+    }
+
+    [Theory]
+    [InlineData("hsm-b", "hsm-b", "If hsm-b uses another copy")]
+    [InlineData("backup-x", "backup-x", "restore --dir /d-restored --repository REPOSITORY --backup backup-x\n")]
+    [InlineData(WitnessedHead.Own, "this machine", "store accept --dir /d --cluster cluster-x")]
+    public void Fork_of_the_kms_names_its_witness_without_a_list_of_machines(string witness, string knower, string step)
+    {
+        var fork = new ForkAdvice("/d", "cluster-x", new([], [new(witness, new(new(1, 9), new(1, 1)))]), [], null).Find()!;
+
+        Assert.EndsWith($"it lacks commits that {knower} knows", fork.Text, StringComparison.Ordinal);
+        Assert.Contains(step, string.Join('\n', fork.Steps), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("off", "backup-x", "If that is not possible, restore backup-x")]
+    [InlineData("off", "hsm-a", "If the cluster was recovered without this machine")]
+    [InlineData("old", WitnessedHead.Own, "The machines are comparing their databases")]
+    [InlineData("rotated", WitnessedHead.Own, "a has not saved both sides yet")]
+    public void Advice_depends_on_the_witness_and_on_what_is_saved(string state, string witness, string step) =>
+        Assert.Contains(step, Advise(state, witness), StringComparison.Ordinal);
+
     [Theory]
     [MemberData(nameof(All))]
     public void Acceptance_is_advised_only_when_nothing_has_the_newer_history(string state, string witness)
@@ -45,11 +91,14 @@ public sealed class ForkAdviceTests
 
     [Theory]
     [InlineData("off", "backup-x", "Start and unseal a")]
+    [InlineData("reading", "hsm-a", "a is saving both sides")]
+    [InlineData("failing", "hsm-a", "a can't read both sides")]
+    [InlineData("old", "hsm-a", "The machines are comparing their databases")]
     [InlineData("saved", "backup-x", "a$ strongroom machine recover")]
     [InlineData("saved", "hsm-a", "Only a has: 2 HSM keys. Only the cluster's store has: nothing.")]
-    [InlineData("rotated", WitnessedHead.Own, "run `strongroom backup` on a machine that serves")]
-    [InlineData("outdated", "hsm-a", "--from /offsite --backup backup-x")]
-    [InlineData("old", "backup-x", "--from /offsite --backup backup-x")]
+    [InlineData("rotated", WitnessedHead.Own, "run `strongroom backup create` on a machine that serves")]
+    [InlineData("outdated", "hsm-a", "--repository /offsite --backup backup-x")]
+    [InlineData("old", "backup-x", "--repository /offsite --backup backup-x")]
     [InlineData("overwritten", "hsm-a", "store accept")]
     public void Advice_names_the_way_that_loses_least(string state, string witness, string step) =>
         Assert.Contains(step, Advise(state, witness), StringComparison.Ordinal);
@@ -65,8 +114,8 @@ public sealed class ForkAdviceTests
             Machines = MachinesStatus.Of([Healthy.Silent("a", PortState.Unreachable), Healthy.Machine("b"), Healthy.Machine("c")], 0, null),
         };
 
-        Assert.Equal(isAdvised, MachineRules.Find(status).Any(finding => finding.Remedy?.Contains("machine remove a", StringComparison.Ordinal) == true));
-        Assert.Equal(isAdvised, status.Machines!.Machines[0].Remedy!.Contains("machine remove a", StringComparison.Ordinal));
+        Assert.Equal(isAdvised, MachineRules.Find(status).Any(finding => finding.Remedy?.Contains("machine delete a", StringComparison.Ordinal) == true));
+        Assert.Equal(isAdvised, status.Machines!.Machines[0].Remedy!.Contains("machine delete a", StringComparison.Ordinal));
     }
 
     [Theory]

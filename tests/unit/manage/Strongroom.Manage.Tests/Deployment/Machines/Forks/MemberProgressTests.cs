@@ -6,6 +6,58 @@ namespace Strongroom.Manage.Tests.Deployment.Machines.Forks;
 
 public sealed class MemberProgressTests
 {
+    // The result is the second in which c stops. A database of 20 MiB gives it ten more seconds for a copy.
+    [Theory]
+    [InlineData("crashing", 0, 8)]
+    [InlineData("behind", 0, 8)]
+    [InlineData("behind", 20, 18)]
+    [InlineData("silent", 0, 30)]
+    [InlineData("silent", 20, 40)]
+    public void Member_stops_only_after_its_grace(string state, long mebibytes, int expected)
+    {
+        var clock = new TestClock();
+        var progress = new MemberProgress(clock);
+        var second = 0u;
+        for (; second < 60; second++)
+        {
+            var answers = new Dictionary<string, MemberStatus>
+            {
+                ["a"] = StatusOf(1, "sound", second) with { Bytes = mebibytes << 20 },
+                ["b"] = StatusOf(2, "sound", second),
+            };
+            if (state == "behind")
+            {
+                answers["c"] = StatusOf(3, state, second);
+            }
+
+            if (progress.IsUnfit(new("voter:2379", [], answers), "c", 3, state == "crashing"))
+            {
+                break;
+            }
+
+            clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(expected, (int)second);
+    }
+
+    [Fact]
+    public void Leader_stops_when_no_read_has_succeeded_for_a_minute_although_all_numbers_agree()
+    {
+        var clock = new TestClock();
+        var progress = new MemberProgress(clock);
+        var view = new MemberView(null, [], "abc".ToDictionary(name => $"{name}", name => StatusOf((ulong)(name - 'a' + 1), "sound", 0)));
+        List<bool> verdicts = [];
+
+        foreach (var seconds in new[] { 0, 59, 1, 7, 1 })
+        {
+            clock.Advance(TimeSpan.FromSeconds(seconds));
+            verdicts.Add(progress.IsUnfit(view, "a", 3, isCrashing: false));
+        }
+
+        Assert.Equal("False False False False True", string.Join(' ', verdicts));
+    }
+
     // The states of a, b and c, of which a leads. The result names the members that stop.
     [Theory]
     [InlineData("sound sound sound", "")]

@@ -1,9 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Endpoint;
 
@@ -27,5 +29,106 @@ public sealed class EndpointAuthorityTests
 
         using var issued = X509CertificateLoader.LoadCertificateFromFile(files.Certificate);
         Assert.NotEqual(bare.Subject, issued.Issuer);
+    }
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void Customers_CA_is_used_only_when_it_is_a_CA_and_has_a_key_identifier(bool isAuthority, bool hasIdentifier, bool isUsed)
+    {
+        using var machine = new MachineFolder();
+        var (layout, now) = (machine.Layout, new TestClock().Now);
+        var files = new EndpointFiles(layout);
+        Array.ForEach([files.Folder, layout.Customer, layout.Client], path => Directory.CreateDirectory(path));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=customer", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, false, 0, true));
+        if (hasIdentifier)
+        {
+            request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        }
+
+        using var customer = request.CreateSelfSigned(now, now.AddYears(20));
+        File.WriteAllText(Path.Combine(layout.Customer, "customerCA.crt"), customer.ExportCertificatePem());
+        File.WriteAllText(Path.Combine(layout.Customer, "customerCA.key"), key.ExportPkcs8PrivateKeyPem());
+        var authority = new EndpointAuthority(files);
+
+        authority.Prepare(now);
+        authority.Issue(IPAddress.Loopback, ["a.example", "127.0.0.1", "a.example"], now);
+
+        using var issued = X509CertificateLoader.LoadCertificateFromFile(files.Certificate);
+        var names = issued.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single();
+        Assert.Equal(("CN=127.0.0.1", isUsed ? "CN=customer" : "CN=Strongroom endpoint CA"), (issued.Subject, issued.Issuer));
+        Assert.Equal(now.AddMinutes(isUsed ? 0 : -5).UtcDateTime, issued.NotBefore.ToUniversalTime());
+        Assert.Equal(now.AddYears(10).UtcDateTime, issued.NotAfter.ToUniversalTime());
+        Assert.Equal(("a.example", IPAddress.Loopback), (Assert.Single(names.EnumerateDnsNames()), Assert.Single(names.EnumerateIPAddresses())));
+    }
+
+    [Fact]
+    public void Each_new_CA_has_the_next_number_and_can_sign_certificates_and_revocation_lists()
+    {
+        using var machine = new MachineFolder();
+        var (files, now) = (new EndpointFiles(machine.Layout), new TestClock().Now);
+        var authority = new EndpointAuthority(files);
+        files.CreateFolder();
+
+        foreach (var name in (string[])["CN=Strongroom endpoint CA", "CN=Strongroom endpoint CA 2", "CN=Strongroom endpoint CA 3"])
+        {
+            authority.Create(now);
+            authority.Prepare(now);
+
+            using var created = X509Certificate2.CreateFromPem(authority.Text);
+            using var key = created.GetECDsaPublicKey()!;
+            var usage = created.Extensions.OfType<X509KeyUsageExtension>().Single();
+            var constraints = created.Extensions.OfType<X509BasicConstraintsExtension>().Single();
+            Assert.Equal((name, 384), (created.Subject, key.KeySize));
+            Assert.Equal((X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true), (usage.KeyUsages, usage.Critical));
+            Assert.Equal((true, false, true), (constraints.CertificateAuthority, constraints.HasPathLengthConstraint, constraints.Critical));
+        }
+    }
+
+    [Theory]
+    [InlineData("off")]
+    [InlineData("early")]
+    [InlineData("expired")]
+    [InlineData("new CA")]
+    [InlineData("installed")]
+    [InlineData("no CA file")]
+    [InlineData("present")]
+    public void AddRsa_issues_nothing_when_KMIP_needs_no_certificate_or_the_CA_can_not_give_one(string state)
+    {
+        using var machine = new MachineFolder();
+        var (files, clock) = (new EndpointFiles(machine.Layout), new TestClock());
+        var endpoint = new EndpointSetup(machine.Layout, clock).Run(IPAddress.Loopback);
+        var authority = new EndpointAuthority(files);
+        var service = state == "off" ? ServiceSettings.Vault : ServiceSettings.Kmip;
+        files.Records.Change(all => all.With(ServiceSettings.Kind, new ServiceSettings(service, "a", 15696)));
+        var now = clock.Now;
+        switch (state)
+        {
+            case "early":
+                now = now.AddMinutes(-6);
+                break;
+            case "expired":
+                now = now.AddYears(10);
+                break;
+            case "new CA":
+                authority.Create(now);
+                break;
+            case "installed":
+                File.WriteAllText(files.InstalledAuthority, "");
+                break;
+            case "no CA file":
+                File.Delete(files.Authority);
+                break;
+            case "present":
+                files.WriteRsaCertificate("earlier");
+                break;
+        }
+
+        authority.AddRsa(endpoint, now);
+
+        Assert.Equal(state == "present" ? "earlier" : null, files.HasRsaCertificate ? File.ReadAllText(files.RsaCertificate) : null);
     }
 }

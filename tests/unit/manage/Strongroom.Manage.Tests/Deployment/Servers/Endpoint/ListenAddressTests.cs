@@ -21,4 +21,17 @@ public sealed class ListenAddressTests
         Assert.Throws<RefusalException>(() => ListenAddress.RequireFree(taken, "127.0.0.1:1"));
         ListenAddress.RequireFree(taken, taken.ToString());
     }
+
+    [Fact]
+    public async Task Listener_is_awaited_at_its_own_address_for_ten_seconds()
+    {
+        using var listener = new TcpListener(TestHsm.RandomLoopback(), 0);
+        listener.Start();
+        var (listens, time) = ((IPEndPoint)listener.LocalEndpoint, new HurriedTime());
+
+        Assert.False(await ListenAddress.AwaitListenerAsync($"{listens.Address}:1", time, TestContext.Current.CancellationToken));
+
+        Assert.Equal(14, time.GetTimestamp());
+        Assert.True(await ListenAddress.AwaitListenerAsync($"{listens}", TimeProvider.System, TestContext.Current.CancellationToken));
+    }
 }

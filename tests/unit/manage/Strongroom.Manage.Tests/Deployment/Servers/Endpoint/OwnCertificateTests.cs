@@ -10,7 +10,7 @@ using Strongroom.Deployment.Servers.Endpoint.Changing;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Endpoint;
 
-/// <summary><c>strongroom endpoint install-certificate</c></summary>
+/// <summary><c>strongroom endpoint certificate install</c></summary>
 public sealed class OwnCertificateTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
@@ -41,6 +41,17 @@ public sealed class OwnCertificateTests : IDisposable
 
         Assert.Contains("lacks the alternative name 127.0.0.1", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(before, Served);
+    }
+
+    [Fact]
+    public void Install_lets_clients_trust_both_CAs_and_gives_them_no_key()
+    {
+        var files = new EndpointFiles(_layout);
+        var earlier = files.ReadAuthority();
+
+        Install("127.0.0.1");
+
+        Assert.Equal(File.ReadAllText(_folder["root.crt"]) + earlier, files.ReadAuthority());
     }
 
     public void Dispose() => _folder.Dispose();

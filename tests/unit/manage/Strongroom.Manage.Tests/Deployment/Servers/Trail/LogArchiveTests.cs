@@ -227,6 +227,23 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         }
     }
 
+    [Fact]
+    public async Task Command_keeps_the_newest_notice_until_its_parts_are_deleted()
+    {
+        await LiveAsync(days: 4);
+        _clock.Advance(TimeSpan.FromDays(500));
+        BackUp(_clock.Now);
+        await new LogNotice("cluster", Source, "2100-01-02.0001").WriteAsync(_repository.Record, None);
+        await new LogNotice("cluster", Source, "2100-01-03.0001").WriteAsync(_repository.Record, None);
+
+        Assert.Equal(0, await new AnnouncedLogExpiry(_repository.Record, 400, this, _clock).RunAsync(isDryRun: true, None));
+        Assert.NotEmpty(await LogNotice.ListAsync(_repository.Record, None));
+        Assert.Equal(0, await new AnnouncedLogExpiry(_repository.Record, 600, this, _clock).RunAsync(isDryRun: false, None));
+        Assert.Equal("2100-01-03.0001", Assert.Single(await LogNotice.ListAsync(_repository.Record, None)).Part);
+        Assert.Equal(0, await new AnnouncedLogExpiry(_repository.Record, 400, this, _clock).RunAsync(isDryRun: false, None));
+        Assert.Empty(await LogNotice.ListAsync(_repository.Record, None));
+    }
+
     private string[] Stored(string pattern) =>
         [.. Directory.GetFiles(Path.Combine(_folder["store"], "logs"), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 

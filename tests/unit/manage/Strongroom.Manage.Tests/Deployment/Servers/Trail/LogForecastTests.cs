@@ -31,5 +31,24 @@ public sealed class LogForecastTests
     public void Repository_grows_unless_as_much_expires(int days, double expected) =>
         Assert.Equal(expected, LogForecast.GrowthOf(Daily(days), TimeSpan.FromDays(400), Now));
 
+    [Theory]
+    [InlineData(1, "now or within two days")]
+    [InlineData(2, "in about 2 days")]
+    public void Forecast_has_a_number_from_two_days(int days, string text) => Assert.Equal(text, LogForecast.Describe(days));
+
+    [Fact]
+    public void Young_log_counts_as_a_day_old_and_an_idle_one_fills_nothing()
+    {
+        Assert.Equal(100.0, LogForecast.GrowthOf([(Now.AddHours(-1), 100L)], null, Now));
+        Assert.Equal(50.0, LogForecast.GrowthOf([(Now.AddDays(-2), 100L)], null, Now));
+        Assert.Null(LogForecast.DaysFor(0, 0));
+    }
+
+    [Theory]
+    [InlineData(390, 9)]
+    [InlineData(392, null)]
+    public void Log_without_a_time_limit_is_measured_against_the_default(int oldestDays, int? expected) =>
+        Assert.Equal(expected, LogForecast.FindDaysUntilLoss([(Now.AddDays(-oldestDays), 0L, false), (Now, 700L, false)], new(TimeSpan.MaxValue, 1600), Now));
+
     private static (DateTimeOffset End, long Bytes)[] Daily(int days) => [.. Enumerable.Range(0, days).Select(day => (Now.AddDays(day - days + 0.5), 100L))];
 }

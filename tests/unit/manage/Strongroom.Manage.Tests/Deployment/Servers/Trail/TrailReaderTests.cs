@@ -437,6 +437,167 @@ public sealed class TrailReaderTests : IDisposable
         byte[] EventOf(string name) => Encoding.UTF8.GetBytes(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, [], _time.Now).ToJsonString());
     }
 
+    [Theory]
+    [InlineData("a", 1, false, null)]
+    [InlineData("a", 2, false, GapCause.Deleted)]
+    [InlineData("a", 2, true, GapCause.Expired)]
+    [InlineData("b", 1, true, GapCause.Expired)]
+    public async Task End_before_the_anchor_is_a_gap_with_its_cause(string reader, int ahead, bool isExpired, GapCause? cause)
+    {
+        await WriteAsync();
+        var anchor = new WireTrailAnchor(Id, "a", "hsm-a", true, _head!.Sequence + (ulong)ahead, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+        var ends = new TrailEnds(await ListAsync(reader), [anchor], []);
+
+        Assert.Equal(cause, ends.FindGaps(_head.Time.AddSeconds(isExpired ? 2 : 1)).SingleOrDefault()?.Cause);
+    }
+
+    [Fact]
+    public async Task Log_whose_new_marks_are_damaged_is_unreachable()
+    {
+        await WriteAsync();
+        Assert.Null((await ListAsync("c")).FindFailure(Id));
+        Array.ForEach(Directory.GetDirectories(Stored, "*.marks"), folder => Harm(folder, "damage *"));
+
+        var listing = await ListAsync("b");
+
+        Assert.Null(listing.Outage);
+        Assert.Contains("is damaged", listing.FindFailure(Id), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Transfer_keeps_the_former_repository_when_the_new_one_has_an_earlier_branch()
+    {
+        await _repository.AddFolderAsync(["hsm-a.2"], isListed: false, CancellationToken.None);
+        await _repository.AddFolderAsync(["hsm-b.2"], isListed: false, CancellationToken.None);
+        var next = Change("next", 0)();
+        await next.AddFolderAsync(["hsm-a"], isListed: false, CancellationToken.None);
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => new LogTransfer(_repository, next).RunAsync(CancellationToken.None));
+
+        Assert.StartsWith("hsm-a can have different records", failure.Message, StringComparison.Ordinal);
+        Assert.Equal("hsm-a hsm-b.2", string.Join(' ', (await next.ListSourcesAsync(CancellationToken.None)).Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Audit_archive_is_incomplete_until_the_former_logs_are_copied()
+    {
+        var (before, after) = (new Strongroom.Audit.Reading.AuditArchive(), new Strongroom.Audit.Reading.AuditArchive());
+
+        await ArchivedAuditLogs.AddAsync(before, _repository, CancellationToken.None);
+        await ArchivedAuditLogs.AddAsync(after, Change("next", 0)(), CancellationToken.None);
+
+        Assert.Null(before.Unreachable);
+        Assert.Contains("is incomplete", after.Unreachable, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task Newest_calls_are_listed_oldest_first(string machine)
+    {
+        await WriteAsync();
+        var logs = await FetchAsync(machine, Id);
+
+        Assert.Equal(_written.TakeLast(3), logs.ReadNewest(TrailSearch.All, _ => true, 3, CancellationToken.None).Select(DeploymentLogs.TimeOf));
+        Assert.Equal(_written, logs.Read(TrailSearch.All).Select(DeploymentLogs.TimeOf));
+        Assert.Empty(logs.PendingIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, _time.Now));
+    }
+
+    [Theory]
+    [InlineData("unmount", true, false)]
+    [InlineData("unmount", false, true)]
+    [InlineData("", false, false)]
+    public async Task Outage_of_the_repository_is_a_gap_unless_the_cluster_knows_only_this_log(string harm, bool isOwnAnchor, bool hasGap)
+    {
+        await WriteAsync();
+        Harm(Stored, harm);
+
+        var gaps = (await FetchAsync("a", isOwnAnchor ? Id : "trail-other")).GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, TimeSpan.FromDays(90));
+
+        Assert.Equal(hasGap, gaps.Any(gap => gap.Text.StartsWith("Calls to the servers of other machines", StringComparison.Ordinal)));
+    }
+
+    // The last deleted call was 84 hours ago, and the clocks may differ by an hour.
+    [Theory]
+    [InlineData(84.5, GapCause.Expired)]
+    [InlineData(85.5, GapCause.Deleted)]
+    public async Task Missing_calls_count_as_expired_from_an_hour_before_their_retention_ends(double hours, GapCause cause)
+    {
+        await WriteAsync();
+        Harm(Stored, "delete *-01.0001.*");
+        Harm(Stored, "delete *-01.0002.jsonl*");
+        var (logs, retention) = (await FetchAsync("b", Id), TimeSpan.FromHours(hours));
+
+        Assert.Contains(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, retention), gap => gap.Cause == cause);
+        Assert.Empty(logs.GapsIn(_time.Start.AddDays(2), _time.Start.AddDays(3), retention));
+    }
+
+    [Fact]
+    public async Task Gap_at_the_end_of_a_log_has_its_period_and_only_a_serving_machine_is_awaited()
+    {
+        await WriteAsync();
+        const string Events = "The calls to the servers of the machine a";
+        var (own, other, end) = (await ListAsync("a"), await ListAsync("b"), _head!.Time);
+        var lonely = await TrailListing.FetchAsync(new(new Layout(_folder["c"])), () => null, null, CancellationToken.None);
+        var reached = new WireTrailAnchor(Id, "a", "hsm-a", true, _head.Sequence, (ulong)end.ToUnixTimeSeconds() + 60, _head.Chain.ToArray());
+        var (ahead, left, since) = (reached with { Sequence = reached.Sequence + 3 }, reached with { IsMember = false }, end.AddSeconds(-15));
+        var behind = new TrailEnds(other, [ahead], []);
+        TrailEnds[] notAwaited =
+        [
+            new(other, [reached], ["hsm-a"]),
+            new(lonely, [ahead], []),
+            new(other, [reached], []),
+            new(other, [ahead], ["hsm-a"]),
+            new(other, [ahead with { IsMember = false }], []),
+            new(own, [ahead], []),
+            new(other, null, []),
+        ];
+
+        Assert.True(behind.IsWorthWaiting);
+        Assert.All(notAwaited, ends => Assert.False(ends.IsWorthWaiting));
+        Assert.Equal(LogGap.Of(Id, GapCause.Unreachable, Events, since, end.AddSeconds(61), "the backup repository does not have them"), GapOf(behind));
+        var reason = $"its trail ends at {end:u}, and the machine does not serve. Run `strongroom status`";
+        Assert.Equal(LogGap.Of(Id, GapCause.UnknownEnd, Events, since, null, reason), GapOf(notAwaited[0]));
+        Assert.Equal(LogGap.Of(Id, GapCause.Unreachable, Events, null, null, notAwaited[1].Failure!), GapOf(notAwaited[1]));
+        Assert.Empty(notAwaited[^1].FindGaps(default));
+        Assert.Equal((since, end), (GapOf(LeftAfter(-15)).Since, GapOf(LeftAfter(-15)).Until));
+        Assert.Equal(DateTimeOffset.MaxValue, GapOf(LeftAfter(-16)).Until);
+        Assert.Single(LeftAfter(60).FindGaps(end.AddSeconds(60)));
+        Assert.Empty(LeftAfter(60).FindGaps(end.AddSeconds(61)));
+
+        TrailEnds LeftAfter(int seconds) => new(other, [left], []) { Departures = [new("hsm-a", (ulong)AuditTime.ToMicroseconds(end.AddSeconds(seconds)))] };
+
+        static LogGap GapOf(TrailEnds ends) => Assert.Single(ends.FindGaps(default));
+    }
+
+    [Theory]
+    [InlineData("a", 0, false)]
+    [InlineData("b", 1, true)]
+    public async Task Verification_compares_a_log_with_its_anchor_unless_it_is_a_copy_that_is_behind(string machine, int index, bool mayBeBehind)
+    {
+        await WriteAsync();
+        var layout = new Layout(_folder[machine]);
+        Directory.CreateDirectory(layout.Ceremony);
+        await File.WriteAllTextAsync(Path.Combine(layout.Ceremony, "owner-root.crt"), _hsm.ExportCertificatePem(), CancellationToken.None);
+        var anchor = new WireTrailAnchor(Id, "a", "hsm-a", true, _head!.Sequence, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+
+        Assert.True(await IsIntactAsync(anchor));
+        Assert.False(await IsIntactAsync(anchor with { Chain = new byte[32] }));
+        Assert.Equal(mayBeBehind, await IsIntactAsync(anchor with { Sequence = anchor.Sequence + 5, Chain = new byte[32] }));
+
+        async Task<bool> IsIntactAsync(WireTrailAnchor known)
+        {
+            var logs = await DeploymentLogs.FetchAsync(layout, _repository, (new[] { known }, Array.Empty<WireFormerHsm>()), _time, CancellationToken.None);
+            return logs.Verify(logs.Logs[index], DateTimeOffset.MinValue, _time.Now, TimeSpan.FromDays(90)).Break is null;
+        }
+    }
+
+    private Task<DeploymentLogs> FetchAsync(string machine, string anchored)
+    {
+        WireTrailAnchor[] anchors = [new(anchored, "a", "hsm-a", true, _head!.Sequence, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray())];
+        return DeploymentLogs.FetchAsync(new Layout(_folder[machine]), _repository, (anchors, Array.Empty<WireFormerHsm>()), _time, CancellationToken.None);
+    }
+
     private static LogGap[] GapsOf(TrailSource log, DateTimeOffset expired = default) =>
         [.. log.FindGaps(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, expired)];
 

@@ -1,0 +1,11 @@
+namespace Strongroom.Hsm.Identifiers;
+
+internal static class RandomNumber
+{
+    public static ulong Draw()
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        RandomSource.Fill(bytes);
+        return BitConverter.ToUInt64(bytes);
+    }
+}

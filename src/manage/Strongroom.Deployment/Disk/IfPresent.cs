@@ -1,0 +1,34 @@
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>For files and folders that may be missing. Lists are then empty, and a text is null.</summary>
+internal static class IfPresent
+{
+    public static string[] ListFiles(string folder, string pattern = "*") => Directory.Exists(folder) ? Directory.GetFiles(folder, pattern) : [];
+
+    public static string[] ListFolders(string folder, string pattern = "*") => Directory.Exists(folder) ? Directory.GetDirectories(folder, pattern) : [];
+
+    public static string? ReadText(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
+
+    /// <summary>Also returns null if the file can't be read.</summary>
+    public static string? ReadTextIfReadable(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public static string[] ReadLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
+
+    public static void DeleteFolder(string folder)
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Approvals;
+
+/// <summary>The passwords and second factors of the users in <c>--as</c>. Disposing it clears the passwords.</summary>
+/// <param name="askPassword">Replaces the prompt for an admin's password, unless it returns null.</param>
+internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?> askPassword) : IDisposable
+{
+    private readonly List<WireAdminWord> _credentials = [];
+
+    /// <summary>The credentials that were read so far.</summary>
+    public WireAdminWord[] Known => [.. _credentials];
+
+    /// <summary>Returns the admins' credentials. Only the first call asks for them.</summary>
+    /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
+    public WireAdminWord[] Ask(string purpose)
+    {
+        if (_credentials is [])
+        {
+            AdminCredentialsInput.Read(parsed, _credentials, (name, file) =>
+                (file is null ? askPassword(name) : null) ?? SecretInput.Read(file, $"Password of {name}, {purpose}")
+            );
+        }
+
+        return [.. _credentials];
+    }
+
+    /// <summary>Logs in as the first user of <c>--as</c>. Also reads and checks the passwords of the others.</summary>
+    public async Task<HsmClient> LoginAsync(DeployedCluster cluster, Role role, CancellationToken cancel)
+    {
+        var name = AdminCredentialsInput.NamesOf(parsed)[0];
+        AdminCredentialsInput.Wipe(_credentials);
+        _credentials.Clear();
+        byte[][]? actorPasswordForms = null;
+        AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
+        await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
+        var client = await UserLogin.LoginAsync(
+            new ClusterControl(parsed.Layout()),
+            cluster,
+            role,
+            name,
+            actorPasswordForms!,
+            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
+            cancel
+        );
+
+        try
+        {
+            if (role == Role.Admin)
+            {
+                await UserLogin.RequireAdminAsync(client, name, cancel);
+                Requester.OfProcess = $"the admin {name.ToLowerInvariant()}";
+            }
+
+            return client;
+        }
+        catch
+        {
+            await client.DisposeAsync();
+            throw;
+        }
+
+        byte[] ReadPassword(string user, string? file)
+        {
+            if (actorPasswordForms is not null)
+            {
+                return SecretInput.Read(file, $"Password of {user}, to approve this");
+            }
+
+            actorPasswordForms = SecretInput.ReadExisting(file, $"Password of {user}");
+            return [.. actorPasswordForms[0]];
+        }
+    }
+
+    /// <summary>A second factor signs one request. For the next, its signature would count as a wrong password.</summary>
+    public void ForgetSignatures()
+    {
+        for (var i = 0; i < _credentials.Count; i++)
+        {
+            _credentials[i] = _credentials[i] with { Signature = null };
+        }
+    }
+
+    public void Dispose() => AdminCredentialsInput.Wipe(_credentials);
+}

@@ -1,0 +1,82 @@
+using System.Net.Sockets;
+using Strongroom.AdminCli.Trail;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Volumes;
+
+namespace Strongroom.AdminCli;
+
+/// <summary>Runs one command line, logs it in the trail, and prints a refusal with its next step.</summary>
+internal static class CommandRun
+{
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(RootCommand root, string[] args, CancellationToken cancel)
+    {
+        args = TypedCommand.Arrange(root, TypedCommand.ExpandFiles(args));
+        var parsed = root.Parse(args);
+        if (TypedCommand.Refuse(parsed))
+        {
+            return 1;
+        }
+
+        // Scripts look for the options that they use. People see only the present ones.
+        if (parsed.Action is ExampleHelp help && Console.IsOutputRedirected)
+        {
+            var helpCode = help.Invoke(parsed);
+            Console.Out.Write(EarlierSpelling.Describe(root, CalledCommand.NameOf(parsed.CommandResult)));
+            return helpCode;
+        }
+
+        try
+        {
+            if (await DeploymentOwner.RunAsync(parsed, args) is { } exitCode)
+            {
+                return exitCode;
+            }
+
+            using var commandLog = CommandLog.Begin(parsed);
+            var code = 1;
+            try
+            {
+                // Null switches off the library's handling of signals. Our own handlers must process them, because the supervisor has to stop its HSMs before it ends.
+                var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
+                code = await parsed.InvokeAsync(configuration, cancel);
+                return code;
+            }
+            finally
+            {
+                commandLog?.End(code);
+            }
+        }
+        catch (RefusalException refusal)
+        {
+            Screen.Error(refusal.Message, refusal.Remedy ?? NextStep.After(refusal, parsed) ?? DeploymentOwner.NextStepAfter(refusal));
+        }
+        catch (VolumeException refusal)
+        {
+            Screen.Error(refusal.Message, refusal.Remedy);
+        }
+        catch (KmsClientException refusal)
+        {
+            Screen.Error(refusal.Message, refusal.Remedy);
+        }
+        catch (IdentityException refusal)
+        {
+            Screen.Error(refusal.Message, null);
+        }
+        catch (HsmRefusedException refused)
+        {
+            Screen.Error($"The HSM refused: {refused.Message}", AdminCredentialsInput.NextStepAfter(refused, parsed));
+        }
+        catch (Exception error) when (IsFailureOfEnvironment(error))
+        {
+            Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));
+        }
+
+        return 1;
+    }
+
+    private static bool IsFailureOfEnvironment(Exception error) =>
+        error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException or DllNotFoundException;
+}

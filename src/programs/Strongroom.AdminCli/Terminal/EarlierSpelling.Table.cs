@@ -1,0 +1,139 @@
+namespace Strongroom.AdminCli.Terminal;
+
+internal sealed partial record EarlierSpelling
+{
+    // The earlier command | the present one, if it differs | options, each with its present option or argument | the options that choose this row
+    // The first row of a present command gives the name of its events in the trail, which users' alert rules match.
+    private const string Table = """
+        admin create | | --from>--from-file
+        approve | | --ca>--ca-folder
+        audit add-receiver | audit receiver create | --name>NAME
+        audit list | | --key>--hsm-key
+        backup | backup create
+        backup expire | | --from>--repository --including-last>--including-last-of
+        backup list | | --from>--repository
+        backup move | | --store>LOCATION
+        backup region expire | | --region>REGION
+        backup region keep | | --region>REGION
+        backup region store | backup region set | --region>REGION --store>--repository --key>--region-key
+        ceremony certify | | --hsm>--hsm-dir --request>--csr
+        ceremony change-passphrase | | --ca>--ca-folder
+        ceremony shares | shares create
+        certificate renew | | --ca>--ca-folder
+        certificate renew-client-ca | | --replace>--replace-anchor
+        cluster certificates | cluster certificate export
+        cluster csr | cluster csr show
+        cluster delete | | --cluster>CLUSTER
+        cluster describe | cluster list
+        config haproxy | config show haproxy
+        config prometheus | config show prometheus
+        console | console login
+        console oidc | console oidc delete | | --remove
+        console oidc | console oidc set | --role>--group-role --authority>--ca
+        dev | | --label>--token-label
+        endpoint certificate | endpoint certificate renew | --name>--host-name
+        endpoint create | | --name>--host-name
+        endpoint install-certificate | endpoint certificate install | --key>--certificate-key
+        endpoint origins | endpoint origins set | | --allow --none
+        endpoint origins | endpoint origins show
+        endpoint proxies | endpoint proxies set | | --allow --none
+        endpoint proxies | endpoint proxies show
+        evidence | evidence create
+        hsm add | hsm create
+        hsm host add | hsm host create | --address>ADDRESS
+        hsm host leave | | --hsm>HSM
+        hsm host remove | hsm host delete | --address>ADDRESS
+        hsm remove | hsm delete | --hsm>HSM
+        hsm restart | | --hsm>HSM
+        hsm set-address | | --hsm>HSM
+        hsm set-root-of-trust | | --hsm>HSM
+        hsm zeroize | | --hsm>HSM
+        iam account create | | --number>NUMBER
+        iam group add | | --group>GROUP
+        iam group create | | --group>GROUP
+        iam group delete | | --group>GROUP
+        iam group remove | | --group>GROUP
+        iam key delete | | --access-key-id>ID
+        iam key disable | | --access-key-id>ID
+        iam key enable | | --access-key-id>ID
+        iam policy delete | | --name>NAME
+        iam policy put | iam policy create | --name>NAME --file>--policy-file
+        iam provider delete | | --issuer>ISSUER
+        iam provider put | iam provider create | --issuer>ISSUER
+        iam role create | | --role>NAME
+        iam role delete | | --role>NAME
+        iam role update | | --role>NAME
+        iam user create | | --user>NAME --name>NAME --username>NAME
+        iam user delete | | --user>NAME --name>NAME --username>NAME
+        init | | --name>--host-name
+        kmip create-client | kmip client create | --name>NAME --key>--kms-key --certificate>--client-cert
+        kmip create-key | kmip object create | --name>NAME
+        kmip destroy | kmip object delete | --id>ID
+        kmip list-clients | kmip client list
+        kmip list-objects | kmip object list
+        kmip list-scopes | kmip scope list
+        kmip move-scope | kmip scope move | --scope>SCOPE --key>--kms-key
+        kmip rename | kmip object rename | --id>ID --name>--new-name
+        kmip renew-client | kmip client renew | --name>NAME --client>NAME --certificate>--client-cert
+        kmip restore | kmip object restore | --id>ID
+        kmip revoke | kmip object revoke | --id>ID
+        kmip revoke-client | kmip client revoke | --name>NAME --client>NAME
+        kmip serve | kmip enable | --key>--kms-key
+        kms access | kms access show
+        kms domain-keys | kms domain-key list
+        kms partner add | kms partner create | --name>NAME --address>--address-file
+        kms partner address | kms address export | --file>--out
+        kms partner remove | kms partner delete | --name>NAME
+        kms receive-key | | --file>FILE
+        kms replace-policy | kms policy replace | --key>KEY
+        kms restore-records | | --from>--from-dir
+        kms seed | | --file>FILE
+        kms send-key | | --key>KEY --address>--address-file --file>--out
+        kms servers | kms server list
+        kms withdraw | kms server delete | --name>NAME
+        machine remove | machine delete
+        migrate kms | | --out>--reverse
+        migrate pkcs11 | | --out>--reverse --token>--token-label
+        restore | | --from>--repository --key>--region-key --without-region-store>--drill
+        trail follow | | --key>--kms-key --request>--request-id
+        trail list | | --key>--kms-key --request>--request-id
+        trail verify | | --path>--folder --days>--keep-log-days
+        usage | usage show
+        user change-password | | --name>NAME --user>NAME --username>NAME
+        user create | | --name>NAME --user>NAME --username>NAME
+        user delete | | --name>NAME --user>NAME --username>NAME
+        vault add-secret | vault secret create | --id>ID --key>--kms-key
+        vault create-token | vault token create | --name>NAME
+        vault delete-token | vault token delete | --name>NAME
+        vault rename-secret | vault secret rename | --id>ID
+        vault serve | vault enable
+        volume attach | | --file>FILE
+        volume copy | | --file>FILE --key>--kms-key --to>--out
+        volume create | | --file>FILE --key>--kms-key
+        volume describe | volume show | --file>FILE
+        volume detach | | --file>FILE
+        xks add-credential | xks credential create
+        xks add-store | xks store create | --prefix>PREFIX --key>--hsm-key
+        xks list | xks store list
+        xks remove-credential | xks credential delete | --access-key-id>ID
+        xks remove-store | xks store delete | --prefix>PREFIX
+        xks serve | xks enable
+        """;
+
+    // These apply to each command that has the option on the right.
+    private const string OfAllCommands = "--token>--token-file --listen>--address --name>--user --username>--user";
+
+    /// <summary>Second names of commands and groups. The table above then applies to the name on the right.</summary>
+    public static IReadOnlyDictionary<string, string> Synonyms { get; } =
+        new Dictionary<string, string>
+        {
+            ["region"] = "backup region",
+            ["host"] = "hsm host",
+            ["kms epochs"] = "kms domain-keys",
+            ["cluster create-user"] = "user create",
+            ["cluster list-users"] = "user list",
+            ["cluster delete-user"] = "user delete",
+            ["cluster change-password"] = "user change-password",
+            ["volume list"] = "volume describe",
+        };
+}

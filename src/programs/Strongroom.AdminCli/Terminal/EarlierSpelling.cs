@@ -1,0 +1,112 @@
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>How earlier releases spelt a command. Scripts still use that spelling, so it is rewritten before the command line is parsed.</summary>
+/// <param name="Changes">The present option or argument for each earlier option.</param>
+/// <param name="Choosers">If several rows have the same earlier command: the options that choose this one.</param>
+internal sealed partial record EarlierSpelling(string Earlier, string Present, Dictionary<string, string> Changes, string[] Choosers)
+{
+    public static IReadOnlyList<EarlierSpelling> All { get; } = [.. Table.Split('\n').Select(ParseRow)];
+
+    /// <summary>Returns the name that a command had in release 0.10.0.</summary>
+    public static string NameOf(string present) => All.FirstOrDefault(row => row.Present == present)?.Earlier ?? present;
+
+    /// <summary>Returns a command line in the present spelling.</summary>
+    /// <param name="path">The command's name, in any spelling.</param>
+    /// <param name="words">The words after the name.</param>
+    public static string[] Rewrite(Command root, string path, string[] words)
+    {
+        var rows = RowsOf(path);
+        var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options).ToArray();
+        var changes = ChangesOf(rows, knownOptions);
+        var typed = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), knownOptions));
+        var chosenRow = rows.First(row => row.Choosers is [] || typed.Exists(item => row.Choosers.Contains(item.Name) && !item.IsFalse));
+        var command = Find(root, chosenRow.Present)!;
+
+        // `backup` was a command, and is now a group.
+        if (Find(root, path) is { } group && group != command)
+        {
+            var firstWord = typed.Find(item => !item.Name.StartsWith('-'));
+            if (firstWord is not null && Find(group, firstWord.Name) is not null)
+            {
+                return Rewrite(root, $"{path} {firstWord.Name}", [.. typed.Where(item => !ReferenceEquals(item, firstWord)).SelectMany(item => item.Words)]);
+            }
+
+            var asksForHelp = typed.Exists(item => item.Name is "--help" or "-h" or "-?");
+            if (asksForHelp || (firstWord is not null && command.Arguments.Count == 0))
+            {
+                return [.. path.Split(' '), .. words];
+            }
+        }
+
+        List<string> options = [];
+        List<string> arguments = [];
+        foreach (var item in typed)
+        {
+            var name = changes.GetValueOrDefault(item.Name, item.Name);
+            var isOfOtherRow = knownOptions.Any(option => option.Name == name) || rows.Any(row => row.Choosers.Contains(name));
+            var becameArgument = !name.StartsWith('-') && name != item.Name;
+            if (item.Name == TypedOption.End)
+            {
+                arguments.AddRange(item.Words[1..]);
+            }
+            else if (becameArgument && item.Value is { } value)
+            {
+                arguments.Add(value);
+            }
+            else if (!isOfOtherRow || command.Options.Any(option => option.Name == name))
+            {
+                options.AddRange(name.StartsWith('-') ? item.Rename(name) : item.Words);
+            }
+        }
+
+        // After --, a value can't be taken for an option.
+        string[] trailingWords = arguments is [] ? [] : [TypedOption.End, .. arguments];
+        return [.. chosenRow.Present.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. options, .. trailingWords];
+    }
+
+    /// <summary>Returns the section for the end of a command's help, in which scripts find the earlier options. It is empty if there are none.</summary>
+    public static string Describe(Command root, string path)
+    {
+        var rows = RowsOf(path);
+        var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options);
+        var lines = ChangesOf(rows, [.. knownOptions]).Select(change => $"  {change.Key}  now {change.Value}\n").ToList();
+        foreach (var row in rows.Where(row => row.Present != path))
+        {
+            var names = Find(root, row.Present)!.Options.Select(option => option.Name).Union(row.Choosers);
+            lines.Add($"  {string.Join(", ", names)}  now `{row.Present}`\n");
+        }
+
+        return lines is [] ? "" : $"Earlier spellings that still work:\n{string.Concat(lines)}";
+    }
+
+    // The present name also takes the earlier options, so that a script can be changed step by step.
+    private static EarlierSpelling[] RowsOf(string path)
+    {
+        var ofPresent = new EarlierSpelling(path, path, All.FirstOrDefault(row => row.Present == path)?.Changes ?? [], []);
+        return [.. All.Where(row => row.Earlier == path).DefaultIfEmpty(ofPresent)];
+    }
+
+    private static Dictionary<string, string> ChangesOf(EarlierSpelling[] rows, Option[] knownOptions)
+    {
+        var names = knownOptions.Select(option => option.Name).ToArray();
+        var common = ParseChanges(OfAllCommands).Where(change => names.Contains(change.Value) && !names.Contains(change.Key));
+        return rows.SelectMany(row => row.Changes).Concat(common).DistinctBy(change => change.Key).ToDictionary();
+    }
+
+    private static bool TakesValue(string name, Option[] knownOptions) =>
+        !name.StartsWith('-') || knownOptions.Any(option => (option.Name == name || option.Aliases.Contains(name)) && option.ValueType != typeof(bool));
+
+    private static Command? Find(Command root, string path) =>
+        path.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Aggregate<string, Command?>(root, (parent, name) => parent?.Subcommands.FirstOrDefault(child => child.Name == name));
+
+    private static EarlierSpelling ParseRow(string line)
+    {
+        var cells = $"{line}|||".Split('|', StringSplitOptions.TrimEntries);
+        var present = cells[1] is "" ? cells[0] : cells[1];
+        return new(cells[0], present, ParseChanges(cells[2]), cells[3].Split(' ', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    private static Dictionary<string, string> ParseChanges(string text) =>
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(change => change.Split('>')).ToDictionary(pair => pair[0], pair => pair[1]);
+}

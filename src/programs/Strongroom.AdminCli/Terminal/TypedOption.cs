@@ -1,0 +1,45 @@
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>An option with its value, as it was typed. Each other word stands for itself, and <c>--</c> has all words after it.</summary>
+internal sealed record TypedOption(string Name, string? Value, string[] Words)
+{
+    public const string End = "--";
+
+    public bool IsFalse => bool.TryParse(Value, out var value) && !value;
+
+    /// <summary>Groups the words as the parser does: an option takes the next word as its value, even if that looks like an option.</summary>
+    public static List<TypedOption> Split(string[] words, Func<string, bool> takesValue)
+    {
+        List<TypedOption> typed = [];
+        for (var at = 0; at < words.Length; at += typed[^1].Words.Length)
+        {
+            typed.Add(ReadFirst(words[at..], takesValue));
+        }
+
+        return typed;
+    }
+
+    public string[] Rename(string name) => [name + Words[0][Name.Length..], .. Words[1..]];
+
+    private static TypedOption ReadFirst(string[] words, Func<string, bool> takesValue)
+    {
+        if (words[0] == End)
+        {
+            return new(End, null, words);
+        }
+
+        if (!words[0].StartsWith('-'))
+        {
+            return new(words[0], null, words[..1]);
+        }
+
+        var parts = words[0].Split(['=', ':'], 2);
+        if (parts is [_, not ""])
+        {
+            return new(parts[0], parts[1], words[..1]);
+        }
+
+        var hasValue = words is [_, not End, ..] && (takesValue(parts[0]) || bool.TryParse(words[1], out _));
+        return hasValue ? new(parts[0], words[1], words[..2]) : new(parts[0], null, words[..1]);
+    }
+}

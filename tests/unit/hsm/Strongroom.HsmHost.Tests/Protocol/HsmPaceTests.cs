@@ -1,0 +1,20 @@
+using Strongroom.Client.Connections;
+
+namespace Strongroom.HsmHost.Protocol;
+
+public sealed class HsmPaceTests
+{
+    [Fact]
+    public void Estimate_is_the_shortest_round_trip_and_the_smoothed_time_of_each_call()
+    {
+        var pace = new HsmPace();
+        Assert.False(pace.IsKnown);
+
+        pace.Note(TimeSpan.FromMilliseconds(10), 2);
+        Assert.Equal((10.0, 50.0), (pace.Expect(0), pace.Expect(8)));
+        pace.Note(TimeSpan.FromMilliseconds(26), 2);
+        Assert.Equal((10.0, 53.0), (pace.Expect(0), pace.Expect(8)));
+        pace.Note(TimeSpan.FromMilliseconds(6), 1);
+        Assert.Equal((6.0, 43.625), (pace.Expect(0), pace.Expect(8)));
+    }
+}

@@ -1,0 +1,81 @@
+using Strongroom.Client.Connections;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+public sealed class ScoutsTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task HSM_is_avoided_while_it_is_behind_or_refuses_the_ticket(bool isBehind)
+    {
+        using var lone = new LoneHsm();
+        using var connector = new Connector(lone.Options);
+        await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
+        var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
+        var (scouts, hsm) = (new Scouts(lone.Options, connector, hsms, watch, Cancel), hsms.All[0]);
+        connector.Login.Change(connector.TicketOf(new byte[1], 3600), null);
+        (lone.Hsm.IsBehind, lone.Hsm.RefusesTickets) = (isBehind, !isBehind);
+
+        Assert.False(await scouts.ReachAsync(hsm));
+        Assert.Equal((true, 0), (hsm.IsDown, watch.Connections.Count()));
+
+        (lone.Hsm.IsBehind, lone.Hsm.RefusesTickets) = (false, false);
+        await Waiting.UntilAsync(() => scouts.ReachAsync(hsm));
+        Assert.True(await scouts.ReachAsync(hsm));
+        Assert.Equal((false, lone.Hsm.Id), (hsm.IsDown, hsm.Id));
+        Assert.Same(hsm.Connections.Pick(), Assert.Single(watch.Connections));
+    }
+
+    [Fact]
+    public async Task Busy_connection_gets_further_ones_up_to_the_limit()
+    {
+        using var lone = new LoneHsm();
+        using var connector = new Connector(lone.Options);
+        await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
+        var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
+        var (scouts, hsm) = (new Scouts(lone.Options with { Connections = 2 }, connector, hsms, watch, Cancel), hsms.All[0]);
+        await Waiting.UntilAsync(() => scouts.ReachAsync(hsm));
+        var first = hsm.Connections.Pick()!;
+        lone.Hsm.Work = () => new TaskCompletionSource().Task;
+        _ = first.CallAsync<EchoRequest, EchoReply>(connector.NextId(), new(new byte[1]), Waiting.Limit, Cancel, CallKind.Home);
+
+        await Waiting.UntilAsync(() => scouts.Pick(hsm, Lane.General) != first);
+
+        Assert.Equal((2, 2), (hsm.Connections.Count(Lane.General), watch.Connections.Count()));
+    }
+
+    [Fact]
+    public async Task Client_returns_to_a_better_HSM_and_forgets_its_former_home()
+    {
+        using var lone = new LoneHsm();
+        using var connector = new Connector(lone.Options);
+        await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
+        var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
+        hsms.List([lone.Hsm.Place]);
+        var state = new HomeState();
+        var scouts = new Scouts(lone.Options, connector, hsms, watch, Cancel);
+        var home = new Home(Waiting.Limit, connector, hsms, state, scouts, ownsLogin: true);
+        await using var former = new ScriptedStream().Connect(ScriptedStream.NewHsm());
+        home.Settle(former);
+
+        await Waiting.UntilAsync(() =>
+        {
+            hsms.Reached(hsms.All[0], lone.Hsm.Id);
+            home.Tend();
+            return hsms.Home == hsms.All[0];
+        });
+
+        Assert.Equal($"The client has moved from hsm to {lone.Hsm.Id}", Assert.Single(lone.Log.Beginning("The client has moved")));
+        Assert.Equal((false, false, lone.Hsm.Id), (former.IsUsable, home.Changing.IsHeld, home.Visit!.Hsm));
+
+        state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+        home.Settle(hsms.Home!.Connections.Pick()!);
+        Assert.True(state.Exists);
+        home.Settle(former);
+        Assert.False(state.Exists);
+    }
+}

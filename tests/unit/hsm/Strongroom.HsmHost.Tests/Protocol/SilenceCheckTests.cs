@@ -1,0 +1,107 @@
+using Strongroom.Client;
+using Strongroom.Client.Connections;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>A connection to the home never answers. Only the test counts its silence, and new connections reach fake HSMs.</summary>
+public sealed class SilenceCheckTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly LoneHsm _lone = new();
+    private readonly HomeState _state = new();
+    private readonly SilenceWatch _watch = new(_ => Task.CompletedTask, new TestClock());
+    private readonly FakeHsm _other;
+    private readonly Connector _connector;
+    private readonly KnownHsms _hsms;
+    private readonly Connection _silent;
+    private readonly Task _atHome;
+    private readonly Task _stateless;
+
+    public SilenceCheckTests()
+    {
+        _other = new(_lone.Customer);
+        _connector = new(_lone.Options with { Trust = ClusterTrust.FromKeys(_lone.Hsm.KeySha256, _other.KeySha256) });
+        _hsms = new([_lone.Hsm.EndPoint], "", isSpread: false, new TestClock());
+        _hsms.List([_lone.Hsm.Place, _other.Place]);
+        _hsms.MoveTo(_hsms.All[0]);
+        _silent = new ScriptedStream().Connect(_hsms.All[0]);
+        _watch.Add(_silent);
+        _atHome = ScriptedStream.CallAsync(_silent, 1_000_000, CallKind.Home);
+        _stateless = ScriptedStream.CallAsync(_silent, 1_000_001, CallKind.Anywhere);
+        _silent.AddSilence(2 * Patience);
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _watch.DisposeAsync();
+        await _silent.DisposeAsync();
+        _connector.Dispose();
+        _other.Dispose();
+        _lone.Dispose();
+    }
+
+    [Fact]
+    public async Task Connection_is_replaced_when_its_HSM_answers_only_on_a_new_one()
+    {
+        _other.IsStopped = true;
+
+        await ExamineAsync(outageAfter: null);
+
+        Assert.Equal(("peer: the connection no longer answers", false), (await FailureOfAsync(_atHome), _silent.Hsm!.IsDown));
+    }
+
+    [Fact]
+    public async Task Home_without_state_is_left_when_only_another_HSM_answers()
+    {
+        _lone.Hsm.IsStopped = true;
+
+        await ExamineAsync(outageAfter: null);
+
+        Assert.Equal(("peer: the HSM no longer answers", true), (await FailureOfAsync(_atHome), _silent.Hsm!.IsDown));
+    }
+
+    [Fact]
+    public async Task Home_with_state_loses_its_stateless_calls_first_and_the_others_after_the_patience()
+    {
+        _lone.Hsm.IsStopped = true;
+        _state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+        var home = _silent.Hsm!;
+
+        var examining = ExamineAsync(outageAfter: null);
+        Assert.Equal("peer: the HSM no longer answers", await FailureOfAsync(_stateless));
+        Assert.Equal((true, false, true), (_silent.IsOpen, home.IsDown, home.Connections.IsSilent));
+        await Waiting.UntilAsync(() =>
+        {
+            _silent.AddSilence(Patience);
+            return examining.IsCompleted;
+        });
+
+        await examining;
+        Assert.Equal((false, true, false), (_silent.IsOpen, home.IsDown, home.Connections.IsSilent));
+    }
+
+    [Fact]
+    public async Task Calls_of_a_key_store_fail_when_no_HSM_has_answered_for_too_long()
+    {
+        _lone.Hsm.IsStopped = true;
+        _other.IsStopped = true;
+
+        await ExamineAsync(outageAfter: 2 * Patience);
+
+        Assert.Equal(("peer: no HSM has answered for 120 s", false), (await FailureOfAsync(_atHome), _silent.Hsm!.IsDown));
+    }
+
+    private static async Task<string> FailureOfAsync(Task call) => (await Assert.ThrowsAsync<HsmUnreachableException>(() => call)).Message;
+
+    private Task ExamineAsync(TimeSpan? outageAfter)
+    {
+        var scouts = new Scouts(_lone.Options, _connector, _hsms, _watch, Cancel);
+        return new SilenceCheck(Patience, outageAfter, _connector, _hsms, _state, _watch, scouts, Cancel).ExamineAsync(_silent);
+    }
+}

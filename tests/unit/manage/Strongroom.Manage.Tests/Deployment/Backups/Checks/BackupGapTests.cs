@@ -1,0 +1,100 @@
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+using static Strongroom.Manage.Tests.Deployment.Backups.SupervisedHsms;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups.Checks;
+
+/// <summary>The backup began an hour ago. It has epoch 2, sequence 10, and sequence 5 of the KMS.</summary>
+public sealed class BackupGapTests : IAsyncDisposable
+{
+    private readonly SupervisedHsms _site = new();
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Theory]
+    [InlineData(2UL, 10UL, 0UL, false)]
+    [InlineData(2UL, 11UL, 0UL, true)]
+    [InlineData(1UL, 11UL, 0UL, false)]
+    [InlineData(3UL, 0UL, 0UL, true)]
+    [InlineData(2UL, 10UL, 1UL, true)]
+    public async Task Gap_exists_when_one_HSM_has_new_keys_a_later_change_or_a_later_epoch(ulong epoch, ulong lastChange, ulong keys, bool exists)
+    {
+        AddHsm(0);
+        var hsm = AddHsm(keys);
+        hsm.Report = hsm.Report with
+        {
+            Epoch = epoch,
+            Module = new() { LastChange = lastChange },
+        };
+
+        Assert.Equal(new BackupGap(exists, keys), await FindAsync());
+        Assert.Equal(new BackupGap(false), await FindAsync(BackupSite.OtherCluster));
+    }
+
+    [Theory]
+    [InlineData(5UL, 5UL, true, false)]
+    [InlineData(6UL, 5UL, false, true)]
+    [InlineData(null, 5UL, true, true)]
+    [InlineData(6UL, null, false, false)]
+    public async Task Date_of_the_anchor_decides_only_without_both_sequences(ulong? lastChange, ulong? copied, bool isAnchorNewer, bool exists)
+    {
+        var anchor = AddOldKms();
+        Directory.CreateDirectory(Path.GetDirectoryName(anchor)!);
+        await File.WriteAllTextAsync(anchor, "", BackupSite.Cancel);
+        File.SetLastWriteTimeUtc(anchor, DateTime.UtcNow.AddMinutes(isAnchorNewer ? -30 : -90));
+        _site.AnswerKms = _ => Healthy with { LastChange = lastChange };
+
+        Assert.Equal(new BackupGap(exists), await FindAsync(kmsSequence: copied));
+        Assert.Equal(new BackupGap(false), await FindAsync(BackupSite.OtherCluster, copied));
+    }
+
+    [Fact]
+    public async Task Keys_are_those_of_the_KMS_and_of_the_HSM_that_knows_most_even_when_others_fail()
+    {
+        AddHsm(3);
+        AddHsm(5);
+        AddHsm(90).Stop();
+        AddHsm(90).Refuse(Function.CountNewKeys, Ckr.DeviceError, "sealed");
+        AddOldKms();
+        _site.AnswerKms = request => Healthy with { NewKeys = request.CountKeysAfter == 5 ? 7UL : 90UL };
+
+        Assert.Equal(new BackupGap(true, 12), await FindAsync());
+    }
+
+    [Theory]
+    [InlineData("vault/vault.json", -30, true)]
+    [InlineData("vault/vault.json", -90, false)]
+    [InlineData("vault/vault.json", 600, false)]
+    [InlineData("kms/time.json", -30, false)]
+    [InlineData("kms/key-uses.json", -30, false)]
+    public async Task Gap_exists_when_a_setting_of_a_server_was_written_since_the_backup(string name, int minutes, bool exists)
+    {
+        AddOldKms();
+        var file = Path.Combine(_site.Layout.Root, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        await File.WriteAllTextAsync(file, "{}", BackupSite.Cancel);
+        File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddMinutes(minutes));
+
+        Assert.Equal(new BackupGap(exists), await FindAsync());
+    }
+
+    private ScriptedHsmSocket AddHsm(ulong keys)
+    {
+        var hsm = _site.Add();
+        hsm.On<CountNewKeysRequest, CountNewKeysReply>(request => new(request.Sequence == 10 ? keys : 90));
+        return hsm;
+    }
+
+    // Returns the path of its anchor.
+    private string AddOldKms()
+    {
+        var files = AddKms(_site.Layout);
+        File.SetLastWriteTimeUtc(files.RecordFile, DateTime.UtcNow.AddDays(-1));
+        return files.Anchor;
+    }
+
+    private Task<BackupGap> FindAsync(string cluster = ClusterName, ulong? kmsSequence = 5) =>
+        BackupGap.FindAsync(_site.Layout, cluster, new(2, 10, kmsSequence), DateTimeOffset.UtcNow.AddHours(-1), Waiting.Limit, BackupSite.Cancel);
+}

@@ -1,0 +1,32 @@
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups;
+
+public sealed class ReadableCopiesTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory().FullName;
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public void Only_hidden_files_are_copied_and_only_copies_are_deleted(bool hidesBackup, bool hidesKey)
+    {
+        var backup = Path.Combine(_root, "cluster.backup");
+        var key = Path.Combine(_root, "root.key");
+        File.WriteAllText(backup, "backup");
+        File.WriteAllText(key, "key");
+        var copies = new ReadableCopies(new DownloadFolder(Path.Combine(_root, "copies")), RestoreOptions.ForTrial(key));
+
+        var (path, options) = copies.Make(backup, file => file == backup ? !hidesBackup : !hidesKey);
+
+        Assert.Equal((hidesBackup, hidesKey), (path != backup, options.RootKey != key));
+        Assert.Equal(("backup", "key"), (File.ReadAllText(path), File.ReadAllText(options.RootKey!)));
+        copies.Delete();
+        Assert.Equal([backup, key], Directory.GetFileSystemEntries(_root).Order(StringComparer.Ordinal));
+    }
+}

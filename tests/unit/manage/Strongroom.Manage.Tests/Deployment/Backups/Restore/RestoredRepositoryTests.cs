@@ -1,0 +1,151 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups.Restore;
+
+public sealed class RestoredRepositoryTests : IDisposable
+{
+    private static readonly string OtherText = Convert.ToHexStringLower(OtherKey);
+
+    private readonly BackupSite _site = new();
+    private readonly BackupSite _source = new();
+    private readonly RestoredRepository _restored;
+
+    public RestoredRepositoryTests()
+    {
+        _site.List();
+        _restored = new(_site.Layout, _site.Deploy(), _site);
+    }
+
+    public void Dispose()
+    {
+        _site.Dispose();
+        _source.Dispose();
+    }
+
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public async Task Source_becomes_the_repository_only_when_it_is_not_a_copy(bool namesItself, bool isChosenHere, bool isReplaced)
+    {
+        _source.Put(Entry('a', 3) with { NamedStore = namesItself ? _site.Settings.Store : _source.Settings.Store });
+        _source.Put(Entry('b', 2) with { NamedStore = namesItself ? _source.Settings.Store + "/" : _site.Settings.Store });
+        _source.Put(Entry('c', 1));
+
+        await _restored.ChoosePlaceAsync(_source.Settings, OtherText, isChosenHere, Cancel);
+
+        Assert.Equal(isReplaced ? _source.Settings : _site.Settings, _site.Regions.Read(Region));
+        Assert.Equal(RegionKey, _site.Regions.ReadKey(Region));
+        Assert.Equal(isReplaced, _site.Output.Contains("has replaced", StringComparison.Ordinal));
+        Assert.DoesNotContain("logs", _site.Regions.ListUncopied(Region));
+    }
+
+    [Fact]
+    public async Task Settings_of_the_backup_stay_when_they_work_for_the_same_place()
+    {
+        _site.Put(Entry('a') with { NamedStore = _site.Settings.Store });
+
+        await _restored.ChoosePlaceAsync(_site.Settings with { S3Region = "eu-west-1" }, OtherText, isChosenHere: false, Cancel);
+
+        Assert.Equal(_site.Settings, _site.Regions.Read(Region));
+        Assert.Empty(_site.Reports);
+    }
+
+    [Theory]
+    [InlineData(true, null, "aws:kms", "key-1")]
+    [InlineData(true, "AES256", "AES256", null)]
+    [InlineData(false, null, null, null)]
+    public async Task Settings_that_do_not_work_are_replaced_and_the_same_place_keeps_its_encryption(bool isSame, string? given, string? expected, string? key)
+    {
+        _site.Regions.Replace(Region, _site.Settings with { S3Encryption = "aws:kms", S3KmsKey = "key-1" }, Convert.ToHexStringLower(RegionKey), true);
+        Directory.Delete(_site.Settings.Store);
+        var source = (isSame ? _site.Settings : _source.Settings) with { S3Region = "eu-west-1", S3Encryption = given };
+
+        await _restored.ChoosePlaceAsync(source, null, isChosenHere: true, Cancel);
+
+        Assert.Equal(source with { S3Encryption = expected, S3KmsKey = key }, _site.Regions.Read(Region));
+        Assert.Equal(RegionKey, _site.Regions.ReadKey(Region));
+        Assert.Contains("don't work here", _site.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Backup_without_a_repository_gets_the_source_only_with_a_key()
+    {
+        File.Delete(_site.Regions.RecordFile(Region));
+        File.Delete(_site.Regions.KeyFile(Region));
+
+        await _restored.ChoosePlaceAsync(_source.Settings, null, isChosenHere: false, Cancel);
+        Assert.Null(await ChooseKeyAsync(OtherText));
+        Assert.Empty(_site.Regions.Stored);
+
+        await _restored.ChoosePlaceAsync(_source.Settings, OtherText, isChosenHere: false, Cancel);
+        Assert.Equal(_source.Settings, _site.Regions.Read(Region));
+        Assert.Equal(OtherKey, _site.Regions.ReadKey(Region));
+    }
+
+    [Theory]
+    [InlineData("own", "own", null, "own", false, false)]
+    [InlineData("own", "own", "own", "own", false, false)]
+    [InlineData("own", "own", "other", "own", true, false)]
+    [InlineData("other", "own", "other", "own", true, false)]
+    [InlineData("own", "other", "other", "other", false, false)]
+    [InlineData("own", "other", "own", "own", false, true)]
+    [InlineData("own", "other", null, "own", false, true)]
+    [InlineData("other", "other", null, "own", false, true)]
+    public async Task Key_of_the_newest_backup_wins(string older, string newest, string? given, string expected, bool isWarned, bool isMissing)
+    {
+        _site.Put(Entry('a', 2), key: KeyOf(older));
+        _site.Put(Entry('b', 1), key: KeyOf(newest));
+
+        var missing = await ChooseKeyAsync(given is null ? null : Convert.ToHexStringLower(KeyOf(given)));
+
+        Assert.Equal(KeyOf(expected), _site.Regions.ReadKey(Region));
+        Assert.Equal(isWarned, _site.Output.Contains("keeps the region key", StringComparison.Ordinal));
+        Assert.Equal(isMissing, missing is not null);
+        Assert.Equal(isMissing, missing?.Remedy?.StartsWith($"Choose the key {BackupManifest.IdOf(OtherKey)}", StringComparison.Ordinal) == true);
+
+        static byte[] KeyOf(string name) => name == "own" ? RegionKey : OtherKey;
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task Key_is_current_when_another_cluster_has_used_it_later(int daysOld, bool isMissing)
+    {
+        _site.Put(Entry('a', 2), key: OtherKey);
+        _site.Put(Entry('b', daysOld) with { Content = OtherCluster });
+
+        Assert.Equal(isMissing, await ChooseKeyAsync(null) is not null);
+    }
+
+    [Theory]
+    [InlineData(Maker, false, true, true)]
+    [InlineData(Maker, true, true, true)]
+    [InlineData(Maker, false, false, false)]
+    [InlineData(OtherMaker, false, true, false)]
+    public async Task Key_without_backups_wins_when_it_opens_the_logs_of_a_lost_HSM(string hsm, bool isGrowing, bool hasGivenKey, bool isReplaced)
+    {
+        DeploymentFile.Change(_site.Layout, record => record with { Hsms = [new HsmRecord(OtherMaker, Cluster, "127.0.0.2", "file", "a")] });
+        _site.Put(Entry('a', 1));
+        var logs = new LogRepository(_site.Settings, hasGivenKey ? OtherKey : RegionKey, Cluster);
+        await logs.AddFolderAsync([hsm], isListed: false, Cancel);
+        if (isGrowing)
+        {
+            await logs.AddFolderAsync([hsm, "a.log"], isListed: false, Cancel);
+        }
+
+        await logs.PutAsync(hsm, new("a.log", 0, 3, isGrowing ? 0 : 3), [1, 2, 3], Cancel);
+
+        Assert.Null(await ChooseKeyAsync(OtherText));
+
+        Assert.Equal(isReplaced ? OtherKey : RegionKey, _site.Regions.ReadKey(Region));
+    }
+
+    private async Task<RefusalException?> ChooseKeyAsync(string? given) =>
+        await _restored.ChooseKeyAsync(_site.Settings, await ListedBackup.ListAsync(_site.Settings, Cancel), given, Cancel);
+}

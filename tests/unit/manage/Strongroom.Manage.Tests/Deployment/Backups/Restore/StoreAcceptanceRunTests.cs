@@ -1,0 +1,354 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Files;
+using Strongroom.Kms.Records;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Store.Anchors;
+using Strongroom.Wire;
+using static Strongroom.Manage.Tests.Deployment.Backups.SupervisedHsms;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups.Restore;
+
+/// <summary>Whole acceptances with scripted HSMs.</summary>
+public sealed class StoreAcceptanceRunTests : IAsyncDisposable
+{
+    private readonly SupervisedHsms _site = new();
+    private readonly List<string> _calls = [];
+    private Action? _whileAsking;
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Fact]
+    public async Task HSM_that_has_seen_most_decides_first_and_the_others_get_time_to_follow()
+    {
+        var stubborn = AddUnaccepted(1, 9);
+        var follower = AddUnaccepted(2, 1);
+        var newest = AddUnaccepted(2, 3);
+        var serving = _site.Add();
+        _site.Time.DuringPause = () => Serve(follower);
+
+        await RunAsync();
+
+        string[] lines =
+        [
+            $"{serving.Name}: there is nothing to accept.",
+            $"{newest.Name}: rolled back",
+            $"accepted as it was at epoch 4, sequence 5; epoch 6 has begun, and {newest.Name} serves",
+            $"{follower.Name}: follows this decision.",
+            $"{stubborn.Name}: rolled back",
+            $"accepted as it was at epoch 4, sequence 5; epoch 6 has begun, and {stubborn.Name} serves",
+        ];
+        Assert.Equal(string.Join('\n', lines), _site.Printed);
+        Assert.Equal(["ask", "accept anna signed", "ask", "accept anna signed"], _calls);
+        Assert.Equal((4, 1), (_site.Time.Pauses, _site.Reloads));
+    }
+
+    [Fact]
+    public async Task Acceptance_waits_for_a_starting_HSM_before_and_after_the_decision()
+    {
+        var hsm = AddUnaccepted();
+        hsm.Enter(HsmState.Sealed);
+        hsm.On<AcceptStoreRequest, AcceptStoreReply>(_ =>
+        {
+            hsm.Report = hsm.Report with { State = (ulong)HsmState.Active, Cause = "catching up" };
+            _site.Time.DuringPause = () => Serve(hsm);
+            return new(4, 5, 6);
+        });
+        _site.Time.DuringPause = () => hsm.Enter(HsmState.Unaccepted);
+
+        await RunAsync();
+
+        Assert.Equal(("ask", 2), (Assert.Single(_calls), _site.Time.Pauses));
+    }
+
+    [Fact]
+    public async Task HSM_that_fails_at_the_new_epoch_is_awaited()
+    {
+        AddUnaccepted();
+        var failed = _site.Add(HsmState.Failed);
+        _site.Time.DuringPause = () => Serve(failed);
+
+        await RunAsync();
+
+        Assert.Equal(1, _site.Time.Pauses);
+        Assert.False(_site.Says(failed.Name));
+    }
+
+    [Theory]
+    [InlineData("", "failed")]
+    [InlineData("disk full", "failed: disk full")]
+    public async Task Failed_HSM_is_reported_at_once_when_nothing_was_decided(string cause, string state)
+    {
+        var failed = _site.Add(HsmState.Failed);
+        failed.Report = failed.Report with { Cause = cause };
+        AddEndpointAndKms();
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync());
+
+        Assert.Equal(($"{failed.Name} does not serve.", OwnCommand.In(_site.Layout, "logs", "--hsm", failed.Name)), (refusal.Message, refusal.Remedy));
+        Assert.Equal(($"{failed.Name} is {state}", 0), (_site.Printed, _site.Time.Pauses));
+    }
+
+    [Theory]
+    [InlineData(true, true, true, "ask, waive anna signed")]
+    [InlineData(true, false, true, "refused")]
+    [InlineData(true, false, false, "")]
+    [InlineData(false, false, true, "")]
+    public async Task Waiver_needs_something_to_accept_while_the_provider_is_required(bool waives, bool isUnaccepted, bool isRequired, string outcome)
+    {
+        var hsm = isUnaccepted ? AddUnaccepted() : _site.Add();
+        hsm.Report = hsm.Report with { Module = new() { Fips = new(true, true, isRequired) } };
+        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time) { WaivesFipsProvider = waives };
+
+        var failure = await Record.ExceptionAsync(() => acceptance.RunAsync(BackupSite.Cancel));
+
+        Assert.Equal(outcome, failure is RefusalException ? "refused" : failure?.Message ?? string.Join(", ", _calls));
+        Assert.Equal(failure is null, acceptance.IsClusterAccepted);
+    }
+
+    [Theory]
+    [InlineData(true, true, ClusterName, true, true)]
+    [InlineData(false, true, ClusterName, true, false)]
+    [InlineData(true, false, ClusterName, true, false)]
+    [InlineData(true, true, BackupSite.OtherCluster, false, false)]
+    public async Task KMS_is_told_before_the_HSM_serves(bool isFork, bool isShared, string ofKms, bool wentBack, bool isUndecided)
+    {
+        var hsm = AddUnaccepted(isFork: isFork);
+        var records = new OlderRecords(AddKms(_site.Layout, ofKms, isShared).Folder);
+        hsm.On<AcceptStoreRequest, AcceptStoreReply>(_ =>
+        {
+            _calls.Add($"{records.WentBack} {records.IsUndecided}");
+            Serve(hsm);
+            return new(4, 5, 6);
+        });
+
+        await RunAsync();
+
+        Assert.Equal(["ask", $"{wentBack} {isUndecided}"], _calls);
+        Assert.Equal((wentBack, isUndecided), (records.WentBack, records.IsUndecided));
+    }
+
+    [Theory]
+    [InlineData("refuses", false, typeof(HsmRefusedException), false)]
+    [InlineData("refuses", true, typeof(HsmRefusedException), true)]
+    [InlineData("has ended", false, typeof(HsmUnreachableException), false)]
+    [InlineData("hangs up", false, typeof(HsmUnreachableException), true)]
+    [InlineData("serves", false, null, true)]
+    [InlineData("is initialized", false, null, true)]
+    public async Task Notes_for_the_KMS_are_undone_only_when_nothing_was_accepted(string answer, bool wasTold, Type? error, bool areKept)
+    {
+        var hsm = AddUnaccepted(isFork: true);
+        var records = new OlderRecords(AddKms(_site.Layout, isShared: true).Folder);
+        if (wasTold)
+        {
+            records.NoteGoingBack();
+            records.RequireDecision();
+        }
+
+        hsm.Refuse(Function.AcceptStore, Ckr.FunctionFailed, "refused");
+        _whileAsking = answer switch
+        {
+            "has ended" => hsm.Stop,
+            "hangs up" => () => hsm.On<AcceptStoreRequest, AcceptStoreReply>(_ => throw new IOException()),
+            "serves" => () => Serve(hsm),
+            "is initialized" => () => hsm.Enter(HsmState.Initialized),
+            _ => null,
+        };
+
+        var failure = await Record.ExceptionAsync(() => RunAsync());
+
+        Assert.Equal(error, failure?.GetType());
+        Assert.Equal((areKept, areKept), (records.WentBack, records.IsUndecided));
+        Assert.Equal(error is null, _site.Says("was accepted meanwhile"));
+    }
+
+    [Theory]
+    [InlineData(true, "ask, accept anna signed, ask, approve anna, ask, approve anna")]
+    [InlineData(false, "ask, approve anna signed, ask, approve anna")]
+    public async Task Signatures_go_only_with_the_first_statement(bool isUnaccepted, string calls)
+    {
+        var hsm = isUnaccepted ? AddUnaccepted() : _site.Add();
+        AddEndpointAndKms();
+        hsm.On<ApproveRepairRequest, ApproveRepairReply>(request =>
+        {
+            Note("approve", request.Words);
+            return new(new byte[] { 7 });
+        });
+        var approved = 0UL;
+        _site.AnswerKms = request =>
+        {
+            approved += request.AcceptOlder is [7] ? 1UL : 0UL;
+            var older = new Acceptance(new(1, 9), default, new(1, approved), default);
+            return Healthy with { Older = approved < 2 ? older.Encode() : null, IsChecking = approved < 2 };
+        };
+
+        await RunAsync();
+
+        Assert.Equal(calls, string.Join(", ", _calls));
+        Assert.True(_site.Says("the KMS serves: ready"));
+        Assert.Equal(isUnaccepted, _site.Says("are enrolled again"));
+    }
+
+    [Theory]
+    [InlineData(ClusterName, true)]
+    [InlineData(BackupSite.OtherCluster, false)]
+    public async Task Own_KMS_is_awaited_even_when_another_HSM_does_not_serve(string ofKms, bool isAwaited)
+    {
+        _site.Add();
+        _site.Add(HsmState.Failed);
+        AddEndpointAndKms(ofKms);
+
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync());
+
+        Assert.Equal(isAwaited, _site.Says("the KMS serves"));
+    }
+
+    [Fact]
+    public async Task KMS_is_not_awaited_while_the_cluster_refuses_this_machine_without_a_client_certificate()
+    {
+        var address = TestHsm.RandomLoopback();
+        using var customer = new TestAuthority("customer");
+        using var certificate = customer.IssueServer(address);
+        using var stop = new CancellationTokenSource();
+        using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        listener.Bind(new IPEndPoint(address, HsmAddress.Port));
+        listener.Listen();
+        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        var serving = AcceptLoop.ServeAsync(listener.AcceptAsync, DemandCertificateAsync, 16, _ => { }, stop.Token);
+        var hsm = _site.Add();
+        DeploymentFile.Change(_site.Layout, record => record with { Hsms = [hsm.Deployed with { Address = $"{address}" }] });
+        hsm.Report = hsm.Report with { TrustAnchors = new() { ["1"] = DateTimeOffset.MaxValue } };
+        hsm.On<GetCertificatesRequest, GetCertificatesReply>(_ => new("", "", "", "", certificate.ExportCertificatePem(), customer.Pem));
+        AddEndpointAndKms();
+
+        var failure = await Record.ExceptionAsync(() => RunAsync());
+        await stop.CancelAsync();
+        await serving;
+
+        var refusal = Assert.IsType<RefusalException>(failure);
+        Assert.Equal(Problem.ClientCertificateNeeded, refusal.Problem);
+        Assert.Contains($"{ClusterName} requires a client certificate", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith(OwnCommand.In(_site.Layout, "store accept", "--cluster", ClusterName), refusal.Remedy, StringComparison.Ordinal);
+        Assert.False(_site.Says("the KMS serves"));
+
+        async Task DemandCertificateAsync(Socket connection, CancellationToken cancel)
+        {
+            await using var secure = new SslStream(new NetworkStream(connection));
+            var options = new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = context,
+                ApplicationProtocols = [new(ProtocolLimits.Alpn)],
+                ClientCertificateRequired = true,
+            };
+            await secure.AuthenticateAsServerAsync(options, cancel);
+        }
+    }
+
+    [Theory]
+    [InlineData(true, true, "install-kms", false)]
+    [InlineData(false, false, "create-hsm", false)]
+    [InlineData(false, true, ClusterRestore.AcceptanceStepId, false)]
+    [InlineData(false, true, "install-kms", true)]
+    public async Task Acceptance_ends_a_restore_without_open_parts_and_any_restore_in_a_recovery(bool isPaused, bool isLoaded, string step, bool isRecovering)
+    {
+        AddUnaccepted();
+        var entry = new JournalEntry("restore", ClusterName, [], "step")
+        {
+            StepId = step,
+            IsPaused = isPaused,
+            Backup = isLoaded ? new("", false, false) : null,
+        };
+        new Journal(_site.Layout).Change("restore", ClusterName, _ => entry);
+
+        await RunAsync(_site.Cluster with { Member = isRecovering ? new("a", "127.0.0.1", "store") { IsRecovering = true } : null });
+
+        Assert.False(ClusterRestore.HasBegun(_site.Layout));
+    }
+
+    [Fact]
+    public async Task Acceptance_succeeds_only_when_the_restored_settings_are_in_use()
+    {
+        var hsm = _site.Add();
+        await File.WriteAllTextAsync(_site.Layout.HsmSettings(hsm.Deployed.Id), """{"zeroizeAfterFailedUnseals":5}""", BackupSite.Cancel);
+        new SharedSettings(_site.Layout).PrepareRestore(ClusterName, isTrial: false);
+        hsm.Refuse(Function.WriteSharedRecord, Ckr.DeviceError, "disk full");
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync());
+
+        Assert.Matches("not all settings of its backup are in use.*disk full", refusal.Message);
+        Assert.EndsWith(OwnCommand.In(_site.Layout, "store accept", "--cluster", ClusterName), refusal.Remedy, StringComparison.Ordinal);
+        Assert.Equal(9, _site.Time.Pauses);
+
+        await File.WriteAllTextAsync(_site.Layout.HsmSettings(hsm.Deployed.Id), "{}", BackupSite.Cancel);
+        await RunAsync();
+
+        Assert.False(MergeFiles.IsAnyRestored(_site.Layout, ClusterName));
+    }
+
+    [Fact]
+    public async Task Each_serving_and_each_failed_HSM_is_named()
+    {
+        ScriptedHsmSocket[] serving = [_site.Add(), _site.Add()];
+        ScriptedHsmSocket[] failed = [_site.Add(HsmState.Failed), _site.Add(HsmState.Failed)];
+
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync());
+
+        Assert.All(serving, hsm => Assert.Contains($"{hsm.Name}: there is nothing to accept.", _site.Printed, StringComparison.Ordinal));
+        Assert.All(failed, hsm => Assert.Contains($"{hsm.Name} is failed", _site.Printed, StringComparison.Ordinal));
+    }
+
+    private static void Serve(ScriptedHsmSocket hsm) => hsm.Report = hsm.Report with { State = (ulong)HsmState.Active, Cause = "" };
+
+    private ScriptedHsmSocket AddUnaccepted(ulong epoch = 1, ulong sequence = 1, bool isFork = false)
+    {
+        var hsm = _site.Add(HsmState.Unaccepted);
+        hsm.Report = hsm.Report with { Cause = "rolled back", Anchor = new(epoch, sequence) };
+        hsm.On<AcceptStoreRequest, AcceptStoreReply>(request =>
+        {
+            Note("accept", request.Words);
+            Serve(hsm);
+            return new(4, 5, 6);
+        });
+        hsm.On<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(request =>
+        {
+            Note("waive", request.Words);
+            Serve(hsm);
+            return new(4, 5, 6);
+        });
+        if (isFork)
+        {
+            File.WriteAllText(Path.Combine(_site.Layout.Hsm(hsm.Deployed.Id), "missing-heads"), $"1/2/0/{new string('1', 64)} {ScriptedHsms.Remote}\n");
+        }
+
+        return hsm;
+    }
+
+    private void AddEndpointAndKms(string cluster = ClusterName)
+    {
+        new EndpointSetup(_site.Layout, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        AddKms(_site.Layout, cluster);
+    }
+
+    private void Note(string call, WireAdminWord[] admins) => _calls.Add($"{call} {admins[0].User}{(admins[0].Signature.IsEmpty ? "" : " signed")}");
+
+    private WireAdminWord[] AskAdmins()
+    {
+        _calls.Add("ask");
+        _whileAsking?.Invoke();
+        return [new("anna", "password"u8.ToArray(), new byte[] { 1 })];
+    }
+
+    private Task RunAsync(DeployedCluster? cluster = null) =>
+        new StoreAcceptance(_site.Layout, cluster ?? _site.Cluster, AskAdmins, _site.Folder, _site.Time).RunAsync(BackupSite.Cancel);
+}

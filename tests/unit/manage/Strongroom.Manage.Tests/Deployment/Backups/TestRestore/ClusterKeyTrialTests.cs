@@ -1,0 +1,40 @@
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.TestRestore;
+using Strongroom.Manage.Tests.Deployment.Clusters.Settings;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups.TestRestore;
+
+[Collection(nameof(TwoMachines))]
+public sealed class ClusterKeyTrialTests(TestHsm hsm)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Trial_uses_only_a_key_that_may_encrypt_or_sign()
+    {
+        byte[] yes = [1];
+        var password = "trialpassword"u8.ToArray();
+        await using var admin = new HsmClient(hsm.Options);
+        await admin.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+        await admin.CreateUserAsync("trial", Role.CryptoUser, password, Cancel);
+        await using var client = new HsmClient(hsm.Options);
+        await client.LoginAsync(UserType.User, "trial", password, Cancel);
+        await using var session = await client.OpenSessionAsync(readWrite: true, Cancel);
+        WireAttribute[] aes = [new(Cka.ValueLen, BitConverter.GetBytes(32UL)), new(Cka.Token, yes)];
+        WireAttribute[] p256 = [new(Cka.EcParams, Convert.FromHexString("06082a8648ce3d030107")), new(Cka.Token, yes)];
+
+        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), aes, Cancel);
+        Assert.Contains("has no AES key that may encrypt", (await Assert.ThrowsAsync<RefusalException>(() => TryAsync())).Message, StringComparison.Ordinal);
+
+        await session.GenerateKeyPairAsync(new(Ckm.EcKeyPairGen, 0), p256, [new(Cka.Token, yes), new(Cka.Sign, yes)], Cancel);
+        Assert.StartsWith("trial has signed", await TryAsync(), StringComparison.Ordinal);
+
+        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), [.. aes, new(Cka.Encrypt, yes)], Cancel);
+        Assert.StartsWith("trial has encrypted", await TryAsync(), StringComparison.Ordinal);
+
+        Task<string> TryAsync() => ClusterKeyTrial.RunAsync(hsm.Options, "trial", password, Cancel);
+    }
+}

@@ -1,0 +1,69 @@
+using Microsoft.AspNetCore.Http;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clients.Bundles;
+
+namespace Strongroom.Manage.Tests.Deployment.Clients.Bundles;
+
+public sealed class EndpointTrialTests
+{
+    private const string Accepted = "<Result><Arn>arn</Arn></Result>";
+    private const string UnknownKey = "<Error><Code>InvalidClientTokenId</Code></Error>";
+
+    private readonly TestClock _clock = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(Accepted, null)]
+    [InlineData("<Error><Code>SignatureDoesNotMatch</Code><Message>wrong clock</Message></Error>", "wrong clock")]
+    [InlineData("a proxy's page", "HTTP status 200")]
+    public async Task Run_returns_a_failure_that_does_not_prove_a_stale_bundle(string answer, string? failure)
+    {
+        await using var server = await ScriptedServer.StartAsync(context => context.Response.WriteAsync(answer, context.RequestAborted));
+
+        Assert.Equal(failure, await RunAsync(server, isRepair: false));
+    }
+
+    [Fact]
+    public async Task Run_refuses_a_stale_key_unless_it_repairs_the_bundle()
+    {
+        await using var server = await ScriptedServer.StartAsync(context =>
+        {
+            _clock.Advance(TimeSpan.FromSeconds(3));
+            return context.Response.WriteAsync(UnknownKey, context.RequestAborted);
+        });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync(server, isRepair: false));
+
+        Assert.StartsWith("The bundle is stale", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("the key AKIAEXAMPLE is stale", await RunAsync(server, isRepair: true), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Run_waits_for_a_new_key_to_reach_the_server(bool isRepair)
+    {
+        var calls = 0;
+        await using var server = await ScriptedServer.StartAsync(context =>
+            context.Response.WriteAsync(Interlocked.Increment(ref calls) == 1 ? UnknownKey : Accepted, context.RequestAborted)
+        );
+
+        var trial = RunAsync(server, isRepair);
+        _clock.Advance(await _clock.NextWaitAsync());
+
+        Assert.Null(await trial);
+    }
+
+    private Task<string?> RunAsync(ScriptedServer server, bool isRepair)
+    {
+        var bundle = new Bundle(1, "cluster-aaaaaaaaaaa", "", "", [])
+        {
+            Endpoint = server.Url.ToString(),
+            Region = "xx-central-1",
+            AccessKeyId = "AKIAEXAMPLE",
+            SecretAccessKey = "secret",
+        };
+        return EndpointTrial.RunAsync(bundle, isRepair, _clock, Cancel);
+    }
+}

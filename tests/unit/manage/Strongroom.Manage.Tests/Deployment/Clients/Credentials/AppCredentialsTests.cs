@@ -1,0 +1,280 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clients.Bundles;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Clients.Credentials;
+
+public sealed class AppCredentialsTests : ApplicationSite
+{
+    private const string DraftPin = "shop:from-the-draft";
+
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private string _pin = DraftPin;
+    private ulong _formerEnd;
+
+    public AppCredentialsTests()
+    {
+        Site.Note((CreateUserRequest request) => Keep($"create {(Role)request.Role}", request.Name, request.Password), new CreateUserReply());
+        Site.Note((ReplacePasswordRequest request) => Keep($"replace {request.Overlap}", request.Name, request.Password), new ReplacePasswordReply());
+        Site.Hsm.On((DescribeUserRequest _) => new DescribeUserReply(0, _formerEnd, 0, [], false, []));
+        Site.Hsm.On<LoginRequest, LoginReply>(request =>
+            Encoding.UTF8.GetString(request.Pin.Span) == _pin ? new(new byte[1], 3600) : throw new HsmRefusedException("", Ckr.PinIncorrect, "wrong")
+        );
+    }
+
+    private string Out => Site.Folder.PathOf("shop.bundle");
+
+    private AppCredentials WithAdmin => new(Site.Layout, Site.Cluster, Admin, Site.Time);
+
+    private AppCredentials KmsOnly => new(Site.Layout, Site.Cluster, null, Site.Time);
+
+    [Fact]
+    public async Task Create_writes_the_credentials_that_it_has_set_and_no_draft_before_the_approvals()
+    {
+        Kms.Create();
+        Site.AddUser("shop", Role.Auditor);
+        Site.AddUser("web");
+        Site.Meanwhile = () => Assert.False(BundleFiles.HasDraft(Out));
+
+        await WithAdmin.CreateAsync("shop", Out, Cancel);
+
+        var bundle = Bundle.Read(Out);
+        var user = Kms.Find("shop")!;
+        var key = Assert.Single(user.Keys);
+        var expected = new Bundle(1, MachineFolder.ClusterName, ScriptedServingHsm.Key, ScriptedServingHsm.Authority, bundle.Hsms)
+        {
+            Endpoint = "http://127.0.0.1:2226",
+            Region = "xx-central-1",
+            Pin = _pin,
+            AccessKeyId = key.Id,
+            SecretAccessKey = key.Secret,
+            Issued = Start,
+        };
+        Assert.Equal(expected, bundle);
+        Assert.Equal($"{Site.EndPoint}", Assert.Single(bundle.Hsms));
+        Assert.Matches("^shop:[a-zA-Z2-9]{16}$", _pin);
+        Assert.Contains("""["alias/shop", "alias/shop/*"]""", Assert.Single(user.Policies).Document);
+        Assert.Equal("approve CreateUser shop CryptoUser; create CryptoUser with a draft", Site.Calls);
+        Assert.False(WithAdmin.IsHalfDone(Out));
+    }
+
+    [Theory]
+    [InlineData(Ckr.FunctionRejected, false)]
+    [InlineData(Ckr.ArgumentsBad, false)]
+    [InlineData(Ckr.DeviceError, true)]
+    public async Task Draft_stays_only_when_the_password_may_be_set(ulong rv, bool stays)
+    {
+        Site.Hsm.Refuse(Function.CreateUser, rv, "no");
+
+        await Assert.ThrowsAsync<HsmRefusedException>(() => WithAdmin.CreateAsync("shop", Out, Cancel));
+
+        Assert.Equal((stays, false, false), (WithAdmin.IsHalfDone(Out), KmsOnly.IsHalfDone(Out), File.Exists(Out)));
+    }
+
+    [Theory]
+    [InlineData("crypto-user", "There is already a user shop.")]
+    [InlineData("IAM user", "There is already a user shop.")]
+    [InlineData("IAM user meanwhile", "There is already a user shop.")]
+    [InlineData("file meanwhile", "another command has written")]
+    public async Task Create_sends_no_password_when_the_name_or_the_file_is_taken(string obstacle, string cause)
+    {
+        Kms.Create();
+        Action take = obstacle switch
+        {
+            "crypto-user" => () => Site.AddUser("shop"),
+            "file meanwhile" => () => File.WriteAllText(Out, ""),
+            _ => () => Kms.AddUser("shop"),
+        };
+        var isLate = obstacle.EndsWith("meanwhile", StringComparison.Ordinal);
+        Site.Meanwhile = take;
+        if (!isLate)
+        {
+            take();
+        }
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => WithAdmin.CreateAsync("shop", Out, Cancel));
+
+        Assert.Contains(cause, refusal.Message);
+        Assert.Equal(isLate ? "approve CreateUser shop CryptoUser" : "", Site.Calls);
+        Assert.False(BundleFiles.HasDraft(Out));
+    }
+
+    [Fact]
+    public async Task Application_without_a_crypto_user_needs_a_KMS_and_continues_with_its_draft()
+    {
+        Assert.Contains("has no KMS", (await Assert.ThrowsAsync<RefusalException>(() => KmsOnly.CreateAsync("shop", Out, Cancel))).Message);
+        Kms.Create();
+
+        await KmsOnly.CreateAsync("shop", Out, Cancel);
+        var first = Bundle.Read(Out);
+        File.Move(Out, Out + ".new");
+        await KmsOnly.CreateAsync("shop", Out, Cancel);
+
+        Assert.Equal("shop", first.Application);
+        Assert.Null(first.Pin);
+        Assert.True(first.IsSame(Bundle.Read(Out)));
+        Assert.Equal(first.AccessKeyId, Kms.KeysOf("shop"));
+    }
+
+    [Theory]
+    [InlineData("works", true)]
+    [InlineData("has the same former password", true)]
+    [InlineData("has no former password any more", true)]
+    [InlineData("was replaced", false)]
+    [InlineData("does not work", false)]
+    [InlineData("is of another application", false)]
+    [InlineData("has no password", false)]
+    [InlineData("was revoked", false)]
+    public async Task Rotation_continues_only_with_a_draft_that_is_still_current(string state, bool isUsed)
+    {
+        Kms.Create();
+        Site.AddUser("shop");
+        var draft = await Bundle.OfAsync(Site.Layout, Site.Cluster, Cancel) with { Pin = DraftPin, Issued = Start.AddHours(-1) };
+        draft = state switch
+        {
+            "has the same former password" => draft with { FormerPinEnds = 9 },
+            "was replaced" or "has no former password any more" => draft with { FormerPinEnds = 5 },
+            "does not work" => draft with { Pin = "shop:withdrawn" },
+            "is of another application" => draft with { Pin = "web:password" },
+            "has no password" => draft with { Pin = null, Application = "shop" },
+            _ => draft,
+        };
+        BundleFiles.WriteDraft(Out, draft);
+        _pin = state == "is of another application" ? "web:password" : DraftPin;
+        _formerEnd = state == "has no former password any more" ? 0UL : 9UL;
+        Kms.Change(all => RevocationMark.Write(all, "shop", Start.AddHours(state == "was revoked" ? -0.5 : -2), RevocationMark.Renewed));
+
+        await WithAdmin.RotateAsync("shop", Out, Hour, Cancel);
+
+        var bundle = Bundle.Read(Out);
+        Assert.Equal(_pin, bundle.Pin);
+        Assert.Equal((isUsed, isUsed), (bundle.Pin == draft.Pin, Site.Calls is ""));
+        Assert.Null(bundle.AccessKeyId);
+        Assert.Null(Kms.Find("shop"));
+    }
+
+    [Fact]
+    public async Task Rotation_counts_the_overlap_from_the_approval_and_ends_that_of_the_previous_one()
+    {
+        AddShop();
+        Kms.Change(all => RevocationMark.Write(all, "shop", Start.AddDays(-1), RevocationMark.Finished));
+        Site.Meanwhile = () => Site.Time.Pass(Hour);
+        _formerEnd = (ulong)Start.AddHours(5).ToUnixTimeSeconds();
+
+        Assert.Equal((Start.AddHours(2), Start.AddHours(5)), await WithAdmin.RotateAsync("shop", Out, Hour, Cancel));
+
+        var first = Bundle.Read(Out).AccessKeyId!;
+        Assert.Equal("approve ReplacePassword shop 3600 CryptoUser; replace 3600 with a draft", Site.Calls);
+        Assert.Equal(Start.AddHours(2), ReplacedKeys.EndOf(Kms.Records, ScriptedKms.IdOf("old")));
+        Assert.Null(ReplacedKeys.EndOf(Kms.Records, first));
+        Assert.False(Applications.FindRevocation("shop")!.IsInForce);
+
+        _formerEnd = 0;
+        Assert.Equal((Start.AddHours(2), Start.AddHours(3)), await WithAdmin.RotateAsync("shop", Out + "2", Hour, Cancel));
+        string[] remaining = [first, Bundle.Read(Out + "2").AccessKeyId!];
+        Assert.Equal(string.Join(' ', remaining.Order(StringComparer.Ordinal)), Kms.KeysOf("shop"));
+    }
+
+    [Fact]
+    public async Task Rotation_keeps_the_password_in_the_draft_when_the_access_key_is_refused()
+    {
+        AddShop();
+        _formerEnd = 77;
+        Site.Meanwhile = () => Kms.AddKey("shop", "second");
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => WithAdmin.RotateAsync("shop", Out, Hour, Cancel));
+        var early = await Assert.ThrowsAsync<RefusalException>(() => WithAdmin.RotateAsync("shop", Out + "2", Hour, Cancel));
+
+        var draft = BundleFiles.ReadDraft(Out)!;
+        Assert.StartsWith("The password of shop is set, but its access key is not.", refusal.Message);
+        Assert.StartsWith("Finish this soon", refusal.Remedy);
+        Assert.Equal(_pin, draft.Pin);
+        Assert.Equal(77UL, draft.FormerPinEnds);
+        Assert.StartsWith("shop already has 2 access keys", early.Message);
+    }
+
+    [Fact]
+    public async Task Rotation_allows_no_overlap_once_a_revocation_has_begun()
+    {
+        Kms.Create();
+        Site.AddUser("shop");
+        Site.Meanwhile = () => Kms.Change(all => RevocationMark.Write(all, "shop", Start, RevocationMark.Begun));
+
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => WithAdmin.RotateAsync("shop", Out, TimeSpan.FromSeconds(2), Cancel));
+            Assert.StartsWith("The revocation of shop has not finished", refusal.Message);
+            Assert.Equal("approve ReplacePassword shop 2 CryptoUser", Site.Calls);
+        }
+
+        await WithAdmin.RotateAsync("shop", Out, TimeSpan.FromSeconds(1), Cancel);
+        Assert.EndsWith("replace 1 with a draft", Site.Calls);
+    }
+
+    [Fact]
+    public async Task Rotation_without_a_crypto_user_replaces_only_the_access_key()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Kms.AddKey("shop", "old");
+
+        Assert.Equal((Start + Hour, Start + Hour), await KmsOnly.RotateAsync("shop", Out, Hour, Cancel));
+
+        var bundle = Bundle.Read(Out);
+        Assert.Equal(bundle.SecretAccessKey, Assert.Single(Kms.Find("shop")!.Keys, key => key.Id == bundle.AccessKeyId).Secret);
+        Assert.Equal(Start + Hour, ReplacedKeys.EndOf(Kms.Records, ScriptedKms.IdOf("old")));
+        Assert.Equal("shop", bundle.Application);
+        Assert.Equal("", Site.Calls);
+    }
+
+    [Fact]
+    public async Task Rotation_replaces_a_locked_draft_and_works_with_an_HSM_that_reports_no_overlap()
+    {
+        Site.AddUser("shop");
+        BundleFiles.WriteDraft(Out, await Bundle.OfAsync(Site.Layout, Site.Cluster, Cancel) with { Pin = DraftPin, Issued = Start });
+        Site.Hsm.On<LoginRequest, LoginReply>(_ => throw new HsmRefusedException("", Ckr.PinLocked, "locked"));
+        Site.Hsm.On<DescribeUserRequest, DescribeUserReply>(_ => throw new HsmRefusedException("", Ckr.FunctionNotSupported, "unknown"));
+        Site.Meanwhile = () => Assert.False(BundleFiles.HasDraft(Out));
+
+        Assert.Equal((Start + Hour, Start + Hour), await WithAdmin.RotateAsync("shop", Out, Hour, Cancel));
+
+        Assert.NotEqual(DraftPin, _pin);
+        Assert.Equal(_pin, Bundle.Read(Out).Pin);
+    }
+
+    [Fact]
+    public async Task Rotation_does_not_bring_back_an_IAM_user_that_was_deleted_meanwhile()
+    {
+        AddShop();
+        Site.Meanwhile = () => Kms.DeleteUser("shop");
+        var credentials = WithAdmin;
+
+        var first = await Assert.ThrowsAsync<RefusalException>(() => credentials.RotateAsync("shop", Out, Hour, Cancel));
+        var second = await Assert.ThrowsAsync<RefusalException>(() => credentials.RotateAsync("shop", Out, Hour, Cancel));
+
+        Assert.StartsWith("There is no application shop.", first.Message);
+        Assert.Contains("created or deleted meanwhile", second.Message);
+        Assert.Null(Kms.Find("shop"));
+    }
+
+    private void AddShop()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Kms.AddKey("shop", "old");
+        Site.AddUser("shop");
+    }
+
+    private string Keep(string call, string name, ReadOnlyMemory<byte> password)
+    {
+        _pin = $"{name}:{Encoding.UTF8.GetString(password.Span)}";
+        return BundleFiles.ReadDraft(Out)?.Pin == _pin ? $"{call} with a draft" : call;
+    }
+}

@@ -1,0 +1,101 @@
+using Strongroom.Aws.Records;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Clients.Credentials;
+
+public sealed class AppDescriptionTests : ApplicationSite
+{
+    private AppDescription Description => new(Site.Layout);
+
+    [Fact]
+    public async Task Keys_are_read_page_by_page_from_an_HSM_that_can_list_them()
+    {
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => AppDescription.AskHsmAsync(Site.Admin, "shop", Cancel));
+        Site.Hsm.On((DescribeUserRequest request) => new DescribeUserReply(0, 0, 3, [new(request.After + 2, default, request.Name, 0)], request.After < 4, []));
+
+        var details = await AppDescription.AskHsmAsync(Site.Admin, "shop", Cancel);
+
+        Assert.Equal("strongroom upgrade", refusal.Remedy);
+        Assert.Equal("shop2 shop4 shop6", string.Join(' ', details.Keys.Select(key => $"{key.Owner}{key.Key}")));
+    }
+
+    [Fact]
+    public void Crypto_user_has_a_credential_for_each_password_and_key()
+    {
+        var login = DateTimeOffset.FromUnixTimeSeconds(100);
+        var password = new Credential("password", "shop") { LastUsed = login };
+        var former = new Credential("former password", "shop") { LastUsed = login, Ends = login.AddSeconds(100) };
+        var user = new WireUser("shop", (ulong)Role.CryptoUser, false, false, false);
+
+        Check(user, 0, 0, null, new Credential("password", "shop"));
+        Check(user, 0, 0, login, new Credential("password", "shop") { State = "revoked" });
+        Check(user with { Approves = true }, 100, 0, login.AddSeconds(-1), password, new("approval key", "shop"));
+        Check(user with { MultiFactor = true }, 100, 0, login, password with { State = "revoked" }, new("second factor", "shop"));
+        Check(user with { Locked = true }, 100, 200, null, password with { State = "locked" }, former with { State = "locked" });
+
+        static void Check(WireUser given, ulong lastLogin, ulong formerEnd, DateTimeOffset? revoked, params Credential[] expected) =>
+            Assert.Equal(expected, AppDescription.OfCryptoUser(given, new(lastLogin, formerEnd, 0, [], false, []), revoked).ToArray());
+    }
+
+    [Fact]
+    public async Task Other_credentials_are_all_working_ones_of_the_IAM_user()
+    {
+        Assert.Null(await Description.NameOthersAsync(Applications, "shop", Cancel));
+        Kms.Create();
+        Kms.AddUserWithEverything("shop");
+        Kms.AddKey("shop", "disabled", isDisabled: true);
+        Kms.AddUserWithEverything("admin");
+        Kms.AddUser("web");
+        var inRecords = $"the access key {ScriptedKms.IdOf("shop")}, the Vault token shop-token, the console password shop";
+
+        Assert.Equal($"{inRecords}, the KMIP client shop-client", await Description.NameOthersAsync(Applications, "shop", Cancel));
+        foreach (var name in new[] { "admin", "web", "nobody" })
+        {
+            Assert.Null(await Description.NameOthersAsync(Applications, name, Cancel));
+        }
+
+        Kms.Stop();
+        Assert.Equal($"{inRecords}, and any KMIP clients", await Description.NameOthersAsync(Applications, "shop", Cancel));
+        Assert.Equal("any KMIP clients", await Description.NameOthersAsync(Applications, "web", Cancel));
+    }
+
+    [Fact]
+    public void Access_keys_and_certificates_show_their_ends()
+    {
+        Kms.Create();
+        Kms.AddUserWithEverything("shop");
+        Kms.Change(all => Setting.Write(all, $"replaced-key-{ScriptedKms.IdOf("shop")}", "100"));
+        var user = Kms.Find("shop")!;
+        var client = new Credential("KMIP client", "shop-client");
+        Credential[] certificates = [client with { LastUsed = Start.AddYears(-1), Ends = Start.AddYears(1) }, client with { Ends = Start.AddYears(2) }];
+
+        Assert.Equal(DateTimeOffset.FromUnixTimeSeconds(100), Description.OfIamUser(user, Kms.Records)[0].Ends);
+        Assert.Equal(certificates, AppDescription.OfClients(Kms.Clients[user.Id]).ToArray());
+    }
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(5, "alias/shop, 2, 3, 4, 5")]
+    [InlineData(6, "alias/shop, 2, 3, 4, 5 and more")]
+    public async Task First_five_KMS_keys_are_named(int count, string? names)
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Kms.Keys = [.. Enumerable.Range(1, count).Select(number => number == 1 ? ScriptedKms.Key("1", null, "alias/shop") : ScriptedKms.Key($"{number}"))];
+
+        Assert.Equal(names, await Description.NameKeysAsync(Applications, "shop", Cancel));
+        Assert.Null(await Description.NameKeysAsync(Applications, "web", Cancel));
+    }
+
+    [Theory]
+    [InlineData(null, "This machine's KMS runs an earlier release.")]
+    [InlineData("it is starting.", "This machine's KMS does not serve: it is starting.")]
+    public async Task KMS_without_a_report_is_refused_with_its_cause(string? failure, string message)
+    {
+        Kms.Answer = ScriptedKms.EmptyReport with { Failure = failure };
+
+        Assert.Equal(message, (await Assert.ThrowsAsync<RefusalException>(() => Description.AskKmsAsync(new("id"), Cancel))).Message);
+    }
+}

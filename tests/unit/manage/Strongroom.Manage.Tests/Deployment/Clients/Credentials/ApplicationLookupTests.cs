@@ -1,0 +1,38 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Clients.Credentials;
+using Role = Strongroom.Wire.Role;
+
+namespace Strongroom.Manage.Tests.Deployment.Clients.Credentials;
+
+public sealed class ApplicationLookupTests : ApplicationSite
+{
+    [Fact]
+    public async Task Applications_are_sorted_and_have_only_the_KMS_of_their_own_cluster()
+    {
+        Kms.Create();
+        Kms.AddUser("Billing");
+        Kms.AddUser("WEB");
+        Site.AddUser("web");
+        Site.AddUser("archive");
+        Site.AddUser("alice", Role.Admin);
+
+        Assert.Equal(["archive", "Billing", "web"], (await Applications.ListAsync(Cancel)).Select(application => application.Name));
+        Assert.Equal("WEB", (await Applications.RequireAsync("Web", Cancel)).IamUser?.Name);
+        Assert.True(await Applications.HasPersonAsync("alice", Cancel));
+        Assert.False(await Applications.HasPersonAsync("web", Cancel));
+        Assert.False(new ApplicationList(Site.Layout, Site.Cluster with { Cluster = "cluster-zzzzzzzzzzz" }).HasKms);
+    }
+
+    [Fact]
+    public void Missing_says_what_else_has_the_name()
+    {
+        Kms.Create();
+        Kms.AddUser("person");
+        Kms.Change(all => all.WithIdentities(all.Identities()!.WithAccount("444455556666").WithUser("444455556666", "Guest", Start)));
+
+        Assert.StartsWith("KmsUser is not an application", Applications.Missing("KmsUser").Message);
+        Assert.StartsWith("person is not an application", Applications.Missing("person").Message);
+        Assert.StartsWith("Guest is a user of the account 444455556666,", Applications.Missing("guest").Message);
+        Assert.StartsWith("There is no application other.", Applications.Missing("other").Message);
+    }
+}

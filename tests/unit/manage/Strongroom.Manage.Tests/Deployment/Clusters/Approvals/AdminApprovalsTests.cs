@@ -1,0 +1,78 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Clusters.Approvals;
+
+public sealed class AdminApprovalsTests : IAsyncDisposable
+{
+    private readonly ScriptedServingHsm _site = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string TokenFile => _site.Folder.PathOf("token.json");
+
+    [Theory]
+    [InlineData(QuorumService.User, 2, "user-management")]
+    [InlineData(QuorumService.Cluster, 4, "cluster-management")]
+    public async Task Token_is_as_exact_as_the_release_of_the_HSM_allows(QuorumService service, int count, string name)
+    {
+        var approvals = new AdminApprovals(_site.Admin, service);
+        var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west", Role.Admin) { Key = new byte[32] };
+        _site.Hsm.On((GetQuorumSettingsRequest _) => new GetQuorumSettingsReply(2, 3, 4, 0, 0));
+        Assert.Equal(count, await approvals.CountAsync(Cancel));
+
+        _site.Hsm.On((GenerateQuorumTokenRequest asked) => new GenerateQuorumTokenReply(Bytes($"{(QuorumService)asked.Service}")));
+        Assert.Equal($"{service}", await RequestAsync(approvals, change));
+
+        _site.Hsm.On<GenerateOperationTokenRequest, GenerateOperationTokenReply>(asked =>
+            new(Bytes($"{(ApprovedOperation)asked.Operation} {asked.Target} {(Role?)asked.Role}"))
+        );
+        Assert.Equal("EnrolKmsServer west Admin", await RequestAsync(approvals, change));
+
+        _site.Hsm.On<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(asked =>
+            new(Bytes($"{(ApprovedOperation)asked.Operation} {asked.Target} {asked.PublicKey.Length}"))
+        );
+        Assert.Equal("EnrolKmsServer west 32", await RequestAsync(approvals, change));
+        Assert.Equal("EnrolKmsServer west Admin", await RequestAsync(approvals, change with { Key = default }));
+        Assert.Equal(name, (string?)QuorumTokenFile.Read(TokenFile)["service"]);
+    }
+
+    [Fact]
+    public async Task Token_of_an_interrupted_command_is_replaced_and_those_of_other_admins_stay()
+    {
+        _site.Note((DeleteQuorumTokensRequest request) => request.All ? "delete all" : "delete own", new DeleteQuorumTokensReply());
+        _site.Note((ApproveQuorumTokenRequest request) => $"show {Encoding.UTF8.GetString(request.ApprovalData.Span)}", new ApproveQuorumTokenReply());
+        _site.Hsm.On<GenerateOperationTokenRequest, GenerateOperationTokenReply>(_ =>
+            _site.Calls is "" ? throw new HsmRefusedException("", Ckr.ActionProhibited, "has a token") : new(Bytes("new"))
+        );
+        var approvals = new AdminApprovals(_site.Admin, QuorumService.User);
+
+        await approvals.RequestAsync(TokenFile, new(ApprovedOperation.DeleteUser, "bob", Role.Admin), Cancel);
+        await approvals.ShowAsync(TokenFile, Cancel);
+
+        Assert.Equal("delete own; show new", _site.Calls);
+    }
+
+    [Fact]
+    public void Operation_has_user_names_in_lower_case_and_other_names_unchanged()
+    {
+        Assert.Equal("as alice DeleteUser 2 bob", new ApprovedChange(ApprovedOperation.DeleteUser, "Bob", Role.CryptoUser).OperationTextOf("Alice"));
+        Assert.Equal(
+            "as alice EnrolKmsServer 0 West with the key ab",
+            new ApprovedChange(ApprovedOperation.EnrolKmsServer, "West") { Key = new byte[] { 0xab } }.OperationTextOf("Alice")
+        );
+    }
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
+
+    private async Task<string> RequestAsync(AdminApprovals approvals, ApprovedChange change)
+    {
+        await approvals.RequestAsync(TokenFile, change, Cancel);
+        return Encoding.UTF8.GetString(QuorumTokenFile.ReadApproved(TokenFile).ApprovalData.Span);
+    }
+}

@@ -1,0 +1,49 @@
+using System.Text;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Clusters.Users;
+
+public sealed class UserLoginTests : IAsyncDisposable
+{
+    private readonly ScriptedServingHsm _site = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(Role.Admin, "ALICE", "So ALICE:secret with 7")]
+    [InlineData(Role.Admin, "bob", "So bob:secret")]
+    [InlineData(Role.CryptoUser, "alice", "User alice:secret")]
+    [InlineData(Role.Auditor, "carl", "So carl:secret")]
+    public async Task Login_signs_a_challenge_only_for_a_user_with_a_second_factor(Role role, string name, string login)
+    {
+        _site.AddUser("alice", Role.Admin, multiFactor: true);
+        _site.AddUser("bob", Role.Admin);
+        _site.Hsm.On((BeginMfaLoginRequest _) => new BeginMfaLoginReply(new byte[] { 6 }));
+        _site.Note((LoginRequest asked) => $"{(UserType)asked.UserType} {Encoding.UTF8.GetString(asked.Pin.Span)}", new LoginReply(new byte[1], 3600));
+        _site.Note(
+            (LoginWithMfaRequest asked) => $"{(UserType)asked.UserType} {Encoding.UTF8.GetString(asked.Pin.Span)} with {asked.Signature.Span[0]}",
+            new LoginWithMfaReply(new byte[1], 3600)
+        );
+
+        await using var client = await UserLogin.LoginAsync(_site.Connect(), role, name, ["secret"u8.ToArray()], SignAsync, Cancel);
+
+        Assert.Equal(login, _site.Calls);
+
+        static Task<ReadOnlyMemory<byte>> SignAsync(ReadOnlyMemory<byte> challenge) =>
+            Task.FromResult<ReadOnlyMemory<byte>>(new[] { (byte)(challenge.Span[0] + 1) });
+    }
+
+    [Fact]
+    public async Task Only_an_auditor_is_refused_as_an_admin()
+    {
+        _site.AddUser("alice", Role.Admin);
+        _site.AddUser("carl", Role.Auditor);
+
+        await UserLogin.RequireAdminAsync(_site.Admin, "alice", Cancel);
+        await Assert.ThrowsAsync<RefusalException>(() => UserLogin.RequireAdminAsync(_site.Admin, "CARL", Cancel));
+    }
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+}

@@ -1,0 +1,26 @@
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
+
+public sealed class FailedBackupTestTests : EmptyDeployment
+{
+    [Fact]
+    public async Task Only_failed_and_interrupted_tests_stay_listed()
+    {
+        var clock = new TestClock(Now);
+        Task<int> RunAsync(Func<Task<int>> test) => FailedBackupTest.RecordAsync(Layout, ClusterA, clock, test);
+
+        await Assert.ThrowsAsync<IOException>(() => RunAsync(() => throw new IOException("damaged")));
+        clock.Advance(TimeSpan.FromHours(1));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => RunAsync(() => throw new OperationCanceledException()));
+        clock.Advance(TimeSpan.FromHours(1));
+        Assert.Equal(5, await RunAsync(() => Task.FromResult(5)));
+
+        Assert.Collection(
+            FailedBackupTest.ReadAll(Layout, ClusterA),
+            first => Assert.Equal(new FailedBackupTest(Now, "damaged"), first),
+            second => Assert.Contains("interrupted", second.Cause, StringComparison.Ordinal)
+        );
+        Assert.Empty(FailedBackupTest.ReadAll(Layout, ClusterB));
+    }
+}

@@ -1,0 +1,52 @@
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
+
+public sealed class ServerFoldersTests : EmptyDeployment
+{
+    [Fact]
+    public void MoveAside_keeps_the_folders_and_the_anchor_beside_earlier_ones()
+    {
+        var folders = new ServerFolders(Layout);
+        Put("endpoint/endpoint.json");
+        Put("kms/kms.json");
+        Put("kms-anchor");
+        var earlier = Directory.CreateDirectory(At($"before-restore-{Now.ToUnixTimeSeconds()}")).FullName;
+
+        var aside = folders.MoveAside(folders.List(), new TestClock(Now));
+
+        Assert.NotEqual(earlier, aside);
+        Assert.Equal("endpoint kms kms-anchor", Names(aside));
+        Assert.Empty(folders.List());
+    }
+
+    [Fact]
+    public void Backup_gets_the_needed_files_and_notices_a_late_anchor()
+    {
+        var folders = new ServerFolders(Layout);
+        Put("client/endpoint-ca.crt");
+        Put("kms/root.key");
+        var needless = Put("kms/identity.sealed");
+        var listed = folders.FindForBackup(file => file == needless).ToArray();
+        Assert.Equal(["client/endpoint-ca.crt", "kms/root.key"], listed.Select(file => file.Name));
+        Assert.False(folders.HasLateFile(listed));
+
+        Put("kms/records/anchor");
+
+        Assert.True(folders.HasLateFile(listed));
+        Assert.False(folders.HasLateFile([.. folders.FindForBackup(_ => false)]));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void Copy_of_the_records_fits_into_a_backup_up_to_its_limit(int excess, bool isTooLarge)
+    {
+        using (var copy = File.Create(At("copy")))
+        {
+            copy.SetLength((2 << 20) + excess);
+        }
+
+        Assert.Equal(isTooLarge, ServerFolders.IsTooLarge(At("copy")));
+    }
+}

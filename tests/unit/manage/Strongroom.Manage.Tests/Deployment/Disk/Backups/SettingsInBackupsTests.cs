@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
+
+public sealed class SettingsInBackupsTests : EmptyDeployment
+{
+    [Fact]
+    public void Settings_are_saved_survive_a_mistake_and_reach_the_restored_hsm()
+    {
+        Deploy(First);
+        var settings = new SettingsInBackups(Layout, Deployed);
+        Put(Layout.HsmSettings(First.Id), "{}");
+        Assert.Empty(settings.Find());
+        Assert.False(settings.Install());
+        foreach (var text in new[] { """{"zeroizeAfterFailedUnseals":5}""", """{"zeroizeAfterFailedUnseals":7}""", "{" })
+        {
+            Put(Layout.HsmSettings(First.Id), text);
+            var saved = Assert.Single(settings.Find());
+            Put($"clusters/{ClusterA}/{saved.Name}", Text(saved.Path));
+        }
+
+        Put(Layout.HsmSettings(First.Id), "{}");
+
+        Assert.True(settings.Install());
+        Assert.Equal(7, (int?)JsonNode.Parse(Text(Layout.HsmSettings(First.Id)))!["zeroizeAfterFailedUnseals"]);
+    }
+
+    [Fact]
+    public void Install_reaches_each_HSM_of_only_its_cluster()
+    {
+        HsmRecord[] hsms = [First, Second, First with { Hsm = "hsm-ccccccccccc", Cluster = ClusterB }];
+        Deploy(First);
+        var settings = new SettingsInBackups(Layout, Deployed);
+        Put(Layout.HsmSettings(First.Id), """{"zeroizeAfterFailedUnseals":5}""");
+        var saved = Assert.Single(settings.Find());
+        Put($"clusters/{ClusterA}/{saved.Name}", Text(saved.Path));
+        Deploy(hsms);
+        Array.ForEach(hsms, hsm => Put(Layout.HsmSettings(hsm.Id), "{}"));
+
+        settings.Install();
+
+        Assert.Equal([true, true, false], hsms.Select(hsm => Text(Layout.HsmSettings(hsm.Id)).Contains('5', StringComparison.Ordinal)));
+    }
+}

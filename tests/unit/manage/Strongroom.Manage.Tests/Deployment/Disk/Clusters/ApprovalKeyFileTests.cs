@@ -1,0 +1,55 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
+
+public sealed class ApprovalKeyFileTests : EmptyDeployment
+{
+    [Fact]
+    public void Open_asks_for_passphrases_only_until_one_fits_and_clears_them()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000);
+        var file = Put("alice.key", key.ExportEncryptedPkcs8PrivateKeyPem("right"u8, protection));
+        byte[][] wrong =
+        [
+            [.. "wrong"u8],
+        ];
+        byte[][] forms =
+        [
+            [.. "other"u8],
+            [.. "right"u8],
+        ];
+        using var plain = ApprovalKeyFile.Open(Put("plain.key", key.ExportECPrivateKeyPem()));
+
+        using var opened = ApprovalKeyFile.Open(file, () => wrong, () => forms, () => throw new InvalidOperationException("asked again"));
+
+        Assert.Equal(plain.PublicKey.ToArray(), opened.PublicKey.ToArray());
+        Assert.All(wrong.Concat(forms), passphrase => Assert.Equal(new byte[5], passphrase));
+        Refused("The passphrase does not open", () => ApprovalKeyFile.Open(file, () => wrong));
+    }
+
+    [Fact]
+    public void Open_says_why_a_file_cannot_be_used()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+
+        Refused("There is no file", () => ApprovalKeyFile.Open(At("missing")));
+        Refused("too large", () => ApprovalKeyFile.Open(Put("large", new string('a', 65537))));
+        Refused("has no private key", () => ApprovalKeyFile.Open(Put("public", key.ExportSubjectPublicKeyInfoPem())));
+        Refused("can't be used", () => ApprovalKeyFile.Open(Put("damaged", PemEncoding.WriteString("EC PRIVATE KEY", new byte[9]))));
+    }
+
+    [Fact]
+    public void Open_finds_the_key_after_other_blocks_in_the_largest_file()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var text = $"{PemEncoding.WriteString("EC PARAMETERS", new byte[9])}\n{key.ExportECPrivateKeyPem()}\n";
+
+        using var padded = ApprovalKeyFile.Open(Put("padded", text.PadRight(65536, '\n')));
+        using var plain = ApprovalKeyFile.Open(Put("plain", key.ExportPkcs8PrivateKeyPem()));
+
+        Assert.Equal(plain.PublicKey.ToArray(), padded.PublicKey.ToArray());
+        Refused("older format", () => ApprovalKeyFile.Open(Put("ssh", PemEncoding.WriteString("OPENSSH PRIVATE KEY", new byte[9]))));
+    }
+}

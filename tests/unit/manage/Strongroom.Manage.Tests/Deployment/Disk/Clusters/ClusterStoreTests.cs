@@ -1,0 +1,61 @@
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
+
+public sealed class ClusterStoreTests : EmptyDeployment
+{
+    [Theory]
+    [InlineData("/old/clusters/one/store.db", "one", false)]
+    [InlineData("etcd://a:1,b:2/one?ca=/x/y", "one", true)]
+    [InlineData("etcd://a:1/one/two", null, false)]
+    [InlineData("/elsewhere/store.db", null, false)]
+    public void ClusterOf_finds_the_cluster_in_the_location(string store, string? cluster, bool usesEtcd)
+    {
+        Put("one/hsm.json", $$"""{"store":"{{store}}"}""");
+
+        Assert.Equal(cluster, ClusterStore.ClusterOf(At("one")));
+        Assert.Equal(usesEtcd, ClusterStore.UsesEtcd(At("one")));
+    }
+
+    [Fact]
+    public void Location_is_sqlite_unless_an_hsm_of_the_cluster_names_an_etcd()
+    {
+        var store = new ClusterStore(Layout, Deployed);
+        Put(Layout.HsmSettings(First.Id), $$"""{"store":"etcd://127.0.0.2:1,127.0.0.3:1/{{ClusterA}}?ca=/a&cert=/b&key=/c"}""");
+        Deploy(First with { Cluster = ClusterB });
+        Assert.Equal(Layout.Store(Deployed.Id), store.Location);
+        Assert.False(store.IsEtcd);
+
+        Deploy(First);
+
+        Assert.True(store.IsEtcd);
+        Assert.Equal("127.0.0.2:1 127.0.0.3:1", string.Join(' ', store.EtcdMembers));
+        Assert.Contains($"/{ClusterA}-kms?", store.KmsLocation, StringComparison.Ordinal);
+        Assert.Equal(store.KmsLocation, store.FollowedKmsLocation.Location);
+    }
+
+    [Fact]
+    public void Own_etcd_is_used_whatever_the_hsms_name()
+    {
+        Deploy(First);
+        Put(Layout.HsmSettings(First.Id), $$"""{"store":"etcd://127.0.0.2:1/{{ClusterA}}?ca=/a&cert=/b&key=/c"}""");
+        var own = new ClusterStore(Layout, Deployed with { Etcd = [new("one", "127.0.0.5")] });
+
+        Assert.Equal(At($"hsms/{HsmA}/etcd-members.json"), new ClusterStore(Layout, Deployed).FollowedKmsLocation.MembersFile);
+        Assert.Equal((true, "127.0.0.5:2379"), (own.IsEtcd, Assert.Single(own.EtcdMembers)));
+        Assert.Null(own.ForeignEtcd ?? own.FollowedKmsLocation.MembersFile);
+        Assert.StartsWith($"etcd://127.0.0.5:2379/{ClusterA}-kms?", own.FollowedKmsLocation.Location, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("""{"store":1}""")]
+    public void Damaged_settings_are_not_taken_for_sqlite(string text)
+    {
+        Deploy(First);
+        Put(Layout.HsmSettings(First.Id), text);
+
+        Refused("can't be read", () => _ = new ClusterStore(Layout, Deployed).Location);
+        Assert.Null(ClusterStore.ClusterOf(Layout.Hsm(First.Id)));
+    }
+}

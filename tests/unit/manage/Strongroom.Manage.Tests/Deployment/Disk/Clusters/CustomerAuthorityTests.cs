@@ -1,0 +1,60 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
+
+public sealed class CustomerAuthorityTests : EmptyDeployment
+{
+    [Fact]
+    public void Cluster_certificate_ends_with_the_ca_until_both_are_renewed()
+    {
+        var authority = new CustomerAuthority(At("ca"));
+        authority.CreateMissing(Now, "first");
+        authority.CreateMissing(Now, "second");
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=cluster", key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
+
+        var first = Put("first.crt", authority.SignCluster(request, [], Now.AddYears(4)));
+        var renewed = Put("renewed.crt", authority.Renew(Text(first), [], Now.AddYears(5)));
+
+        using var certificate = X509Certificate2.CreateFromPem(Text(renewed));
+        Assert.Equal(("CN=cluster", "CN=first"), (certificate.Subject, certificate.Issuer));
+        Assert.False(certificate.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority);
+        Assert.Equal(Now.AddYears(15), CertificateDates.OfChain(authority.CertificateFile));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(authority.KeyFile));
+        var both = Put("both.crt", Text(first) + Text(renewed));
+        Assert.Equal(Now.AddYears(10), CertificateDates.OfChain(both));
+        Assert.Equal(Now.AddYears(15), CertificateDates.OfAuthorities(both));
+        Assert.Equal(Now.AddYears(5).AddMinutes(-5), CertificateDates.StartOfChain(both));
+        Assert.Null(CertificateDates.OfChain(At("missing")));
+    }
+
+    [Fact]
+    public void Cluster_certificate_is_for_servers_and_valid_within_its_ca()
+    {
+        var authority = new CustomerAuthority(At("ca"));
+        Put("ca/customerCA.key", "left by an interrupted command");
+        Assert.False(authority.Exists || authority.HasCertificate);
+        authority.CreateMissing(Now, "CA");
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=cluster", key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
+
+        using var issuer = X509Certificate2.CreateFromPem(authority.ReadCertificate());
+        using var issued = X509Certificate2.CreateFromPem(authority.SignCluster(request, [], Now.AddYears(-1)));
+
+        Assert.Equal((Now.AddMinutes(-5).UtcDateTime, Now.AddYears(9).UtcDateTime), (issued.NotBefore.ToUniversalTime(), issued.NotAfter.ToUniversalTime()));
+        Assert.Equal(key.ExportSubjectPublicKeyInfo(), issued.PublicKey.ExportSubjectPublicKeyInfo());
+        Assert.Equal(X509KeyUsageFlags.DigitalSignature, issued.Extensions.OfType<X509KeyUsageExtension>().Single().KeyUsages);
+        Assert.Equal("1.3.6.1.5.5.7.3.1", issued.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages[0].Value);
+        Assert.True(issued.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Single().KeyIdentifier.HasValue);
+        Assert.Equal(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, issuer.Extensions.OfType<X509KeyUsageExtension>().Single().KeyUsages);
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(authority.CertificateFile));
+
+        File.SetUnixFileMode(Put(authority.KeyFile, key.ExportPkcs8PrivateKeyPem()), PrivateFile.Everyone);
+        authority.ProtectKey();
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(authority.KeyFile));
+        Refused("can't be opened", () => authority.SignCluster(request, [], Now));
+    }
+}

@@ -1,0 +1,69 @@
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
+
+public sealed class DatedCertificateFilesTests : EmptyDeployment
+{
+    private DatedCertificateFiles Dated => new(Layout);
+
+    [Fact]
+    public void OfCluster_takes_the_newest_copy_of_its_own_hsms()
+    {
+        Deploy(First with { Ceremony = At("offline") }, Second, First with { Hsm = "hsm-ccccccccccc", Cluster = ClusterB });
+        PutOfDay($"hsms/{HsmA}/cluster.crt", 1);
+        PutOfDay($"hsms/{HsmB}/cluster.crt", 2);
+        PutOfDay("hsms/hsm-ccccccccccc/cluster.crt", 3);
+        Put($"hsms/{HsmA}/customerCA.crt");
+        Put("offline/owner-root.crt");
+        Put("ceremony/manufacturer-root.crt");
+        string[] common =
+        [
+            Row(CertificateKind.Cluster, ClusterA, $"hsms/{HsmB}/cluster.crt"),
+            Row(CertificateKind.CustomerCa, ClusterA, $"hsms/{HsmA}/customerCA.crt"),
+        ];
+
+        Assert.Equal(
+            [
+                .. common,
+                Row(CertificateKind.OwnerRoot, ClusterA, "offline/owner-root.crt"),
+                Row(CertificateKind.ManufacturerRoot, ClusterA, "ceremony/manufacturer-root.crt"),
+            ],
+            Rows(Dated.OfCluster(Deployed))
+        );
+
+        Put($"hsms/{HsmB}/owner-root.crt");
+        Assert.Equal([.. common, Row(CertificateKind.OwnerRoot, ClusterA, $"hsms/{HsmB}/owner-root.crt")], Rows(Dated.OfCluster(Deployed)));
+
+        void PutOfDay(string file, int day) => File.SetLastWriteTimeUtc(Put(file), Now.AddDays(day).UtcDateTime);
+    }
+
+    [Fact]
+    public void Each_file_of_an_hsm_has_its_kind()
+    {
+        Deploy(First);
+        Put($"hsms/{HsmA}/owner-hardware.crt");
+        Put($"hsms/{HsmA}/hsm.json", $$"""{"audit":{"forward":[{"ca":"/siem"}]},"store":"etcd://127.0.0.2:1/{{ClusterA}}?ca=/a&cert=/b&key=/c"}""");
+
+        Assert.Equal([Row(CertificateKind.HardwareOwner, HsmA, $"hsms/{HsmA}/owner-hardware.crt")], Rows(Dated.OfIdentity(First)));
+        Assert.Equal([Row(CertificateKind.AuditReceiverCa, HsmA, "/siem")], Rows(Dated.OfReceivers(First)));
+        Assert.Equal([Row(CertificateKind.EtcdCa, ClusterA, "/a"), Row(CertificateKind.EtcdClient, ClusterA, "/b")], Rows(Dated.OfEtcd(Deployed)));
+        Assert.Empty(Dated.OfEtcd(Deployed with { Member = new("a", "127.0.0.2", "store") }));
+    }
+
+    [Theory]
+    [InlineData("""{"cluster_id":"one","ca_file":"/ca","client_cert_path":"/own"}""", "one")]
+    [InlineData("""{"cluster":{"hsm_ca_file":"/ca","client_cert_hsm_tls_path":"/own"}},{"ca_file":""}""", "clients")]
+    public void OfClients_reads_both_forms_of_the_configuration(string entries, string owner)
+    {
+        Assert.Empty(Dated.OfClients());
+        Put(ClientConfiguration.PathIn(Layout), $$"""{"clusters":[{{entries}}]}""");
+
+        Assert.Equal([Row(CertificateKind.ClientTrust, owner, "/ca"), Row(CertificateKind.Client, owner, "/own")], Rows(Dated.OfClients()));
+    }
+
+    private string[] Rows(IEnumerable<DatedCertificate> certificates) => [.. certificates.Select(one => Row(one.Kind, one.Of, one.Source))];
+
+    private string Row(CertificateKind kind, string owner, string file) => $"{kind.Name} {owner} {At(file)}";
+}

@@ -1,0 +1,59 @@
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
+
+public sealed class HsmSettingTests : EmptyDeployment
+{
+    [Fact]
+    public void Restart_is_due_only_when_the_hsm_started_before_the_change()
+    {
+        var setting = new HsmSetting(Layout, First, "audit");
+        File.SetLastWriteTimeUtc(Put(setting.FileName, "{}"), Now.UtcDateTime);
+        Assert.Null(setting.RestartFor(Now.UtcDateTime));
+
+        File.SetLastWriteTimeUtc(Put(Layout.ControlSocket(First.Id)), Now.AddDays(-1).UtcDateTime);
+        Assert.Contains(HsmA, setting.PendingCheck, StringComparison.Ordinal);
+        Assert.Equal(setting.PendingCheck, setting.RestartFor(Now.UtcDateTime));
+
+        File.SetLastWriteTimeUtc(Layout.ControlSocket(First.Id), Now.AddDays(1).UtcDateTime);
+        Assert.Null(setting.PendingCheck ?? setting.RestartFor(Now.UtcDateTime));
+    }
+
+    [Fact]
+    public void All_has_the_settings_of_the_joined_hsms_of_the_cluster()
+    {
+        Deploy(First, Second, First with { Hsm = "hsm-ccccccccccc", Cluster = ClusterB });
+        Put($"hsms/{HsmA}/cluster.sealed");
+        Put("hsms/hsm-ccccccccccc/cluster.sealed");
+
+        var settings = HsmSetting.All(Layout, ClusterA).ToArray();
+
+        Assert.Equal(["hsm/audit", "hsm/zeroizeAfterFailedUnseals"], settings.Select(setting => setting.Name));
+        Assert.All(settings, setting => Assert.Equal(Layout.HsmSettings(First.Id), setting.FileName));
+    }
+
+    [Fact]
+    public void Chosen_audit_settings_travel_with_the_content_of_their_ca()
+    {
+        using var authority = new TestAuthority("CA");
+        var (own, other) = (new HsmSetting(Layout, First, "audit"), new HsmSetting(Layout, Second, "audit"));
+        var ca = Put("ca.crt", authority.Pem);
+        Put(own.FileName, $$"""{"audit":{"mode":"kernel","forward":[{"ca":"{{ca}}"},{"name":"b","ca":null}] } }""");
+        Put(other.FileName, """{"audit":{"mode":"kernel","capacityMiB":8192,"segmentMiB":32,"forward":[]}}""");
+        Assert.Null(other.Read());
+        var shared = own.Read()!;
+        Assert.Equal("forward", Assert.Single(shared.AsObject()).Key);
+        Assert.Equal(authority.Pem, (string?)shared["forward"]![0]!["ca"]);
+        Assert.Equal("""{"name":"b"}""", shared["forward"]![1]!.ToJsonString());
+
+        own.Write(shared.DeepClone());
+        other.Write(shared.DeepClone());
+
+        Assert.Contains(ca, Text(own.FileName), StringComparison.Ordinal);
+        Assert.Equal(authority.Pem, Text(Assert.Single(Directory.GetFiles(At($"hsms/{HsmB}"), "ca-*.crt"))));
+        Assert.Equal(shared.ToJsonString(), other.Read()!.ToJsonString());
+
+        other.Write(null);
+        Assert.Equal("""{"audit":{}}""", Text(other.FileName));
+    }
+}

@@ -1,0 +1,48 @@
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
+
+public sealed class KeyRuleFileTests : EmptyDeployment
+{
+    [Fact]
+    public void Own_rule_is_used_before_the_rule_for_others()
+    {
+        Assert.Null(KeyRuleFile.Read(Layout).OfCluster(ClusterA));
+        Put(
+            "key-rules.json",
+            """
+            {"format": 1,
+             "clusters": {"*": {"rotate_within_days": 1, "non_extractable": true},
+                          "cluster-aaaaaaaaaaa": {"rotate_within_days": 36500, "second_approver": true, "except": ["0x00000000000000AB"]}},
+             "accounts": {"*": {"rotate_within_days": 2},
+                          "111122223333": {"except": ["mrk-0123456789ABCDEF0123456789abcdef", "01234567-89ab-cdef-0123-456789abcdef"]}}}
+            """
+        );
+
+        var file = KeyRuleFile.Read(Layout);
+
+        var rules = new[] { file.OfCluster(ClusterA)!, file.OfCluster(ClusterB)!, file.OfAccount("111122223333")!, file.OfAccount("444455556666")! };
+        Assert.Equal(
+            [
+                "36500 False True 0x00000000000000ab",
+                "1 True False ",
+                " False False mrk-0123456789abcdef0123456789abcdef,01234567-89ab-cdef-0123-456789abcdef",
+                "2 False False ",
+            ],
+            rules.Select(rule => $"{rule.RotateWithinDays} {rule.NonExtractable} {rule.SecondApprover} {string.Join(',', rule.Except)}")
+        );
+    }
+
+    [Theory]
+    [InlineData("""{"format":2}""", "only format 1")]
+    [InlineData("""{"clusters":[]}""", "clusters must be a JSON object")]
+    [InlineData("""{"clusters":{"111122223333":{}}}""", "is not a valid id")]
+    [InlineData("""{"accounts":{"11112222333":{}}}""", "is not a valid id")]
+    [InlineData("""{"accounts":{"*":{"rotate_within_days":0}}}""", "from 1 to 36500")]
+    [InlineData("""{"accounts":{"*":{"rotate_within_days":36501}}}""", "from 1 to 36500")]
+    [InlineData("""{"accounts":{"*":{"non_extractable":1}}}""", "must be true or false")]
+    [InlineData("""{"accounts":{"*":{"second_approver":true}}}""", "have no approvers")]
+    [InlineData("""{"accounts":{"*":{"except":["0x0000000000000001"]}}}""", "KMS key ids")]
+    [InlineData("""{"clusters":{"*":{"except":["0x0000000000000001","0x1"]}}}""", "key references")]
+    public void Read_names_the_mistake(string text, string cause) => Refused(cause, () => KeyRuleFile.Read(Put("rules.json", text)));
+}

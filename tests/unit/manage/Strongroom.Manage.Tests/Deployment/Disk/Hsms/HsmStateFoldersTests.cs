@@ -1,0 +1,48 @@
+using Strongroom.Deployment.Disk.Hsms;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Hsms;
+
+public sealed class HsmStateFoldersTests : EmptyDeployment
+{
+    [Fact]
+    public void Folder_is_a_draft_until_it_is_placed_and_marked_as_finished()
+    {
+        var folders = new HsmStateFolders(Layout);
+        var placed = folders.PlaceDraft(folders.CreateDraft(First.Id), First.Id);
+        Assert.True(HsmStateFolders.IsDraft(placed));
+
+        HsmStateFolders.MarkFinished(placed);
+
+        Assert.False(HsmStateFolders.IsDraft(placed));
+        Assert.True(HsmStateFolders.IsDraft($"{placed}.abcdefghijk"));
+        Assert.False(HsmStateFolders.IsDraft($"{placed}.copy"));
+    }
+
+    [Fact]
+    public void DeleteUnfinished_deletes_only_that_hsm_and_can_be_repeated()
+    {
+        Put($"hsms/{HsmA}/hsm.json");
+        Put($"hsms/{HsmB}/hsm.json");
+
+        new HsmStateFolders(Layout).DeleteUnfinished(First.Id);
+        new HsmStateFolders(Layout).DeleteUnfinished(First.Id);
+
+        Assert.Equal(HsmB, Names("hsms"));
+    }
+
+    [Fact]
+    public void Only_folders_with_settings_are_configured_and_Delete_removes_one()
+    {
+        var folders = new HsmStateFolders(Layout);
+        Put($"hsms/{HsmA}/hsm.json");
+        Put($"hsms/{HsmB}/audit/hsm.crt", "certificate");
+
+        Assert.Equal(At($"hsms/{HsmA}"), Assert.Single(folders.ListConfigured()));
+        Assert.Equal("certificate", folders.ReadAuditCertificate(Second.Id));
+        Assert.False(HsmStateFolders.IsDraft(At("hsms/copy.abcdefghijk")) || HsmStateFolders.IsDraft(At($"hsms/{HsmA}.abcdefghijk.old")));
+
+        folders.Delete(Second.Id);
+
+        Assert.Equal((true, false), (folders.Contains(First.Id), folders.Contains(Second.Id)));
+    }
+}

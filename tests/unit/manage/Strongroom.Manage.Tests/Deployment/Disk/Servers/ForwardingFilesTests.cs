@@ -1,0 +1,43 @@
+using Strongroom.Deployment.Disk.Servers;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Servers;
+
+public sealed class ForwardingFilesTests : EmptyDeployment
+{
+    [Fact]
+    public void Only_receivers_with_calls_get_the_trail()
+    {
+        var ca = Put("ca.crt");
+        Forward($$"""{"name":"a","to":"siem:6514"},null,{"name":"b","kind":"otlp","to":"https://siem/","ca":"{{ca}}","calls":true}""");
+
+        Assert.Equal(
+            $"a Syslog siem:6514 ; b Otlp https://siem/ {ca}",
+            string.Join("; ", ForwardingFiles.ReadAll(Layout, First).Select(one => $"{one.Name} {one.Kind} {one.To} {one.Ca}"))
+        );
+        Assert.Equal("b", Assert.Single(ForwardingFiles.ReadReceivers(Layout, First)).Name);
+    }
+
+    [Fact]
+    public void Invalid_receiver_is_refused()
+    {
+        Forward("""{"name":"a","to":"siem","calls":true}""");
+
+        Refused("siem is not HOST:PORT", () => ForwardingFiles.ReadReceivers(Layout, First));
+    }
+
+    [Theory]
+    [InlineData("part 12", "part", 12L)]
+    [InlineData("part x", "", 0L)]
+    [InlineData("part", "", 0L)]
+    public void Position_is_read_from_the_file_of_its_receiver_unless_that_is_damaged(string text, string part, long bytes)
+    {
+        new ForwardingFiles(Layout.Root, "a").WritePosition("first", 7, "end");
+        Put("forwarded-b", text);
+
+        Assert.Equal(("first", 7L, "end"), new ForwardingFiles(Layout.Root, "a").ReadPosition());
+        Assert.Equal((part, bytes, ""), new ForwardingFiles(Layout.Root, "b").ReadPosition());
+        Assert.Equal(("", 0L, ""), new ForwardingFiles(Layout.Root, "c").ReadPosition());
+    }
+
+    private void Forward(string receivers) => Put(Layout.HsmSettings(First.Id), $$"""{"audit":{"forward":[{{receivers}}] } }""");
+}

@@ -1,0 +1,103 @@
+using System.Text.Json;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Pods;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
+
+public sealed class CeremonyFolderTests : EmptyDeployment
+{
+    [Fact]
+    public void Step_consumes_its_key_and_lists_only_its_own_results()
+    {
+        var folder = new CeremonyFolder(At("pod"));
+        Refused("has no files of a ceremony", () => folder.Begin());
+        foreach (var name in new[] { ".run/key", ".run/secrets", "same", "changed" })
+        {
+            folder.Write(name, "old");
+        }
+
+        Assert.Equal("old"u8.ToArray(), folder.Begin());
+        folder.Write("changed", "new");
+        folder.Write(".run/local/unseal", "secret");
+        folder.AddSecret("one\n");
+        folder.AddSecret("two\n");
+        folder.Succeed();
+
+        Assert.False(folder.Has(".run/key"));
+        Assert.Equal("---\none\n---\ntwo\n", folder.Read(".run/secrets"));
+        Assert.Equal(".run/pid .run/secrets changed", string.Join(' ', folder.ReadLines(".run/results").Order(StringComparer.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(true, 1, "phrase\none\n")]
+    [InlineData(false, 2, "one\ntwo\n")]
+    [InlineData(false, 3, null)]
+    public void Unsealing_has_just_the_needed_secrets(bool withPassphrase, int threshold, string? input)
+    {
+        Put("pod/passphrase", "phrase\nmore\n");
+        Put("pod/vault/shares/share-1.txt", "one\n");
+        Put("pod/vault/shares/share-2.txt", "two\n");
+        Put("pod/vault/shares/share-set.json", "{}");
+
+        var file = new CeremonyFolder(At("pod")).WriteUnsealing(withPassphrase, threshold);
+
+        Assert.Equal(input, file is null ? null : Text(file));
+    }
+
+    [Fact]
+    public void Facts_have_the_notes_of_the_script_and_a_report_of_each_pod()
+    {
+        var folder = new CeremonyFolder(At("pod"));
+        var chart = new ChartSettings("sr", "keys", 2, ["sr.keys.svc"], [], [], [], [], 0);
+        PodReport[] pods = [new(true, ClusterA, HsmA, true, "kms"), new(false, null, null, false, null)];
+        Put("pod/.run/notes/ceremony.json", JsonSerializer.Serialize(chart, PodJson.Default.ChartSettings));
+        Put("pod/.run/notes/pod-0", pods[0].ToJson());
+        Put("pod/.run/notes/pod-1", pods[1].ToJson());
+        Put("pod/.run/notes/arguments", "restore\n--backup\nlast\n");
+        Put("pod/.run/notes/admins", "alice\nbob\nalice\n");
+        Put("pod/.run/notes/answers.json", """{"organisation":"Example"}""");
+        Put("pod/.run/notes/files", "passphrase\n");
+        Assert.Null(folder.ReadFacts().Cluster);
+        Put("pod/.run/notes/cluster-id", ClusterA + "\n");
+
+        var (action, admins, read, answers, reports, files, cluster) = folder.ReadFacts();
+
+        Assert.Equal(("restore", "sr", "Example", ClusterA), (action, read.Name, answers.Organisation, cluster));
+        Assert.Equal(["alice", "bob"], admins);
+        Assert.Equal(pods, reports);
+        Assert.Equal("passphrase", Assert.Single(files));
+        Assert.Equal(["--backup", "last"], folder.Options);
+    }
+
+    [Fact]
+    public void Clients_get_the_authorities_and_the_credentials_but_no_paths_of_the_pod()
+    {
+        Put("client/customerCA.crt", "authority");
+        Put("client/learned.json");
+        Put("customer/web.env", "# comment\n. /pod/env\nexport A=1\nexport B=2\n");
+        Put("customer/other.env", "export C=3\n");
+
+        new CeremonyFolder(At("pod")).CopyClientFiles(Layout, ["web", "moved"]);
+
+        Assert.Equal("customerCA.crt web.env", Names("pod/clients"));
+        Assert.Equal(("authority", "export A=1\nexport B=2\n"), (Text("pod/clients/customerCA.crt"), Text("pod/clients/web.env")));
+    }
+
+    [Fact]
+    public void Results_leave_out_the_admins_bundle_and_missing_secrets_are_no_error()
+    {
+        var folder = new CeremonyFolder(At("pod"));
+        Put("pod/.run/key");
+        Put("pod/.run/notes/secret-one", "AQI=");
+
+        folder.Begin();
+        folder.Write("vault/admins/cluster.bundle", "addresses");
+        folder.Succeed();
+
+        Assert.Equal(".run/pid\n", folder.Read(".run/results"));
+        Assert.Equal($"{Environment.ProcessId}\n", folder.Read(".run/pid"));
+        Assert.Equal(new byte[] { 1, 2 }, folder.ReadStored("one"));
+        Assert.Empty(folder.ReadStored("two"));
+        Assert.Null(folder.WriteUnsealing(withPassphrase: true, threshold: 0));
+    }
+}

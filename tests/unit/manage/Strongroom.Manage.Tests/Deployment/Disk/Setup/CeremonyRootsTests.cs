@@ -1,0 +1,123 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Manage.Tests.Deployment.Machines.Joining;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
+
+public sealed class CeremonyRootsTests : EmptyDeployment
+{
+    private CeremonyRoots Roots => new(Layout.Ceremony);
+
+    [Fact]
+    public void Create_replaces_only_unfinished_roots()
+    {
+        Roots.Create("Example", [], Now);
+        var id = IdentityCaId.OfFolder(Layout.Ceremony);
+        Assert.True(Roots.Exist);
+        Assert.False(Roots.AreEncrypted);
+        Refused("already contains", () => Roots.Create("Example", [], Now));
+        Assert.False(IdentityCaId.Differs(Layout.Ceremony, id));
+        Put("ceremony/unfinished-roots", "incomplete");
+        Assert.False(Roots.Exist);
+        Refused("There is no owner", () => Roots.Check([]));
+
+        Roots.Create("Example", [], Now);
+
+        Assert.True(Roots.Exist);
+        Refused("of another cluster", () => IdentityCaId.Require(Layout.Ceremony, id));
+        Assert.False(IdentityCaId.Differs(Layout.Ceremony, null));
+    }
+
+    [Theory]
+    [InlineData(8, 20)]
+    [InlineData(10, 30)]
+    public void RenewIfShort_extends_only_roots_that_end_too_soon(int years, int end)
+    {
+        Roots.Create("Example", [], Now);
+
+        Roots.RenewIfShort([], Now.AddYears(years));
+
+        Assert.All(Enum.GetValues<RootKind>(), kind => Assert.Equal(Now.AddYears(end), CertificateDates.OfAuthoritiesText(Roots.Certificate(kind))));
+    }
+
+    [Fact]
+    public void Identity_lasts_ten_years_within_its_roots_and_needs_a_supported_key()
+    {
+        Roots.Create("Example", [], Now);
+        var request = Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP256);
+
+        using var early = X509Certificate2.CreateFromPem(Roots.Certify(request, [], Now.AddYears(1)).Owner);
+        using var late = X509Certificate2.CreateFromPem(Roots.Certify(request, [], Now.AddYears(19)).Manufacturer);
+
+        Assert.Equal(Now.AddYears(1).AddMinutes(-5).UtcDateTime, early.NotBefore.ToUniversalTime());
+        Assert.Equal((Now.AddYears(11).UtcDateTime, Now.AddYears(20).UtcDateTime), (early.NotAfter.ToUniversalTime(), late.NotAfter.ToUniversalTime()));
+        Assert.Contains("owner root", early.Issuer);
+        Assert.Contains("manufacturer root", late.Issuer);
+        Refused("has expired", () => Roots.Certify(request, [], Now.AddYears(20)));
+        Refused("is not valid", () => Roots.Certify("none", [], Now));
+        Refused("not on P-256 or P-384", () => Roots.Certify(Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP521), [], Now));
+    }
+
+    [Fact]
+    public void Renewed_identity_keeps_its_key_and_names_its_roots_and_can_issue_no_ca()
+    {
+        Roots.Create("Example", [], Now);
+        var first = Roots.Certify(Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP384), [], Now).Owner;
+        Deploy(Second, First);
+        Put($"hsms/{HsmA}/cluster.sealed");
+
+        Put($"hsms/{HsmA}/owner-hardware.crt", Roots.CertifyAgain(first, [], Now.AddDays(-1)).Owner);
+        Roots.CopyCertificatesTo(At($"hsms/{HsmA}"));
+
+        using var root = X509Certificate2.CreateFromPem(Text($"hsms/{HsmA}/owner-root.crt"));
+        using var before = X509Certificate2.CreateFromPem(first);
+        using var renewed = X509Certificate2.CreateFromPem(Text($"hsms/{HsmA}/owner-hardware.crt"));
+        Assert.Equal((before.Subject, before.GetPublicKeyString()), (renewed.Subject, renewed.GetPublicKeyString()));
+        Assert.Equal((root.Subject, root.NotBefore), (renewed.Issuer, renewed.NotBefore));
+        Assert.Contains("O=Example", root.Subject, StringComparison.Ordinal);
+        Assert.Equal(((true, true, 1), (true, true, 0)), (Constraints(root), Constraints(renewed)));
+        Assert.Equal(Text("ceremony/manufacturer-root.crt"), Text($"hsms/{HsmA}/manufacturer-root.crt"));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("ceremony/owner-root.key")));
+        Assert.Equal(IdentityCaId.OfFolder(Layout.Ceremony) ?? "missing", IdentityCaId.OfCluster(Layout, ClusterA));
+        Assert.Null(IdentityCaId.OfCluster(Layout, ClusterB) ?? IdentityCaId.OfHsm(Layout, "other") ?? IdentityCaId.OfHsm(Layout, HsmB));
+        Assert.False(IdentityCaId.Differs(At("missing"), "id"));
+
+        static (bool, bool, int) Constraints(X509Certificate2 certificate)
+        {
+            var found = certificate.Extensions.OfType<X509BasicConstraintsExtension>().Single();
+            return (found.CertificateAuthority, found.HasPathLengthConstraint, found.PathLengthConstraint);
+        }
+    }
+
+    [Theory]
+    [InlineData("owner-root.crt")]
+    [InlineData("manufacturer-root.key")]
+    public void Any_single_file_is_protected_but_is_not_enough(string name)
+    {
+        Put($"ceremony/{name}", "BEGIN ENCRYPTED PRIVATE KEY");
+
+        Assert.Equal((false, name.EndsWith(".key", StringComparison.Ordinal)), (Roots.Exist, Roots.AreEncrypted));
+        Refused("already contains", () => Roots.Create("Example", [], Now));
+        Refused("There is no owner", () => Roots.Check([]));
+        Assert.Equal(name, Names("ceremony"));
+    }
+
+    [Fact]
+    public void Choose_takes_the_last_passphrase_only_when_no_other_opens_both_roots()
+    {
+        Roots.Create("Example", [], Now);
+        byte[][] passphrases = ["first"u8.ToArray(), "last"u8.ToArray()];
+        Assert.Same(passphrases[0], Roots.Choose(passphrases));
+
+        Put("ceremony/manufacturer-root.key", Text("ceremony/owner-root.key"));
+        Assert.Same(passphrases[1], Roots.Choose(passphrases));
+        Refused("can't be opened", () => Roots.Check([]));
+
+        File.Delete(At("ceremony/manufacturer-root.key"));
+        Assert.False(Roots.Exist);
+    }
+}

@@ -1,0 +1,67 @@
+using Strongroom.Deployment.Disk.Setup;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
+
+public sealed class DevelopmentFolderTests : EmptyDeployment
+{
+    [Fact]
+    public void Values_and_keys_stay_until_a_reset_which_keeps_other_files()
+    {
+        using (var first = DevelopmentFolder.Open(At("dev"), reset: false, values => values))
+        {
+            (DevelopmentRecord.Read(first.Layout) with { IsComplete = true }).Write(first.Layout);
+            Refused("Another", () => DevelopmentFolder.Open(At("dev"), reset: false, values => values));
+        }
+
+        Put("dev/kms/key");
+        Put("dev/notes");
+        DevelopmentFolder.Open(At("dev"), reset: false, values => values with { SetsOnlyKmsEndpoint = true }).Dispose();
+        Assert.True(DevelopmentRecord.Read(new(At("dev"))).SetsOnlyKmsEndpoint);
+        Refused("keeps its account", () => DevelopmentFolder.Open(At("dev"), reset: false, values => values with { Label = "new" }));
+        Assert.True(Has("dev/kms/key"));
+
+        using var folder = DevelopmentFolder.Open(At("dev"), reset: true, values => values with { Label = "new" });
+
+        Assert.Equal((false, true), (Has("dev/kms"), Has("dev/notes")));
+        Assert.Equal(DevelopmentRecord.Default with { Label = "new" }, DevelopmentRecord.Read(folder.Layout));
+    }
+
+    [Fact]
+    public void Reset_refuses_a_real_deployment()
+    {
+        Deploy();
+        Refused("did not create", () => DevelopmentFolder.Open(Layout.Root, reset: true, values => values));
+        DevelopmentRecord.Default.Write(Layout);
+        Refused("did not create", () => DevelopmentFolder.Open(Layout.Root, reset: true, values => values));
+    }
+
+    [Fact]
+    public void Unfinished_folder_is_cleared_and_its_clock_starts_again()
+    {
+        Put("dev/lost+found/file");
+        Put("dev/development.lock");
+        Refused("12 digits", () => DevelopmentFolder.Open(At("dev"), reset: false, values => values with { Account = "1" }));
+        DevelopmentFolder.Open(At("dev"), reset: false, values => values).Dispose();
+        var names = "cloudhsm-api.json time.json usage.json env ceremony customer client clusters hsms endpoint kms kms-anchor console xks vault kmip regions";
+        Array.ForEach($"{names} backups/one backup-keys audit-of-lost-hsms tested-backups".Split(' '), name => Put($"dev/{name}"));
+
+        using var folder = DevelopmentFolder.Open(At("dev"), reset: false, values => values);
+        Assert.Equal("development.json development.lock lost+found", Names("dev"));
+
+        Put("dev/strongroom.json");
+        folder.Clear(DevelopmentRecord.Default with { IsComplete = true, ClockAhead = TimeSpan.FromDays(2), ClockUndone = TimeSpan.FromDays(1) });
+        Assert.Equal(DevelopmentRecord.Default, DevelopmentRecord.Read(folder.Layout));
+        Assert.False(Has("dev/strongroom.json"));
+    }
+
+    [Fact]
+    public void Temporary_folder_is_deleted_at_the_end()
+    {
+        var folder = DevelopmentFolder.Open(null, reset: false, values => values);
+        Assert.True(DevelopmentRecord.Exists(folder.Layout));
+
+        folder.Dispose();
+
+        Assert.False(Has(folder.Layout.Root));
+    }
+}

@@ -1,0 +1,117 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Setup;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
+
+public sealed class InitAnswersTests : EmptyDeployment
+{
+    [Fact]
+    public void Read_resolves_each_path_against_the_folder_of_the_file()
+    {
+        var answers = new InitAnswers
+        {
+            Ceremony = "a",
+            CeremonyPassphraseFile = "b",
+            Ca = "c",
+            FipsModule = "d",
+            FipsConfig = "e",
+            ExternalKeyEnv = "f",
+            ShareSet = "g",
+            HsmPassphraseFile = "h",
+            AdminKeys = "i",
+            Backups = "j",
+            S3Credentials = "k",
+            S3Ca = "l",
+            PasswordFiles = new() { ["admin"] = "m" },
+        };
+        answers.Write(InitAnswers.FileOf(Layout));
+
+        var read = InitAnswers.ReadStored(Layout);
+
+        string?[] paths =
+        [
+            read.Ceremony,
+            read.CeremonyPassphraseFile,
+            read.Ca,
+            read.FipsModule,
+            read.FipsConfig,
+            read.ExternalKeyEnv,
+            read.ShareSet,
+            read.HsmPassphraseFile,
+            read.AdminKeys,
+            read.Backups,
+            read.S3Credentials,
+            read.S3Ca,
+            read.PasswordFiles["admin"],
+        ];
+        Assert.Equal(string.Join(' ', "abcdefghijklm".Select(letter => At($"{letter}"))), string.Join(' ', paths));
+    }
+
+    [Theory]
+    [InlineData("none")]
+    [InlineData("s3://bucket/prefix")]
+    public void Read_keeps_answers_that_are_not_paths(string backups)
+    {
+        new InitAnswers
+        {
+            Ca = "elsewhere",
+            FipsModule = "none",
+            ExternalKeyEnv = "none",
+            Backups = backups,
+        }.Write(At("answers"));
+
+        var read = InitAnswers.Read(At("answers"));
+
+        Assert.Equal($"elsewhere none none {backups}", $"{read.Ca} {read.FipsModule} {read.ExternalKeyEnv} {read.Backups}");
+    }
+
+    [Theory]
+    [InlineData(null, "none", true)]
+    [InlineData("kms.example.com", "local", true)]
+    [InlineData("kms.example.com", "none", false)]
+    [InlineData("not a name", "local", false)]
+    public void Name_needs_a_kms_and_the_form_of_a_host_name(string? name, string kms, bool isValid)
+    {
+        var answers = new InitAnswers { Name = name, Kms = kms };
+
+        Assert.Equal(!isValid, Record.Exception(answers.RequireValidName) is RefusalException);
+    }
+
+    [Fact]
+    public void Read_refuses_a_misspelt_answer() => Refused("answers.json", () => InitAnswers.Read(Put("answers.json", """{"organization":"a"}""")));
+
+    [Fact]
+    public void Users_count_as_created_only_after_a_finished_run()
+    {
+        new InitAnswers { Admins = ["admin"], Applications = ["web"] }.Write(InitAnswers.FileOf(Layout));
+        Assert.Empty(InitAnswers.FindCreatedUsers(Layout));
+
+        Put("env");
+
+        Assert.Equal(["admin", "web"], InitAnswers.FindCreatedUsers(Layout));
+    }
+
+    [Fact]
+    public void Read_resolves_the_files_for_etcd_and_keeps_the_defaults()
+    {
+        string[] files = [Put("a"), Put("b"), Put("c")];
+
+        var read = InitAnswers.Read(Put("answers.json", """{"etcd":{"endpoints":["127.0.0.2:2379"],"ca":"a","certificate":"b","key":"c"}}"""));
+
+        Assert.Equal(files, new[] { read.Etcd!.Ca, read.Etcd.Certificate, read.Etcd.Key });
+        Assert.Equal((2, "us-east-1"), (read.Approvals, read.S3Region));
+        Refused("has no answers", () => InitAnswers.Read(Put("answers.json", "null")));
+    }
+
+    [Fact]
+    public void Users_do_not_count_as_created_while_init_is_unfinished()
+    {
+        new InitAnswers { Admins = ["admin"] }.Write(InitAnswers.FileOf(Layout));
+        Put("env");
+
+        new Journal(Layout).Change("init", "", _ => new("init", "", [], "first"));
+
+        Assert.Empty(InitAnswers.FindCreatedUsers(Layout));
+    }
+}

@@ -1,0 +1,19 @@
+using Strongroom.Deployment.Disk;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk;
+
+public sealed class ThisHostTests : EmptyDeployment
+{
+    [Fact]
+    public void HasProgram_searches_each_folder()
+    {
+        var program = Put("second/tool");
+
+        Assert.True(ThisHost.HasProgram("tool", $"{At("first")}::{At("second")}"));
+        Assert.False(ThisHost.HasProgram("tool", At("first")));
+        Assert.False(ThisHost.HasProgram(program, ":"));
+    }
+
+    [Fact]
+    public void MeasureDisk_works_before_the_folder_exists() => Assert.True(ThisHost.MeasureDisk(new(At("not/yet"))).FreeBytes > 0);
+}

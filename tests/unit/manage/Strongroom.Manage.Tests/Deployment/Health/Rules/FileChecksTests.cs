@@ -1,0 +1,99 @@
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Disk;
+
+namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
+
+public sealed class FileChecksTests : EmptyDeployment
+{
+    [Fact]
+    public void Root_key_of_an_interrupted_restore_is_named()
+    {
+        Assert.Empty(FindSecrets());
+
+        var file = Put("restore-download/root.key");
+
+        Assert.Equal(file, Assert.Single(FindSecrets()).Subject);
+    }
+
+    [Fact]
+    public void Check_that_cannot_run_gives_its_remedy()
+    {
+        Put("journal.json", "{");
+
+        var failed = FileChecks.Run(Layout, new(Layout.Root, 0, []), new TestClock()).First(finding => finding.Kind == FindingKind.CheckFailed);
+
+        Assert.Equal($"a check could not run: {failed.Origin}", failed.Text);
+        Assert.Equal("Delete it, and repeat the command that was interrupted.", failed.Remedy);
+    }
+
+    [Theory]
+    [InlineData(false, ClusterA, "backups-not-expiring idle-statement outdated-policy seeded-key seeded-key file-not-backed-up host-advice")]
+    [InlineData(true, ClusterA, "backups-not-expiring outdated-policy seeded-key file-not-backed-up")]
+    [InlineData(false, "cluster-devonlyaaaaaaaaa", "backups-not-expiring idle-statement outdated-policy file-not-backed-up host-advice")]
+    public async Task Slow_checks_skip_silent_servers_and_the_seeded_keys_of_development_mode(bool areServersSilent, string cluster, string codes)
+    {
+        Deploy(First with { RootOfTrust = "passphrase" });
+        Put("xks/proxy.p12");
+        Put("seeded-hsm-keys", "label\n");
+        var backup = Entry("backup-aaaaaaaaaaa", "xx-central-1") with { State = BackupState.Ready, Policy = "{" };
+        new ApiRecordFile(Layout).Write(ApiRecord.Empty with { Backups = [backup] });
+        using var servers = new UnixSocketServer(Layout.ServersSocket, backlog: 4);
+        await using var kms = new PolicyCheckingKms(Layout.KmsSocket);
+        var status = new DeploymentStatus(Layout.Root, 1, [Healthy.Hsm with { Cluster = cluster }]) { AreServersSilent = areServersSilent };
+
+        var findings = await FileChecks.RunSlowAsync(Layout, status, Now.AddDays(92), Cancel);
+
+        Assert.Equal(codes, string.Join(' ', findings.Select(finding => finding.Kind.Code)));
+    }
+
+    [Theory]
+    [InlineData(HsmRunState.Active, "a backup is newer")]
+    [InlineData(HsmRunState.Sealed, "a backup is newer")]
+    [InlineData(HsmRunState.Down, null)]
+    public void Warning_of_an_old_store_counts_only_while_its_hsm_serves_or_is_sealed(HsmRunState state, string? text)
+    {
+        Put($"hsms/{HsmA}/hsm.json", "{}");
+        new HsmClusterFiles(Layout, First.Id).WriteBackupWarning("a backup is newer");
+
+        var findings = FileChecks.Run(Layout, new(Layout.Root, 1, [Healthy.Hsm with { State = state }]), new TestClock());
+
+        Assert.Equal(text, Array.Find(findings, finding => finding.Kind == FindingKind.StoreMayBeOld)?.Text);
+    }
+
+    [Fact]
+    public void Lost_program_is_named_with_the_command_that_links_the_installed_one()
+    {
+        Directory.CreateDirectory(Layout.Programs);
+        File.CreateSymbolicLink(Path.Combine(Layout.Programs, "strongroom"), At("removed"));
+
+        Found.AssertAre(
+            FileChecks.Run(Layout, new(Layout.Root, 0, []), new TestClock()),
+            $"program-missing [{Layout.Programs}] {Layout.Programs} points to {At("removed")}, which no longer exists > strongroom up --dir {Layout.Root}"
+        );
+    }
+
+    [Fact]
+    public void Interrupted_procedure_is_continued_with_its_options()
+    {
+        var entry = new JournalEntry("apply", ClusterA, ["--as", "otto"], "add a user") { Process = "killed" };
+        new Journal(Layout).Change(entry.Command, entry.Cluster, _ => entry);
+
+        Found.AssertAre(
+            FileChecks.Run(Layout, new(Layout.Root, 0, []), new TestClock()),
+            "procedure-unfinished [apply] `strongroom apply` has not finished. Its last step was to add a user"
+                + $" > To continue, run:\nstrongroom apply --dir {Layout.Root} --as otto"
+        );
+    }
+
+    private Finding[] FindSecrets() =>
+        Array.FindAll(FileChecks.Run(Layout, new(Layout.Root, 0, []), new TestClock()), finding => finding.Kind == FindingKind.SecretLeft);
+}

@@ -1,0 +1,97 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
+using Strongroom.Deployment.Machines;
+using Strongroom.Manage.Tests.Deployment.Machines;
+
+namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
+
+public sealed class PeerWatchTests
+{
+    [Fact]
+    public void Diagnose_names_a_wrong_clock()
+    {
+        var finding = Assert.Single(PeerWatch.Diagnose("it is 9 s ahead", []));
+
+        Assert.Equal((FindingKind.ClockWrong, "this machine's clock is wrong: it is 9 s ahead"), (finding.Kind, finding.Text));
+        Assert.Empty(PeerWatch.Diagnose(null, []));
+    }
+
+    [Fact]
+    public void Diagnose_names_the_closed_ports_and_the_machines_that_cannot_connect()
+    {
+        var findings = PeerWatch.Diagnose(null, [("b", [2379, 2380, 8200]), ("c", [2379, 2380, 2223])]);
+
+        Assert.Equal(
+            [
+                (FindingKind.MachinePortClosed, "this machine listens on port 2379 and 2380, but b and c can't connect there"),
+                (FindingKind.HsmPortFiltered, "this machine listens on port 2223, but c can't connect there"),
+            ],
+            findings.Select(finding => (finding.Kind, finding.Text))
+        );
+    }
+
+    [Fact]
+    public async Task Port_counts_as_closed_only_while_it_listens_here_and_on_the_other_machine()
+    {
+        using var machine = new MachineFolder();
+        var (own, other) = (TestHsm.RandomLoopback(), TestHsm.RandomLoopback());
+        await using var port = AddOthers(machine, own, other, "b");
+        using var here = new TcpListener(own, 0);
+        here.Start();
+        var number = ((IPEndPoint)here.LocalEndpoint).Port;
+        port.Answer = (200, $"[{number}]");
+        var watch = new PeerWatch(machine.Layout);
+
+        await watch.RefreshAsync(Cancel);
+        Assert.Empty(watch.Findings);
+
+        using var there = new TcpListener(other, number);
+        there.Start();
+        Assert.Equal($"this machine listens on port {number}, but b can't connect there", (await FindAsync(watch)).Text);
+
+        here.Stop();
+        await watch.RefreshAsync(Cancel);
+        Assert.Empty(watch.Findings);
+    }
+
+    [Fact]
+    public async Task Clock_is_wrong_when_the_others_agree_until_their_list_cannot_be_read()
+    {
+        using var machine = new MachineFolder();
+        await using var port = AddOthers(machine, TestHsm.RandomLoopback(), TestHsm.RandomLoopback(), "b", "c");
+        port.Answer = (200, "\"2001-01-01T00:00:00Z\"");
+        var watch = new PeerWatch(machine.Layout);
+
+        Assert.EndsWith("minutes ahead of that of b", (await FindAsync(watch)).Text, StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(machine.Layout.DeploymentFile, "{", Cancel);
+        await watch.RefreshAsync(Cancel);
+        Assert.Empty(watch.Findings);
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    // One port answers for all other machines.
+    private static ScriptedPort AddOthers(MachineFolder machine, IPAddress own, IPAddress other, params string[] names)
+    {
+        var (key, certificate) = MemberFiles.Generate("other", other);
+        var member = new Machine("a", "a", $"{own}", certificate, "store") { Stage = MachineStage.Member };
+        machine.AddMember(member.Address);
+        machine.List.Keep([member, .. names.Select(name => member with { Name = name, Address = $"{other}" })]);
+        return new(other, MachinePort.Port, certificate, key);
+    }
+
+    // A busy machine can miss an answer.
+    private static async Task<Finding> FindAsync(PeerWatch watch)
+    {
+        await Waiting.UntilAsync(async () =>
+        {
+            await watch.RefreshAsync(Cancel);
+            return watch.Findings is not [];
+        });
+        return Assert.Single(watch.Findings);
+    }
+}

@@ -1,0 +1,99 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Health.Status.OfMachines;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Manage.Tests.Deployment.Machines;
+
+namespace Strongroom.Manage.Tests.Deployment.Health.Status.OfMachines;
+
+[Collection(nameof(ScriptedClusters))]
+public sealed class MachinesReaderTests(TestHsm hsm)
+{
+    [Theory]
+    [InlineData("voter leader voter", "voter,leader,voter", 1)]
+    [InlineData("leader learner", "leader,learner", 0)]
+    [InlineData("leader voter alone", "leader,voter,no majority", 0)]
+    [InlineData("leader voter silent", "leader,voter,-", 0)]
+    public async Task Status_has_the_role_of_each_member_and_the_spare_machines(string states, string stores, int spare)
+    {
+        await using var cluster = new ScriptedCluster(hsm, states);
+
+        var status = await ReadAsync(cluster);
+
+        Assert.Equal((stores, spare), (string.Join(',', status.Observed.Select(seen => seen.Store)), status.SpareMachines));
+        Assert.Equal("a", Assert.Single(status.Observed, seen => seen.IsOwn).Machine.Name);
+        Assert.All(status.Observed, seen => Assert.Equal((PortState.Open, seen.Store != MachineStatus.Silent), (seen.Ports, seen.IsMemberRunning)));
+    }
+
+    [Fact]
+    public async Task Alarm_names_the_gravest_trouble_and_needs_a_majority()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader");
+        cluster.Members.Change(0, status => status with { UsedBytes = MemberProgram.KmsQuotaBytes });
+        Assert.Null((await ReadAsync(cluster)).Alarm);
+
+        cluster.Members.Change(0, status => status with { UsedBytes = MemberProgram.KmsQuotaBytes + 1 });
+        Assert.Contains("KMS's limit", (await ReadAsync(cluster)).Alarm);
+
+        cluster.Members.Alarms.Add((1, true));
+        Assert.Contains("its quota", (await ReadAsync(cluster)).Alarm);
+
+        cluster.Members.Alarms[0] = (1, false);
+        Assert.Contains("damaged member", (await ReadAsync(cluster)).Alarm);
+
+        // The member still names itself as the leader.
+        cluster.Members.CutOff.Add(cluster.All[0].EtcdAddress);
+        var cut = await ReadAsync(cluster);
+        Assert.Equal((MachineStatus.NoMajority, false), (cut.Observed[0].Store, cut.HasLeader));
+        Assert.Contains("KMS's limit", cut.Alarm);
+    }
+
+    [Fact]
+    public async Task Machine_is_removed_only_when_no_other_machine_trusts_it()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        var trusting = ScriptedCluster.Serving with { Trusts = [MemberFiles.HashOf(cluster.All[0].Certificate), "other"] };
+        cluster.Report("a", trusting);
+        cluster.Report("b", ScriptedCluster.Serving with { Trusts = ["other"] });
+        Assert.True((await ReadAsync(cluster)).IsRemoved);
+
+        cluster.Report("c", trusting);
+        Assert.False((await ReadAsync(cluster)).IsRemoved);
+    }
+
+    [Theory]
+    [InlineData(200, "[2380]", "b")]
+    [InlineData(200, "[2227]", null)]
+    [InlineData(503, "away", null)]
+    public async Task Lost_machine_is_reached_by_a_third_one_only_when_that_finds_its_port_open(int status, string closed, string? reachedBy)
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader");
+        var address = TestHsm.RandomLoopback();
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var third = new ScriptedPort(address, MachinePort.Port, certificate, key) { Answer = (status, closed) };
+        var b = new Machine("b", "b", $"{address}", certificate, "store");
+        cluster.List.Keep([cluster.All[0], b, b with { Name = "c", Address = $"{TestHsm.RandomLoopback()}" }]);
+
+        var lost = (await ReadAsync(cluster)).Observed[2];
+
+        Assert.Equal((PortState.Closed, false), (lost.Ports, lost.IsMemberRunning));
+        Assert.Equal(reachedBy, lost.ReachedBy);
+    }
+
+    [Fact]
+    public async Task Change_is_refused_only_when_a_machine_reports_a_full_disk()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter");
+        cluster.Report("a", null);
+        await RequireAsync();
+
+        cluster.Report("b", ScriptedCluster.Serving with { IsDiskFull = true });
+
+        Assert.Equal("The disk of b is full.", (await Assert.ThrowsAsync<RefusalException>(RequireAsync)).Message);
+
+        Task RequireAsync() => MachinesReader.RequireDiskRoomAsync(cluster.All, TestContext.Current.CancellationToken);
+    }
+
+    private static Task<MachinesStatus> ReadAsync(ScriptedCluster cluster) => MachinesReader.ReadAsync(cluster.List, TestContext.Current.CancellationToken);
+}

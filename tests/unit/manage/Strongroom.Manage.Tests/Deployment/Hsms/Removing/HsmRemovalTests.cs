@@ -1,0 +1,208 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Hsms.Removing;
+
+public sealed class HsmRemovalTests : IAsyncDisposable
+{
+    private readonly List<string> _calls = [];
+    private readonly ScriptedHsms _hsms = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private static WireAdminWord[] Admins => [new("alice", default, default)];
+
+    private HsmMembership Membership => new(_hsms.Layout, TimeProvider.System);
+
+    [Theory]
+    [InlineData(HsmState.Active, false, "new", "has destroyed its keys and is removed")]
+    [InlineData(HsmState.Initialized, false, "new", "has destroyed its keys and is removed")]
+    [InlineData(HsmState.Active, true, "kept", "has destroyed its keys and is removed")]
+    [InlineData(HsmState.Failed, true, "kept", "has destroyed its keys and is removed")]
+    [InlineData(HsmState.Failed, false, "none", "is removed; it did not serve")]
+    public async Task Removal_releases_then_erases_then_withdraws(HsmState state, bool hasReceipt, string receipt, string result)
+    {
+        var (staying, leaving) = (AddStaying(), AddLeaving());
+        leaving.Enter(state);
+        Directory.CreateDirectory(Path.Combine(_hsms.Layout.Hsm(leaving.Deployed.Id), "audit"));
+        if (hasReceipt)
+        {
+            File.WriteAllText(ErasureReceiptFile.PathOf(_hsms.Layout, leaving.Deployed), "kept");
+        }
+
+        await RemoveAsync(leaving.Name);
+
+        var erasure = receipt == "new" ? "erase, " : "";
+        Assert.Equal($"release {leaving.Name} alice, {erasure}withdraw {leaving.Name} {receipt} alice", string.Join(", ", _calls));
+        Assert.Contains($"{leaving.Name} {result}", _hsms.Printed);
+        Assert.Contains("has begun epoch 1 ", _hsms.Printed);
+        Assert.Equal(staying.Name, Assert.Single(DeploymentFile.Read(_hsms.Layout).Hsms).Hsm);
+        Assert.False(Directory.Exists(_hsms.Layout.Hsm(leaving.Deployed.Id)));
+        Assert.True(Directory.Exists(_hsms.Layout.LostAudit(leaving.Deployed.Id)));
+    }
+
+    [Fact]
+    public async Task Removal_says_when_the_epoch_stays()
+    {
+        AddStaying()
+            .On<WithdrawHsmRequest, WithdrawHsmReply>(request =>
+            {
+                _hsms.Stop(request.Hsm);
+                return new(0);
+            });
+
+        await RemoveAsync(AddLeaving().Name);
+
+        Assert.Contains("has begun no new epoch", _hsms.Printed);
+    }
+
+    [Theory]
+    [InlineData(HsmState.Sealed, Ckr.DeviceError, "no other HSM of")]
+    [InlineData(HsmState.Active, Ckr.FunctionNotSupported, "run an older version")]
+    [InlineData(HsmState.Active, Ckr.ActionProhibited, "the cause")]
+    public async Task Hsm_keeps_its_keys_when_no_other_releases_it(HsmState other, ulong rv, string cause)
+    {
+        var (staying, leaving) = (AddStaying(), AddLeaving());
+        staying.Enter(other);
+        staying.Refuse(Function.ReleaseHsm, rv, "the cause");
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => RemoveAsync(leaving.Name));
+
+        Assert.Contains(cause, refusal.Message);
+        Assert.Empty(_calls);
+        Assert.True(File.Exists(_hsms.Layout.RootKey(leaving.Deployed.Id)));
+    }
+
+    [Fact]
+    public async Task Receipt_stays_when_the_withdrawal_fails()
+    {
+        AddStaying().Refuse(Function.WithdrawHsm, Ckr.DeviceError, "the store is away");
+        var leaving = AddLeaving();
+
+        await Assert.ThrowsAsync<HsmRefusedException>(() => RemoveAsync(leaving.Name));
+
+        leaving.Stop();
+        Assert.Equal("new", Encoding.UTF8.GetString((await Membership.LeaveAsync(leaving.Deployed, Cancel)).Span));
+        Assert.Equal(2, DeploymentFile.Read(_hsms.Layout).Hsms.Length);
+    }
+
+    [Fact]
+    public async Task Leave_is_refused_when_the_hsm_can_prove_nothing()
+    {
+        var leaving = AddLeaving();
+        leaving.Stop();
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Membership.LeaveAsync(leaving.Deployed, Cancel));
+
+        Assert.Contains("nobody can prove", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(true, "has destroyed its keys and is removed")]
+    [InlineData(false, "is removed; it is on another machine")]
+    public async Task Removal_of_a_member_elsewhere_names_what_is_left_to_do(bool hasReceipt, string result)
+    {
+        await using var site = new ScriptedServingHsm();
+        var (address, receipt) = ($"{site.EndPoint.Address}", site.Folder.PathOf("receipt"));
+        var store = $"etcd://{address}:2379/{MachineFolder.ClusterName}?ca=/ca&cert=/crt&key=/key";
+        File.WriteAllText(site.Layout.HsmSettings(site.Hsm.Deployed.Id), $$"""{"audit":{"forward":[{"name":"siem"}]},"store":"{{store}}"}""");
+        File.WriteAllText(receipt, "receipt");
+        site.Hsm.On((GetClusterInfoRequest _) => new GetClusterInfoReply("", "", 0, "", false, "", "1.2.3"));
+        site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply([new(site.Hsm.Name, address, 2223, "a"), new(ScriptedHsms.Remote, address, 2223, "b")]));
+        site.Hsm.On((ReleaseHsmRequest _) => new ReleaseHsmReply());
+        site.Hsm.On<WithdrawHsmRequest, WithdrawHsmReply>(_ =>
+        {
+            site.Hsm.Report = site.Hsm.Report with { Epoch = 4 };
+            return new(4);
+        });
+        WireAdminWord[] admins = [new("alice", "password"u8.ToArray(), default)];
+
+        await new HsmRemoval(site.Layout, site.Folder, new Backups.SupervisedHsms.PausingClock()).RunAsync(
+            null,
+            ScriptedHsms.Remote,
+            hasReceipt ? receipt : null,
+            admins,
+            Cancel
+        );
+
+        Assert.StartsWith($"{ScriptedHsms.Remote} {result}", site.Printed);
+        Assert.Contains("has begun epoch 4 ", site.Printed);
+        Assert.Contains("may lack the last records: siem.", site.Printed);
+        Assert.Contains("run `strongroom cluster delete`", site.Printed);
+        Assert.EndsWith($"kms server list --dir {site.Layout.Root} --cluster {MachineFolder.ClusterName}", site.Printed);
+    }
+
+    [Fact]
+    public async Task Removal_uses_the_named_cluster_and_warns_of_its_receivers()
+    {
+        var (staying, leaving) = (AddStaying(), AddLeaving());
+        var settings = _hsms.Layout.HsmSettings(staying.Deployed.Id);
+        File.WriteAllText(settings, """{"audit":{"forward":[{"name":"siem"}]},""" + File.ReadAllText(settings)[1..]);
+        DeploymentFile.Change(_hsms.Layout, record => record with { Clusters = [new("cluster-zzzzzzzzzzz", "FIPS", default), .. record.Clusters] });
+
+        await new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System).RunAsync(MachineFolder.ClusterName, leaving.Name, null, Admins, Cancel);
+
+        Assert.Contains($"forwards the logs of {leaving.Name}, so these receivers may lack the last records: siem.", _hsms.Printed);
+        Assert.EndsWith($"removed HSMs are in {Path.GetDirectoryName(_hsms.Layout.LostAudit(leaving.Deployed.Id))}.", _hsms.Printed);
+    }
+
+    [Theory]
+    [InlineData("none")]
+    [InlineData("brought")]
+    public async Task Removal_of_an_unlisted_hsm_sends_its_receipt_and_deletes_what_is_left(string receipt)
+    {
+        AddStaying();
+        var left = Directory.CreateDirectory(_hsms.Layout.Hsm(HsmId.Parse(ScriptedHsms.Remote))).FullName;
+        File.WriteAllText(_hsms.Layout.RootKey(HsmId.Parse(ScriptedHsms.Remote)), "key");
+        File.WriteAllText(_hsms.Layout.HsmSettings(HsmId.Parse(ScriptedHsms.Remote)), "{}");
+        File.WriteAllText(_hsms.Folder.PathOf("receipt"), receipt);
+
+        await RemoveAsync(ScriptedHsms.Remote, receipt == "none" ? null : _hsms.Folder.PathOf("receipt"));
+
+        Assert.Equal($"release {ScriptedHsms.Remote} alice, withdraw {ScriptedHsms.Remote} {receipt} alice", string.Join(", ", _calls));
+        Assert.Contains("was removed from", _hsms.Printed);
+        Assert.False(Directory.Exists(left));
+    }
+
+    private Task RemoveAsync(string hsm, string? receiptFile = null) =>
+        new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System).RunAsync(null, hsm, receiptFile, Admins, Cancel);
+
+    private ScriptedHsmSocket AddStaying()
+    {
+        var hsm = _hsms.Add();
+        hsm.On<ReleaseHsmRequest, ReleaseHsmReply>(request =>
+        {
+            _calls.Add($"release {request.Hsm} {request.Words[0].User}");
+            return new();
+        });
+        hsm.On<WithdrawHsmRequest, WithdrawHsmReply>(request =>
+        {
+            var receipt = request.Receipt is { } bytes ? Encoding.UTF8.GetString(bytes.Span) : "none";
+            _calls.Add($"withdraw {request.Hsm} {receipt} {request.Words[0].User}");
+            hsm.Report = hsm.Report with { Epoch = 1 };
+            _hsms.Stop(request.Hsm);
+            return new(1);
+        });
+        return hsm;
+    }
+
+    private ScriptedHsmSocket AddLeaving()
+    {
+        var hsm = _hsms.Add();
+        hsm.On<EraseRequest, EraseReply>(_ =>
+        {
+            _calls.Add("erase");
+            return new("new"u8.ToArray());
+        });
+        return hsm;
+    }
+
+    public ValueTask DisposeAsync() => _hsms.DisposeAsync();
+}

@@ -1,0 +1,59 @@
+using System.Net;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Hsms.Restarting;
+
+namespace Strongroom.Manage.Tests.Deployment.Hsms.Restarting;
+
+public sealed class HsmRestartTests : IDisposable
+{
+    private readonly MachineFolder _machine = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private HsmRestart Restart => new(_machine.Layout, new RecordedHsmCommands(), _machine, TimeProvider.System, _ => { });
+
+    public void Dispose() => _machine.Dispose();
+
+    [Theory]
+    [InlineData(2, null, "127.0.0.1", "127.0.0.2", "has 2 HSMs on this machine")]
+    [InlineData(1, "hsm-zzzzzzzzzzz", "127.0.0.1", "127.0.0.2", "has no HSM hsm-zzzzzzzzzzz")]
+    [InlineData(1, null, "127.0.0.1", "127.0.0.2", "moves only with it")]
+    public async Task SetAddress_refuses_an_unclear_hsm_and_that_of_the_machine(int hsms, string? id, string from, string to, string cause)
+    {
+        _machine.AddMember(from);
+        for (var count = 0; count < hsms; count++)
+        {
+            _machine.AddHsm(address: from);
+        }
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Restart.SetAddressAsync(null, id, IPAddress.Parse(to), Cancel));
+
+        Assert.Contains(cause, refusal.Message);
+    }
+
+    [Fact]
+    public async Task Restart_refuses_an_hsm_of_another_machine()
+    {
+        _machine.AddHsm();
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Restart.RunAsync(null, "hsm-zzzzzzzzzzz", Cancel));
+
+        Assert.Contains("has no HSM hsm-zzzzzzzzzzz", refusal.Message);
+    }
+
+    [Fact]
+    public async Task SetAddress_changes_only_the_files_when_nothing_runs()
+    {
+        var from = HsmAddress.Choose(new HashSet<string>()).ToString();
+        var to = HsmAddress.Choose(new HashSet<string> { from });
+        var hsm = _machine.AddHsm(address: from, json: $$"""{"address":"{{from}}"}""");
+
+        Assert.True(await Restart.SetAddressAsync(null, null, to, Cancel));
+
+        Assert.Equal(to.ToString(), HsmSettings.ReadAddress(_machine.Layout, hsm.Id));
+        Assert.Equal(to.ToString(), Assert.Single(DeploymentFile.Read(_machine.Layout).Hsms).Address);
+        Assert.Contains(_machine.Reports, report => report.Text.Contains($"will serve at {to}", StringComparison.Ordinal));
+    }
+}

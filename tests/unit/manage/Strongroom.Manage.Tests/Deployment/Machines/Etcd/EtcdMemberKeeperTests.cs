@@ -1,0 +1,42 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Machines.Etcd;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Etcd;
+
+[Collection(nameof(ReplacedEtcd))]
+public sealed class EtcdMemberKeeperTests : IDisposable
+{
+    private readonly MachineFolder _machine = new();
+
+    public void Dispose()
+    {
+        MemberView.Simulated = null;
+        _machine.Dispose();
+    }
+
+    [Theory]
+    [InlineData("leader voter voter", true, "a hands over to 2")]
+    [InlineData("voter leader voter", true, "")]
+    [InlineData("learner leader voter", true, "")]
+    [InlineData("cut leader voter", false, "")]
+    public async Task Keeper_notes_a_contact_only_with_a_majority_and_hands_over_at_its_end(string states, bool hasContact, string changes)
+    {
+        using var etcd = new ScriptedMembers(states);
+        MemberView.Simulated = etcd;
+        etcd.Change(0, status => status with { Version = new(3, 5, 26) });
+        _machine.AddMember();
+        _machine.List.Keep(etcd.All);
+        using var keeper = new EtcdMemberKeeper(_machine.Layout, NullLogger.Instance);
+        using var stop = new CancellationTokenSource();
+
+        var running = keeper.RunAsync(stop.Token);
+        await Waiting.UntilAsync(() => running.IsCompleted || _machine.List.Files.ReadVersion() is not null);
+        await stop.CancelAsync();
+        await running;
+
+        Assert.Equal(new Version(3, 5, 26), _machine.List.Files.ReadVersion()?.Version);
+        Assert.Equal(hasContact, new LastContact(_machine.Layout, _machine.List).Time is not null);
+        Assert.Equal(changes, string.Join(", ", etcd.Changes));
+        Assert.False(keeper.IsBusy);
+    }
+}

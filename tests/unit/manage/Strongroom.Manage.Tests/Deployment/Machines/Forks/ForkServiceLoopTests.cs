@@ -1,0 +1,136 @@
+using System.Net.Sockets;
+using System.Text.Json;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Files;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Processes;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Heads;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Forks;
+
+public sealed class ForkServiceLoopTests : IAsyncDisposable
+{
+    private const string Comparing = "comparing the store with the backups";
+
+    private static readonly HeadId Lost = new(new(1, 9), new(1, 1));
+
+    private readonly ScriptedHsms _hsms = new();
+    private readonly LoggedLines _log = new();
+    private readonly ForkService _service;
+
+    public ForkServiceLoopTests() => _service = new(_hsms.Layout, _log);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync()
+    {
+        _service.Dispose();
+        return _hsms.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Store_is_saved_once_in_each_fork_that_another_witness_reports()
+    {
+        var hsm = _hsms.Add();
+        var fork = new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id));
+        List<BackupCopyRequest> requests = [];
+        hsm.On<BackupCopyRequest, BackupCopyReply>(request =>
+        {
+            requests.Add(request);
+            return new();
+        });
+        List<int> counts = [];
+
+        foreach (var witnesses in new[] { WitnessedHead.Own, $"{WitnessedHead.Own} hsm-b", "hsm-b", WitnessedHead.Own, "hsm-b", "", "backup-c" })
+        {
+            fork.NoteMissing(witnesses.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(witness => new WitnessedHead(witness, Lost)));
+            await _service.KeepSidesOnceAsync(Cancel);
+            counts.Add(requests.Count);
+        }
+
+        Assert.Equal("0 1 1 1 1 1 2", string.Join(' ', counts));
+        Assert.Equal((_hsms.Layout.Store(_hsms.Cluster.Id), ""), (requests[0].Store, requests[0].KmsStore));
+        Assert.Contains("-fork-store-", requests[0].Path, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, WitnessedHead.Own, true)]
+    [InlineData(false, WitnessedHead.Own, false)]
+    [InlineData(true, "other", false)]
+    public async Task Shared_kms_tells_the_other_servers_only_of_its_own_missing_head(bool isShared, string witness, bool tells)
+    {
+        _hsms.Add();
+        var kms = new KmsFiles(_hsms.Layout);
+        Directory.CreateDirectory(kms.Folder);
+        kms.Write(new KmsRecord(KmsRecord.CurrentFormat, MachineFolder.ClusterName, "own") { IsShared = isShared });
+        var backups = new SideBackupFiles(_hsms.Layout);
+        backups.CreateFolder();
+        await File.WriteAllTextAsync(backups.PathOf($"{MachineFolder.ClusterName}-fork-store-00000000.backup"), "", Cancel);
+        var report = new MaintenanceReport(null, null, [], false, [], new()) { MissingHeads = [$"{Lost} {witness}"] };
+        using var stop = new CancellationTokenSource();
+        using var socket = new UnixSocketServer(_hsms.Layout.KmsSocket, backlog: 16);
+        var serving = socket.ServeAsync(AnswerAsync, 16, _ => { }, stop.Token);
+
+        // A round ignores a KMS that answers late.
+        await Waiting.UntilAsync(async () =>
+        {
+            await _service.KeepSidesOnceAsync(Cancel);
+            return !tells || _hsms.Stored.All(MissingKmsHead.Kind).SingleOrDefault() is not null;
+        });
+        await stop.CancelAsync();
+        await serving;
+
+        Assert.Equal(tells ? new MissingKmsHead("own", $"{Lost}") : null, _hsms.Stored.All(MissingKmsHead.Kind).SingleOrDefault());
+
+        async Task AnswerAsync(Socket connection, CancellationToken cancel)
+        {
+            await using var stream = new NetworkStream(connection);
+            await stream.CopyToAsync(Stream.Null, cancel);
+            await JsonSerializer.SerializeAsync(stream, report, cancellationToken: cancel);
+        }
+    }
+
+    [Fact]
+    public async Task Loops_check_only_hsms_that_have_joined_and_forget_a_healed_fork()
+    {
+        _hsms.Folder.AddMember();
+        var joined = new HsmClusterFiles(_hsms.Layout, _hsms.Add().Deployed.Id);
+        var blank = new HsmClusterFiles(_hsms.Layout, _hsms.Folder.AddHsm().Id);
+        joined.WriteBackupWarning("old");
+        blank.WriteBackupWarning("old");
+        _hsms.Folder.List.Notes.WriteFork(new("1/9"));
+
+        await RunUntilAsync(_service, Comparing, () => joined.ReadBackupWarning() is null);
+        await RunUntilAsync(_service, "keeping the sides of a fork", () => _hsms.Folder.List.Notes.ReadFork() is null);
+
+        Assert.Equal("old", blank.ReadBackupWarning());
+        Assert.Empty(_log.Lines);
+    }
+
+    [Fact]
+    public async Task Loop_logs_a_refusal_instead_of_ending()
+    {
+        await File.WriteAllTextAsync(_hsms.Layout.DeploymentFile, "{", Cancel);
+
+        await RunUntilAsync(_service, Comparing, () => !_log.Lines.IsEmpty);
+
+        Assert.StartsWith($"{Comparing} has failed, and is tried again: ", Assert.Single(_log.Lines), StringComparison.Ordinal);
+    }
+
+    internal static async Task RunUntilAsync(ForkService service, string loop, Func<bool> isDone)
+    {
+        using var stop = new CancellationTokenSource();
+        var running = service.Loops.Single(named => named.Name == loop).Run(stop.Token);
+        await Waiting.UntilAsync(() => running.IsCompleted || isDone());
+        await stop.CancelAsync();
+        await running;
+        Assert.True(isDone());
+    }
+}

@@ -1,0 +1,96 @@
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Manage.Tests.Deployment.Backups;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Forks;
+
+[Collection(nameof(ScriptedClusters))]
+public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
+{
+    private readonly ForkedMachine _machine = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string Warnings => string.Concat(RepositoryCheck.FindWarnings(_machine.Layout, [_machine.Hsm.Id]).Select(finding => finding.Text));
+
+    public void Dispose() => _machine.Dispose();
+
+    [Fact]
+    public async Task Hsm_gets_the_newest_proof_of_each_epoch_first_until_it_has_compared_them()
+    {
+        var layout = _machine.Layout;
+        await using var control = new ScriptedHsmSocket(_machine.Hsm, Path.Combine(_machine.Site.NewFolder("s"), "s"), layout.ControlSocket(_machine.Hsm.Id));
+        List<string> calls = [];
+        control.On<CompareBackupsRequest, CompareBackupsReply>(request =>
+        {
+            calls.Add(string.Join(' ', request.Backups.Select(proof => $"{proof.Backup[^1]}{proof.Proof.Length}")));
+            return new(calls.Count == 1 ? 0UL : 2UL, 9, "first\nsecond");
+        });
+        Put('a', epoch: 1, proofBytes: 513);
+        Put('b', epoch: 1, proofBytes: 512);
+        Put('c', epoch: 2, proofBytes: 0);
+        Put('d', epoch: 2, proofBytes: 1);
+        Put('e', epoch: 2, proofBytes: 2);
+        var check = new RepositoryCheck(layout, _machine.Hsm);
+        Assert.Empty(await check.ListKmsHeadsAsync(Cancel));
+
+        for (var round = 0; round < 3; round++)
+        {
+            await check.StepAsync(_machine.List.Cluster, Cancel);
+        }
+
+        Assert.Equal("e2 b512 d1, e2 b512 d1", string.Join(", ", calls));
+        Assert.Equal("", Warnings);
+        Assert.Equal<ulong?>(2, new HsmClusterFiles(layout, _machine.Hsm.Id).ReadReachedEpoch());
+        Assert.Equal("first second", string.Join(' ', await check.ListKmsHeadsAsync(Cancel)));
+
+        void Put(char letter, ulong epoch, int proofBytes) =>
+            _machine.Site.Put(
+                BackupSite.Entry(letter, daysOld: 'e' - letter) with
+                {
+                    Position = new(epoch, (ulong)(letter - 'a' + 1)) { Proof = Convert.ToBase64String(new byte[proofBytes]) },
+                }
+            );
+    }
+
+    [Theory]
+    [InlineData(99, BackupSite.Cluster, true)]
+    [InlineData(99, BackupSite.OtherCluster, false)]
+    [InlineData(1, BackupSite.Cluster, false)]
+    public async Task Check_warns_when_an_unproven_backup_of_the_cluster_claims_to_be_newer(ulong epoch, string cluster, bool warns)
+    {
+        ScriptedCluster.Link(_machine.Layout, _machine.Hsm, hsm);
+        _machine.Site.Put(BackupSite.Entry('a') with { Position = new(1, 0) });
+        _machine.Site.Put(BackupSite.Entry('b') with { Position = new(epoch, 0), Content = cluster, Hsm = BackupSite.OtherMaker });
+
+        await StepAsync();
+
+        Assert.Equal(warns ? BackupSite.IdOf('b') : "", Warnings.Split(" claims to be newer")[0]);
+        Assert.Equal(warns, RestoredElsewhere.Find(_machine.Layout).Any());
+        Assert.Equal(warns, new HsmClusterFiles(_machine.Layout, _machine.Hsm.Id).ReadReachedEpoch() is null);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Unsealing_gets_a_warning_when_the_repository_could_not_be_read(bool isUnread)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_machine.Layout.Hsm(_machine.Hsm.Id), "cluster.sealed"), "", Cancel);
+        _machine.Site.Put(BackupSite.Entry('a'));
+        await StepAsync();
+        if (isUnread)
+        {
+            Directory.Delete(_machine.Site.Settings.Store, recursive: true);
+            await StepAsync();
+        }
+
+        Assert.Empty(await RestoredElsewhere.AwaitAsync(_machine.Layout, [_machine.Hsm.Id], _machine.Site, Cancel));
+
+        Assert.Equal(isUnread, Warnings.Contains("is not compared with the newest backup yet", StringComparison.Ordinal));
+        Assert.Equal(isUnread, _machine.Site.Output.Contains("would go unnoticed", StringComparison.Ordinal));
+    }
+
+    private Task StepAsync() => new RepositoryCheck(_machine.Layout, _machine.Hsm).StepAsync(_machine.List.Cluster, Cancel);
+}

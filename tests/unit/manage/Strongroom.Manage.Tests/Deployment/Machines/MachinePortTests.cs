@@ -1,0 +1,49 @@
+using Strongroom.Aws.Records;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines;
+
+public sealed class MachinePortTests
+{
+    [Theory]
+    [InlineData(503, "busy\nwait\nlonger", Problem.Unavailable, "busy", "wait\nlonger")]
+    [InlineData(400, "refused", Problem.Rejected, "refused", null)]
+    [InlineData(200, "null", Problem.Unavailable, "does not answer: it is empty", null)]
+    public async Task Refusal_says_whether_a_repetition_can_succeed(int status, string body, Problem problem, string cause, string? remedy)
+    {
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var server = new ScriptedPort(address, MachinePort.Port, certificate, key) { Answer = (status, body) };
+        var port = new MachinePort(address, MachinePort.PinOf(certificate));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            port.AskAsync("join", "question", MachineJson.Default.String, MachineJson.Default.String, TestContext.Current.CancellationToken)
+        );
+
+        Assert.Equal(problem, refusal.Problem);
+        Assert.Contains(cause, refusal.Message);
+        Assert.Equal(remedy, refusal.Remedy);
+    }
+
+    [Fact]
+    public void Served_ports_include_those_for_clients_unless_the_endpoint_cannot_be_read()
+    {
+        using var machine = new MachineFolder();
+        var files = new EndpointFiles(machine.Layout);
+        var services = RecordSet
+            .Empty.With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, "a", 8201))
+            .With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Kmip, "a", 5697));
+        files.CreateFolder();
+        files.Records.Update(local => local with { Committed = services });
+
+        files.Write(new EndpointRecord(EndpointRecord.CurrentFormat, "127.0.0.1", 4443, "xx-west-1", PlainHttp: true));
+        Assert.Equal("2223 2227 2379 2380 9224 4443 8201 5697", string.Join(' ', MachinePort.ListServed(machine.Layout)));
+
+        File.WriteAllText(files.RecordFile, "{");
+        Assert.Equal("2223 2227 2379 2380", string.Join(' ', MachinePort.ListServed(machine.Layout)));
+    }
+}

@@ -1,0 +1,72 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Machines.Port;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Port;
+
+public sealed class MachineServerTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Port_tells_its_time_and_passes_refusals_on_with_their_kind()
+    {
+        using var folder = new MachineFolder();
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        folder.AddMember($"{address}");
+        var own = MachineFolder.Named('a') with { Address = $"{address}", Certificate = folder.List.Files.ReadCertificate() };
+        folder.List.Keep([own]);
+        var hsm = folder.AddHsm();
+        using var keeper = new EtcdMemberKeeper(folder.Layout, NullLogger.Instance);
+        var server = new MachineServer(
+            folder.Layout,
+            keeper,
+            new LaunchedPort(folder.Layout, default, Stream.Null, NullLoggerFactory.Instance).RunAsync,
+            _ => Task.FromResult<ChildReport[]?>(null),
+            _ => throw new NotSupportedException(),
+            NullLoggerFactory.Instance,
+            new TestClock()
+        );
+        using var stop = new CancellationTokenSource();
+        var running = server.RunAsync(stop.Token);
+        try
+        {
+            var before = DateTimeOffset.UtcNow;
+            var time = await Waiting.ForAsync(() => MachinePort.FindTimeAsync(own, Cancel), answer => answer is not null);
+            Assert.InRange(time!.Value, before, DateTimeOffset.UtcNow);
+
+            var port = new MachinePort(own);
+            await AssertRejectedAsync(port, "unknown", "", "no such function");
+            await AssertRejectedAsync(port, "closed-ports?machine=b", "", "no such machine");
+            await AssertRejectedAsync(port, "erase", hsm.Hsm + "x", "have not approved");
+            await AssertRejectedAsync(port, "join", "not a request", "JSON");
+            await AssertRejectedAsync(new(address, new byte[20]), "time", "", "token is not from the machine");
+
+            var token = JoinToken.Create(folder.Cluster.Id, folder.List.Files, DateTimeOffset.UnixEpoch.AddDays(1));
+            var question = new JoinQuestion(token.Text, "", default, "b", "", []);
+            var expired = await Assert.ThrowsAsync<RefusalException>(() =>
+                new MachinePort(address, token.Pin).AskAsync("offer", question, JoinJson.Default.JoinQuestion, JoinJson.Default.JoinOffer, Cancel)
+            );
+            Assert.Equal((Invitation.Expired().Message, Invitation.Expired().Remedy), (expired.Message, expired.Remedy));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    private static async Task AssertRejectedAsync(MachinePort port, string path, string body, string cause)
+    {
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            port.AskAsync(path, body, MachineJson.Default.String, MachineJson.Default.String, Cancel)
+        );
+        Assert.Contains(cause, refusal.Message);
+        Assert.Equal(Problem.Rejected, refusal.Problem);
+    }
+}

@@ -1,0 +1,157 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Procedures;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Removing;
+
+[Collection(nameof(ScriptedClusters))]
+public sealed class MachineRemovalStepsTests(TestHsm hsm)
+{
+    private const string Majority = "check that the others have a majority";
+    private const string RemoveMembers = "remove their members of etcd";
+    private const string AwaitRestarts = "wait until etcd refuses their certificates";
+
+    private readonly TestClock _clock = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Removal_refuses_this_machine_and_unknown_ones()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        cluster.List.Change(cluster.All[2], machine => machine with { Store = "removed" });
+
+        var own = await Assert.ThrowsAsync<RefusalException>(() => BeginAsync(cluster, "b a"));
+        var unknown = await Assert.ThrowsAsync<RefusalException>(() => BeginAsync(cluster, "b x"));
+        var former = await Assert.ThrowsAsync<RefusalException>(() => BeginAsync(cluster, "c", isStolen: true));
+
+        Assert.Equal("a is this machine.", own.Message);
+        Assert.Equal("The cluster has no machine x. It has: a, b.", unknown.Message);
+        Assert.Null(unknown.Remedy);
+        Assert.Contains("--end-logins", former.Remedy);
+
+        // An interrupted run has finished with c.
+        var repeated = await BeginAsync(cluster, "b c");
+        Assert.False(await repeated[RemoveMembers].IsDone!(Cancel));
+    }
+
+    [Theory]
+    [InlineData("leader voter silent", "c", null)]
+    [InlineData("leader silent voter", "c", "Repair or remove")]
+    [InlineData("leader silent voter voter", "d", null)]
+    [InlineData("alone silent silent", "c", "Repair or remove")]
+    [InlineData("learner leader", "b", "It has the only vote")]
+    [InlineData("leader learner", "b", null)]
+    public async Task Removal_needs_a_majority_of_the_voters_that_stay(string states, string name, string? remedy)
+    {
+        await using var cluster = new ScriptedCluster(hsm, states);
+        var steps = await BeginAsync(cluster, name);
+
+        var failure = await Record.ExceptionAsync(() => steps[Majority].Run(Cancel));
+
+        Assert.Equal(remedy is null, failure is null);
+        Assert.StartsWith(remedy ?? "", (failure as RefusalException)?.Remedy ?? "");
+    }
+
+    [Fact]
+    public async Task Full_disk_stops_a_removal_only_when_that_machine_stays()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        cluster.Report("b", ScriptedCluster.Serving with { IsDiskFull = true });
+        var (ofFull, ofOther) = (await BeginAsync(cluster, "b"), await BeginAsync(cluster, "c"));
+
+        await ofFull[Majority].Run(Cancel);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => ofOther[Majority].Run(Cancel));
+
+        Assert.Equal("The disk of b is full.", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Silent_machines_leave_etcd_first_and_all_stay_listed_until_the_last_step()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter silent");
+        cluster.Report("c", null);
+        var steps = await BeginAsync(cluster, "b c");
+
+        await steps[RemoveMembers].Run(Cancel);
+
+        Assert.Equal("a removes 3, a removes 2", string.Join(", ", cluster.Members.Changes));
+        Assert.Equal("Member Leaving Leaving", string.Join(' ', cluster.List.Read().Select(machine => machine.Stage)));
+        var repeated = await BeginAsync(cluster, "b c");
+        Assert.True(await repeated[RemoveMembers].IsDone!(Cancel));
+
+        await repeated["take them off the list of machines"].Run(Cancel);
+
+        Assert.Equal("a", Assert.Single(cluster.List.Known).Name);
+        Assert.Equal("b c", string.Join(' ', cluster.List.ReadFormer().Select(machine => machine.Name)));
+    }
+
+    [Fact]
+    public async Task Removal_of_a_member_gives_up_when_etcd_stays_without_a_majority()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "alone silent silent");
+        var steps = await BeginAsync(cluster, "c");
+
+        var refusal = await TimeOutAsync(steps[RemoveMembers]);
+
+        Assert.StartsWith("The member of etcd was not removed", refusal.Message);
+        Assert.All(cluster.List.Read(), machine => Assert.Equal(MachineStage.Member, machine.Stage));
+    }
+
+    [Fact]
+    public async Task Removal_finishes_only_when_each_remaining_member_has_restarted_without_the_certificate()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        var old = cluster.Trust(cluster.All);
+        var steps = await BeginAsync(cluster, "c");
+        await steps[RemoveMembers].Run(Cancel);
+        var current = cluster.Trust(cluster.List.Read());
+
+        foreach (var late in new[] { old, current with { IsBusy = true }, current with { Hsm = "sealed" } })
+        {
+            cluster.Report("b", late);
+            var refusal = await TimeOutAsync(steps[AwaitRestarts]);
+            Assert.EndsWith("may still trust that certificate at b.", refusal.Message);
+            Assert.DoesNotContain("lost too", refusal.Remedy);
+        }
+
+        Assert.StartsWith("b is sealed", Assert.Single(cluster.Folder.Reports).Text);
+        cluster.Report("b", current);
+        await steps[AwaitRestarts].Run(Cancel).WaitAsync(Waiting.Limit, Cancel);
+        Assert.StartsWith("etcd has no member on c", cluster.Folder.Reports[^1].Text);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Removal_does_not_wait_for_a_machine_that_was_away_from_the_start(bool isStolen)
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        cluster.Trust(cluster.List.Change(cluster.All[2], machine => machine with { Stage = MachineStage.Leaving }));
+        cluster.Report("b", null);
+        var steps = await BeginAsync(cluster, "c", isStolen);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => steps[AwaitRestarts].Run(Cancel).WaitAsync(Waiting.Limit, Cancel));
+
+        Assert.Matches("If those are lost too, run:\n.*machine delete .*c b", refusal.Remedy);
+        Assert.Equal(isStolen, refusal.Remedy!.Contains("--stolen", StringComparison.Ordinal));
+    }
+
+    private async Task<Dictionary<string, ProcedureStep>> BeginAsync(ScriptedCluster cluster, string names, bool isStolen = false)
+    {
+        var steps = new MachineRemoval(cluster.Layout, names.Split(' '), cluster.Folder, _clock) { IsStolen = isStolen }
+            .Procedure
+            .Steps;
+        await steps[0].Run(Cancel);
+        return steps.ToDictionary(step => step.Name);
+    }
+
+    private async Task<RefusalException> TimeOutAsync(ProcedureStep step)
+    {
+        var running = step.Run(Cancel);
+        await Task.WhenAny(running, _clock.NextWaitAsync());
+        _clock.Advance(TimeSpan.FromSeconds(121));
+        return await Assert.ThrowsAsync<RefusalException>(() => running.WaitAsync(Waiting.Limit, Cancel));
+    }
+}

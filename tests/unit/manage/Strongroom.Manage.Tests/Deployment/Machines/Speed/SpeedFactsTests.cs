@@ -1,0 +1,28 @@
+using System.Globalization;
+using Strongroom.Deployment.Machines.Speed;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Speed;
+
+public sealed class SpeedFactsTests
+{
+    [Theory]
+    [InlineData("900 10 20 30 99", "was slow. It must stay quick for about half a minute")]
+    [InlineData("900 10 20 100 200", "needs 100 ms for each sync")]
+    [InlineData("1000", "needs at least 1,000 ms for each sync")]
+    public void Slow_disk_is_described_by_the_median_of_its_last_syncs(string syncs, string text)
+    {
+        var disk = new DiskHistory();
+        Array.ForEach(syncs.Split(' '), sync => disk.Add(TimeSpan.FromMilliseconds(int.Parse(sync, CultureInfo.InvariantCulture))));
+
+        Assert.Equal($"this machine's disk {text}", Assert.Single(new SpeedFacts(disk.Sync, true, []).Diagnose()).Text);
+    }
+
+    [Fact]
+    public void Slow_network_names_the_trouble_of_each_link()
+    {
+        var facts = new SpeedFacts(TimeSpan.Zero, false, [new("b", null, "b is far"), new("c", null, "c is lossy")]) { HasSilentMachine = true };
+
+        Assert.Equal("this machine's network is slow: b is far, and c is lossy", Assert.Single(facts.Diagnose()).Text);
+        Assert.False((facts with { Links = [] }).Speed.IsSlow);
+    }
+}

@@ -1,0 +1,340 @@
+using System.Net;
+using System.Net.Security;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
+
+public sealed class JobRunTests : IAsyncDisposable
+{
+    private const string Receiver = """{"name":"siem","kind":"syslog","to":"127.0.0.1:1"}""";
+
+    private readonly List<string> _calls = [];
+    private readonly ScriptedHsms _hsms = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private static Job Shares => new(JobNames.Shares, "id", "", """{"share_set":"{\"id\":\"new\"}"}""");
+
+    private JobRun Run => new(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), _hsms.Folder);
+
+    private JobWorker Worker => new(_hsms.Layout, _hsms.Cluster, Run.Records, person: null, _hsms.Folder);
+
+    private string Receivers => _hsms.Stored.Find(SharedValue.Kind, "hsm/" + InheritedSettings.Audit)?.Json ?? "";
+
+    [Fact]
+    public async Task Continue_does_each_part_after_its_approvals_and_removes_the_arguments()
+    {
+        var (a, b) = (AddHsm(), AddHsm());
+        OpenReceiver(b, a);
+
+        await Run.ContinueAsync(null, Cancel);
+
+        Assert.Equal($"check {b.Name}, run {b.Name}, check {a.Name}, run {a.Name}", string.Join(", ", _calls));
+        Assert.Single(JsonNode.Parse(Receivers)!["forward"]!.AsArray());
+        Assert.Contains($"{a.Name} has done its part", _hsms.Printed);
+        Assert.EndsWith("the job receiver is done", _hsms.Printed);
+        Assert.Null(_hsms.Stored.Find(Job.Kind, JobNames.Receiver)!.Arguments);
+        Assert.True(Run.IsDone(JobNames.Receiver, JsonNode.Parse(Receiver)!));
+        Assert.False(Run.IsDone(JobNames.Receiver, new JsonObject()));
+    }
+
+    [Fact]
+    public async Task Late_part_does_not_add_a_receiver_that_admins_have_deleted()
+    {
+        var (done, late) = (AddHsm(), AddHsm());
+        var job = OpenReceiver(done);
+        Put(PartOf(job, done) with { State = PartState.Finished, Rounds = 2 });
+
+        await Run.ContinueAsync(JobNames.Receiver, Cancel);
+
+        Assert.Equal($"check {late.Name}, check {late.Name}", string.Join(", ", _calls));
+        Assert.Equal("", Receivers);
+    }
+
+    [Fact]
+    public async Task Failed_part_stops_the_job_and_begins_again_when_it_is_continued()
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        foreach (var cause in new[] { "first cause", "second cause" })
+        {
+            hsm.Refuse(Function.RunJob, Ckr.ActionProhibited, cause);
+
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.ContinueAsync(null, Cancel));
+
+            Assert.Equal($"The job receiver has stopped at {hsm.Name}: {cause}", refusal.Message);
+        }
+
+        Assert.Equal((PartState.Failed, 0), (PartOf(job, hsm).State, PartOf(job, hsm).Attempts));
+        Assert.Equal("", Receivers);
+    }
+
+    [Theory]
+    [InlineData("id", null)]
+    [InlineData(null, "The job receiver was cancelled.")]
+    public async Task Replaced_job_was_cancelled_unless_the_next_one_follows_it(string? follows, string? message)
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        hsm.On<RunJobRequest, RunJobReply>(_ =>
+        {
+            Put(job with { Id = "next", Follows = follows });
+            return new();
+        });
+
+        var failure = await Record.ExceptionAsync(() => Run.ContinueAsync(null, Cancel));
+
+        Assert.Equal(message, failure?.Message);
+        Assert.Equal(PartState.Working, PartOf(job, hsm).State);
+        Assert.Equal("next", Run.FindOpen(JobNames.Receiver)?.Id);
+    }
+
+    [Fact]
+    public void Cancel_ends_only_the_named_job_and_lists_the_missing_parts()
+    {
+        var (done, late) = (AddHsm(), AddHsm());
+        var receiver = OpenReceiver(done);
+        Put(Shares);
+        Put(PartOf(Shares, done) with { State = PartState.Finished });
+        Assert.EndsWith("Name one of them: shares, receiver", Assert.Throws<RefusalException>(() => Run.Cancel(null)).Message);
+
+        Run.Cancel(JobNames.Shares);
+
+        Assert.Contains($"have not done their parts: {late.Name}. Keep the old shares", _hsms.Printed);
+        Assert.Equal(receiver, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+    }
+
+    [Fact]
+    public async Task New_job_follows_the_finished_one_and_waits_for_a_person_on_the_first_hsm()
+    {
+        var first = AddHsm();
+        AddHsm();
+        Put(Shares.AsDone());
+        Put(PartOf(Shares, first) with { State = PartState.Finished });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.RunAsync(JobNames.Shares, Shares.ParseArguments(), Cancel));
+
+        Assert.Contains($"needs a person on {first.Name}: The holders of both sets", refusal.Message);
+        var job = Run.FindOpen(JobNames.Shares)!;
+        Assert.Equal("id", job.Follows);
+        Assert.Equal(first.Name, job.First);
+        Assert.Equal($"check {first.Name}", Assert.Single(_calls));
+    }
+
+    [Fact]
+    public async Task Open_job_with_other_arguments_is_not_continued_or_replaced()
+    {
+        var job = OpenReceiver(AddHsm());
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.RunAsync(JobNames.Receiver, new JsonObject(), Cancel));
+
+        Assert.Contains("still open, with other arguments", refusal.Message);
+        Assert.Empty(_calls);
+        Assert.Equal(job, Run.Records.Open(job with { Id = "other" }));
+    }
+
+    [Fact]
+    public async Task Job_is_not_opened_while_an_hsm_knows_no_jobs()
+    {
+        var (current, old) = (AddHsm(), AddHsm());
+        current.Report = current.Report with { Version = "0.11.0" };
+        old.Report = old.Report with { Version = "0.10.9" };
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.RunAsync(JobNames.Shares, Shares.ParseArguments(), Cancel));
+
+        Assert.EndsWith($"needs version 0.11.0 on {old.Name}.", refusal.Message);
+        Assert.Empty(JobRecords.OpenIn(_hsms.Stored));
+    }
+
+    [Theory]
+    [InlineData(4, "")]
+    [InlineData(5, "It was interrupted 5 times. `strongroom logs` on that machine may say why.")]
+    public async Task Part_fails_after_five_interruptions(int attempts, string cause)
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        Put(PartOf(job, hsm) with { State = PartState.Working, Attempts = attempts });
+
+        Assert.True(await Worker.StepAsync(Run.Records.ProgressOf(job, _hsms.Stored), Cancel));
+
+        Assert.Equal((cause is "" ? PartState.Finished : PartState.Failed, cause), (PartOf(job, hsm).State, PartOf(job, hsm).Cause));
+    }
+
+    [Fact]
+    public async Task Part_does_not_begin_when_another_runs_or_has_changed_meanwhile()
+    {
+        var (first, other) = (AddHsm(), AddHsm());
+        var job = OpenReceiver(first, other);
+        var seen = Run.Records.ProgressOf(job, _hsms.Stored);
+        using (JobLock.TryWork(_hsms.Layout))
+        {
+            Assert.False(await Worker.StepAsync(seen, Cancel));
+        }
+
+        Put(PartOf(job, other) with { State = PartState.Working });
+
+        Assert.False(await Worker.StepAsync(seen, Cancel));
+        Assert.Empty(_calls);
+    }
+
+    [Fact]
+    public void Damaged_records_block_no_other_job()
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        Put(PartOf(job, hsm) with { Rounds = -1 });
+        _hsms.Store(_hsms.Stored.Apply([new RecordWrite("jobs/shares", "{"u8.ToArray())]));
+
+        var open = Assert.Single(Run.Records.ListOpen());
+
+        Assert.Equal((job, 0), (open.Job, Assert.Single(open.Members).Part.Rounds));
+    }
+
+    [Fact]
+    public async Task Servers_do_their_part_and_leave_the_job_open_for_a_machine_that_is_away()
+    {
+        var hsm = AddHsm();
+        _hsms.AddRemote();
+        var job = OpenReceiver(hsm);
+        using var stop = new CancellationTokenSource();
+        var service = new JobService(_hsms.Layout, NullLogger.Instance).RunAsync(stop.Token);
+        try
+        {
+            await Waiting.ForAsync(() => Task.FromResult(PartOf(job, hsm).State), state => state == PartState.Finished);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await service;
+        }
+
+        Assert.Contains("siem", Receivers);
+        Assert.Equal(ScriptedHsms.Remote, Assert.Single(Assert.Single(Run.Records.ListOpen()).Unfinished).Hsm);
+    }
+
+    [Fact]
+    public async Task Receiver_is_tried_first_and_gets_a_new_job_only_when_the_settings_lack_it()
+    {
+        var hsm = AddHsm();
+        using var authority = new TestAuthority("receiver");
+        using var other = new TestAuthority("other");
+        using var certificate = authority.IssueServer(IPAddress.Loopback);
+        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        await using var server = await ScriptedServer.StartAsync(_ => Task.CompletedTask, new(() => context));
+        var (url, file) = ($"https://{server.Url.Authority}/v1/logs", _hsms.Folder.PathOf("receiver.crt"));
+
+        await File.WriteAllTextAsync(file, other.Pem, Cancel);
+        Assert.StartsWith($"The receiver at {url} can't be used", (await Assert.ThrowsAsync<RefusalException>(CreateAsync)).Message);
+        Assert.Null(_hsms.Stored.Find(Job.Kind, JobNames.Receiver));
+
+        await File.WriteAllTextAsync(file, authority.Pem, Cancel);
+        await CreateAsync();
+        await CreateAsync();
+
+        var stored = Assert.Single(JsonNode.Parse(Receivers)!["forward"]!.AsArray())!;
+        Assert.Equal($"siem otlp {url} true {authority.Pem}", $"{stored["name"]} {stored["kind"]} {stored["to"]} {stored["calls"]} {(string?)stored["ca"]}");
+        Assert.Equal($"check {hsm.Name}, check {hsm.Name}, run {hsm.Name}", string.Join(", ", _calls));
+        Assert.EndsWith($"every HSM of {MachineFolder.ClusterName} sends its audit log to siem", _hsms.Printed);
+
+        // Admins delete it, and do so again during the next job.
+        DeleteReceiver();
+        hsm.On<RunJobRequest, RunJobReply>(_ =>
+        {
+            DeleteReceiver();
+            return new();
+        });
+        var finished = _hsms.Stored.Find(Job.Kind, JobNames.Receiver)!;
+        Assert.StartsWith("The receiver siem was deleted or changed", (await Assert.ThrowsAsync<RefusalException>(CreateAsync)).Message);
+        Assert.Equal(finished.Id, _hsms.Stored.Find(Job.Kind, JobNames.Receiver)!.Follows);
+
+        Task CreateAsync() => ReceiverJob.RunAsync(Run, "siem", url, file, withCalls: true, Cancel);
+
+        void DeleteReceiver() => _hsms.Store(_hsms.Stored.With(SharedValue.Kind, new SharedValue("hsm/" + InheritedSettings.Audit, """{"forward":[]}""", 100)));
+    }
+
+    [Fact]
+    public async Task Part_stays_begun_with_one_more_attempt_when_its_hsm_cannot_record_the_failure()
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        var before = PartOf(job, hsm) with { Attempts = 2, Cause = "earlier" };
+        Put(before);
+        hsm.On<RunJobRequest, RunJobReply>(_ =>
+        {
+            hsm.Refuse(Function.ReadSharedRecords, Ckr.ActionProhibited, "it is sealed");
+            throw new HsmRefusedException("", Ckr.ActionProhibited, "it is sealed");
+        });
+
+        await Assert.ThrowsAsync<HsmRefusedException>(() => Worker.StepAsync(Run.Records.ProgressOf(job, _hsms.Stored), Cancel));
+
+        Assert.Equal(before with { State = PartState.Working, Attempts = 3, Cause = "" }, PartOf(job, hsm));
+    }
+
+    [Fact]
+    public async Task Servers_publish_the_certificate_of_their_hsm_and_finish_a_job_whose_parts_are_done()
+    {
+        var hsm = AddHsm();
+        _hsms.AddRemote();
+        await File.WriteAllTextAsync(Path.Combine(_hsms.Layout.Hsm(hsm.Deployed.Id), "owner-hardware.crt"), "own", Cancel);
+        Put(Shares);
+        var done = PartOf(Shares, hsm) with { State = PartState.Finished };
+        Put(done);
+        Put(done with { Hsm = ScriptedHsms.Remote });
+        using var stop = new CancellationTokenSource();
+
+        var service = new JobService(_hsms.Layout, NullLogger.Instance).RunAsync(stop.Token);
+        try
+        {
+            await Waiting.UntilAsync(() => service.IsCompleted || _hsms.Stored.Find(Job.Kind, JobNames.Shares)!.IsDone);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await service;
+        }
+
+        Assert.Equal(Shares.AsDone(), _hsms.Stored.Find(Job.Kind, JobNames.Shares));
+        Assert.Equal("own", _hsms.Stored.Find(HsmIdentity.Kind, hsm.Name)?.Certificate);
+        Assert.Empty(_calls);
+    }
+
+    private ScriptedHsmSocket AddHsm()
+    {
+        var hsm = _hsms.Add();
+        hsm.On<RunJobRequest, RunJobReply>(request =>
+        {
+            _calls.Add($"{(request.CheckOnly ? "check" : "run")} {hsm.Name}");
+            return new();
+        });
+        return hsm;
+    }
+
+    // These HSMs have already tried the receiver. The job begins with the first.
+    private Job OpenReceiver(params ScriptedHsmSocket[] tried)
+    {
+        var job = new Job(JobNames.Receiver, "id", tried[0].Name, Receiver);
+        Put(job);
+        Array.ForEach(tried, hsm => Put(PartOf(job, hsm) with { Rounds = 1 }));
+        return job;
+    }
+
+    private JobPart PartOf(Job job, ScriptedHsmSocket hsm) => _hsms.Stored.Find(JobPart.Kind, $"{job.Name}/{hsm.Name}") ?? new(job.Name, hsm.Name, job.Id);
+
+    private void Put(Job job) => _hsms.Store(_hsms.Stored.With(Job.Kind, job));
+
+    private void Put(JobPart part) => _hsms.Store(_hsms.Stored.With(JobPart.Kind, part));
+
+    public ValueTask DisposeAsync() => _hsms.DisposeAsync();
+}

@@ -1,0 +1,205 @@
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Backups;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
+
+/// <summary>The checks and the single steps of each kind of job.</summary>
+public sealed class JobStepsTests : IAsyncDisposable
+{
+    private const string Setting = "hsm/" + InheritedSettings.Audit;
+
+    private readonly ScriptedHsms _hsms = new();
+    private readonly ScriptedHsmSocket _hsm;
+
+    public JobStepsTests() => _hsm = _hsms.Add();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private JobRun Run => new(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), _hsms.Folder);
+
+    private string State => _hsms.Layout.Hsm(_hsm.Deployed.Id);
+
+    public ValueTask DisposeAsync() => _hsms.DisposeAsync();
+
+    [Theory]
+    [InlineData(7, "new", null)]
+    [InlineData(8, "new", "The cluster already has 8 receivers, which is the limit.")]
+    [InlineData(1, "r0", "The cluster already has another receiver named r0.")]
+    public async Task Receiver_needs_a_free_name_and_place(int count, string name, string? refusal)
+    {
+        var stored = string.Join(',', Enumerable.Range(0, count).Select(number => ReceiverOf($"r{number}", "old")));
+        _hsms.Store(_hsms.Stored.With(SharedValue.Kind, new SharedValue(Setting, $$"""{"forward":[{{stored}}]}""", 1)));
+        var turn = TurnOf(new(JobNames.Receiver, "id", _hsm.Name, ReceiverOf(name, "new")), new RecordedHsmCommands());
+
+        var failure = await Record.ExceptionAsync(() => ReceiverJob.Add(turn)[0].Run(Cancel));
+
+        Assert.Equal(refusal, failure?.Message);
+        Assert.Equal(refusal is null ? count + 1 : count, _hsms.Stored.Find(SharedValue.Kind, Setting)!.Json!.Split("syslog").Length - 1);
+
+        static string ReceiverOf(string title, string host) => $$"""{"name":"{{title}}","kind":"syslog","to":"{{host}}.test:6514"}""";
+    }
+
+    [Theory]
+    [InlineData("siem", "--to: siem is not HOST:PORT.")]
+    [InlineData("http://siem.test", "--to: http://siem.test is not an https URL.")]
+    public async Task Invalid_receiver_is_refused_with_the_name_of_its_option(string to, string cause)
+    {
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => ReceiverJob.RunAsync(Run, "siem", to, null, withCalls: false, Cancel));
+
+        Assert.Equal($"The receiver is not valid: {cause}", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Repository_moves_only_if_there_is_one_and_not_into_the_deployment()
+    {
+        using var site = new BackupSite();
+        var run = new JobRun(site.Layout, site.Deploy(), new RecordedHsmCommands(), site);
+
+        var missing = await Assert.ThrowsAsync<RefusalException>(() => RepositoryJob.RunAsync(run, "xx-east-1", site.Settings, Cancel));
+        Assert.Equal("xx-east-1 has no backup repository that could be moved.", missing.Message);
+
+        foreach (var folder in new[] { site.Layout.Root, $"{site.Layout.Root}/inner" })
+        {
+            var inside = site.Settings with { Store = folder };
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => RepositoryJob.RunAsync(run, BackupSite.Region, inside, Cancel));
+            Assert.StartsWith($"{folder} is inside the deployment's folder", refusal.Message);
+        }
+    }
+
+    [Fact]
+    public async Task Shares_are_not_replaced_while_an_hsm_has_none()
+    {
+        var file = _hsms.Folder.PathOf("share-set.json");
+        await File.WriteAllTextAsync(file, """{"id":"new","publicKey":"key","holders":[]}""", Cancel);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => SharesJob.RunAsync(Run, file, Cancel));
+
+        Assert.StartsWith($"The root of trust of {_hsm.Name} is file, ", refusal.Message);
+        Assert.EndsWith($" {_hsm.Name} --share-set {file}", refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Share_holders_are_asked_at_the_first_hsm_or_when_an_hsm_without_the_set_refuses()
+    {
+        const string Ask = "ask the share holders";
+        const string Replace = "replace the shares";
+        var (holders, runs) = (new Holders(), 0);
+        var job = new Job(JobNames.Shares, "id", _hsm.Name, """{"share_set":"{\"id\":\"new\"}"}""");
+        var first = new Procedure("", SharesJob.Replace(TurnOf(job, holders)));
+        var later = new Procedure("", SharesJob.Replace(TurnOf(job with { First = "other" }, holders)));
+        _hsm.On<RunJobRequest, RunJobReply>(_ => ++runs == 2 ? new() : throw new HsmRefusedException("", Ckr.ActionProhibited, "nobody has agreed"));
+        Assert.StartsWith(Ask, await first.ListPendingAsync());
+        Assert.StartsWith(Replace, await later.ListPendingAsync());
+
+        await later.RunStepAsync(Replace);
+
+        var file = Path.Combine(_hsms.Layout.Root, "next-share-set.json");
+        Assert.Equal(($"set-root-of-trust --state {State} --shares --share-set {file}", true), Assert.Single(holders.Recorded.Calls));
+        Assert.Equal(("""{"id":"new"}""", 2), (await File.ReadAllTextAsync(file, Cancel), runs));
+
+        holders.Recorded.Succeeds = false;
+        var wrong = await Assert.ThrowsAsync<RefusalException>(() => first.RunStepAsync(Ask));
+        Assert.Equal(($"{_hsm.Name} has not accepted the shares.", Problem.NeedsPerson), (wrong.Message, wrong.Problem));
+
+        await File.WriteAllTextAsync(Path.Combine(State, "root.json"), """{"shares":{"set":{"id":"new"}}}""", Cancel);
+        Assert.StartsWith(Replace, await first.ListPendingAsync());
+        await Assert.ThrowsAsync<HsmRefusedException>(() => later.RunStepAsync(Replace));
+    }
+
+    [Fact]
+    public async Task Renewal_needs_the_certificate_that_each_hsm_publishes_once()
+    {
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => new CertificateJob(Run, withCluster: false).RunAsync(Cancel));
+        Assert.Equal($"{_hsm.Name} has not published its certificate yet.", refusal.Message);
+        HsmIdentity.Publish(_hsms.Layout, Run.Records);
+        Assert.Null(_hsms.Stored.Find(HsmIdentity.Kind, _hsm.Name));
+
+        foreach (var certificate in new[] { "first", "renewed" })
+        {
+            await File.WriteAllTextAsync(Path.Combine(State, "owner-hardware.crt"), certificate, Cancel);
+            HsmIdentity.Publish(_hsms.Layout, Run.Records);
+            Assert.Equal("first", _hsms.Stored.Find(HsmIdentity.Kind, _hsm.Name)?.Certificate);
+        }
+    }
+
+    [Theory]
+    [InlineData("OWN", "OWN", "[1,2]", true)]
+    [InlineData("other", "OWN", "[1,2]", false)]
+    [InlineData("OWN", "other", "[1,2]", false)]
+    [InlineData("OWN", "OWN", "[1]", false)]
+    public async Task Roots_are_stored_only_when_the_hsm_has_checked_them(string named, string certified, string identities, bool stores)
+    {
+        var arguments = $$"""{"hsms":["first","{{named}}"],"identities":{"{{certified}}":{{identities}} },"owner_root":"O","manufacturer_root":"M"}""";
+        var job = new Job(JobNames.Certificates, "id", _hsm.Name, arguments.Replace("OWN", _hsm.Name, StringComparison.Ordinal));
+        _hsm.On<GetCertificatesRequest, GetCertificatesReply>(_ => new("", "", "", "", "", "anchor"));
+
+        await new Procedure("", CertificateJob.Install(TurnOf(job, new RecordedHsmCommands()))).RunStepAsync("give this machine's clients the CA");
+
+        var roots = Directory.GetFiles(State, "*-root.crt").Order(StringComparer.Ordinal).Select(file => $"{Path.GetFileName(file)} {File.ReadAllText(file)}");
+        Assert.Equal(stores ? "manufacturer-root.crt M, owner-root.crt O" : "", string.Join(", ", roots));
+        Assert.Equal("anchor", await File.ReadAllTextAsync(new ClusterControl(_hsms.Layout).TrustAnchorFile(_hsms.Cluster), Cancel));
+    }
+
+    [Theory]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(false, false, true)]
+    public async Task Hsm_restarts_after_the_servers_and_only_if_it_is_outdated_or_all_must_restart(bool isCurrent, bool restartsAll, bool restarts)
+    {
+        _hsm.Report = isCurrent ? _hsm.Report : _hsm.Report with { Version = "0.9.0" };
+        var restart = new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), _hsms.Folder) { RestartsAll = restartsAll };
+        const string Others = "restart the supervisor, the servers and etcd";
+
+        var pending = await new Procedure("", restart.ListSteps([_hsm.Deployed])).ListPendingAsync();
+
+        var changes = restarts ? $"check that {_hsm.Name} can restart, {Others}, restart {_hsm.Name}" : Others;
+        Assert.Equal($"check that the service runs, check that the installed program starts, {changes}, wait until this machine serves", pending);
+    }
+
+    [Fact]
+    public void Member_has_the_name_of_its_machine_unless_that_has_several_hsms()
+    {
+        _hsms.Folder.AddMember();
+        _hsms.AddRemote();
+        _hsms.Folder.List.Keep([MachineFolder.Named('a') with { Hsms = [_hsm.Name] }, MachineFolder.Named('b') with { Hsms = [ScriptedHsms.Remote, "other"] }]);
+
+        Assert.Equal($"a True, {ScriptedHsms.Remote} False", string.Join(", ", Run.Records.ListMembers().Select(member => $"{member.Title} {member.IsHere}")));
+    }
+
+    [Fact]
+    public void Stale_command_neither_finishes_nor_cancels_nor_joins_the_next_job()
+    {
+        var (records, stale) = (Run.Records, new Job(JobNames.Receiver, "old", _hsm.Name, "{}"));
+        var next = records.Open(stale with { Id = "next" });
+
+        records.Finish(stale);
+        records.Cancel(stale);
+
+        Assert.False(records.TryWrite(stale, new(stale.Name, _hsm.Name, stale.Id)));
+        Assert.Equal(next, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+        Assert.Equal($"{MachineFolder.ClusterName} has no open job shares.", Assert.Throws<RefusalException>(() => Run.Cancel(JobNames.Shares)).Message);
+    }
+
+    private JobTurn TurnOf(Job job, IHsmCommands commands) => new(_hsms.Layout, _hsms.Cluster, _hsm.Deployed, job, commands, _hsms.Folder);
+
+    private sealed class Holders : IHsmCommands
+    {
+        public RecordedHsmCommands Recorded { get; } = new();
+
+        public SecretSource Source => SecretSource.Terminal;
+
+        public Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
+            Recorded.RunAsync(arguments, takesPassphrase, cancel);
+    }
+}

@@ -1,0 +1,91 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Processes;
+using Strongroom.Metrics;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
+
+public sealed class MachineRestartTests : IAsyncDisposable
+{
+    private readonly ScriptedHsms _hsms = new();
+    private readonly ScriptedHsmSocket _hsm;
+
+    public MachineRestartTests() => _hsm = _hsms.Add();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => _hsms.DisposeAsync();
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task Reload_is_refused_when_the_units_have_changed(bool isReload, bool haveChanged, bool isRefused)
+    {
+        await using var supervisor = new ScriptedSupervisor(_hsms.Layout.SupervisorSocket);
+        supervisor.Children = () => [new("servers", ChildState.Running, 0, 1, "") { HaveUnitsChanged = haveChanged }];
+
+        var failure = await Record.ExceptionAsync(() => StepsOf(isReload).RunStepAsync("check that the service runs"));
+
+        var remedy = failure is null ? null : Assert.IsType<RefusalException>(failure).Remedy;
+        Assert.Equal(isRefused ? OwnCommand.In(_hsms.Layout, "machine restart") : null, remedy);
+        Assert.Equal(isReload, supervisor.Verbs.Contains(SupervisorVerb.Reload));
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(1, 3)]
+    public async Task Restart_waits_until_both_the_hsm_and_the_servers_serve(int hsmServesAt, int serversServeAt)
+    {
+        var (hsmAsks, serverAsks) = (0, 0);
+        var starting = _hsm.Report with { State = (ulong)HsmState.Sealed };
+        _hsm.On<GetHsmReportRequest, GetHsmReportReply>(_ => new(HsmReport.Format, (++hsmAsks < hsmServesAt ? starting : _hsm.Report).Encode()));
+        await using var servers = new ScriptedSupervisor(_hsms.Layout.ServersSocket);
+        servers.Children = () => [new("part", ++serverAsks < serversServeAt ? ChildState.Waiting : ChildState.Running, 0, 1, "")];
+
+        await StepsOf(isReload: false).RunStepAsync("wait until this machine serves");
+
+        Assert.True(hsmAsks >= hsmServesAt && serverAsks >= serversServeAt);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Restart_names_the_command_for_an_hsm_only_when_that_needs_a_person(bool needsPerson)
+    {
+        var refused = new RefusalException("It would be sealed.", needsPerson ? Problem.NeedsPerson : Problem.Unavailable, _hsm.Name);
+        var restart = new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), new RefusingStep(refused));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => restart.RunAsync(Cancel));
+
+        var remedy = $"Correct that. Or have them ready, and run:\n{OwnCommand.In(_hsms.Layout, "hsm restart", _hsm.Name)}";
+        Assert.Equal(refused.Message, refusal.Message);
+        Assert.Equal(needsPerson ? remedy : null, refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Restart_has_steps_for_the_hsms_of_the_machine_and_reports_its_end()
+    {
+        var progress = new ChosenSteps();
+
+        await new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), progress).RunAsync(Cancel);
+
+        Assert.Contains(progress.Whole.Steps, step => step.Name == $"restart {_hsm.Name}");
+        Assert.Equal("Done: this machine serves with the installed programs", progress.Printed);
+    }
+
+    private Procedure StepsOf(bool isReload) =>
+        new("", new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), _hsms.Folder) { IsReload = isReload }.ListSteps([]));
+
+    private sealed class RefusingStep(RefusalException refused) : IProgress<ProgressReport>, IProcedureHook
+    {
+        public void Report(ProgressReport value) { }
+
+        public Procedure Wrap(Procedure procedure) => procedure with { Steps = [ProcedureStep.Check("refuse", _ => Task.FromException(refused))] };
+    }
+}

@@ -1,0 +1,33 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
+
+namespace Strongroom.Manage.Tests.Deployment.Processes;
+
+public sealed class UnixUserTests : IDisposable
+{
+    private readonly MachineFolder _machine = new();
+
+    public void Dispose() => _machine.Dispose();
+
+    [Fact]
+    public void Other_user_must_exist_and_differ_from_the_owner()
+    {
+        var layout = _machine.Layout;
+
+        Assert.Equal(0u, UnixUser.Named("root"));
+        Assert.Equal(UnixUser.Own + 1, UnixUser.RequireOther(layout, "USER", $"{UnixUser.Own + 1}"));
+        Assert.Throws<RefusalException>(() => UnixUser.RequireOther(layout, "USER", $"{UnixUser.Own}"));
+        Assert.Throws<RefusalException>(() => UnixUser.RequireOther(layout, "USER", "no-such-user"));
+    }
+
+    [Fact]
+    public void Servers_keep_their_user_once_they_have_their_folder()
+    {
+        Directory.CreateDirectory(_machine.Layout.Servers);
+
+        Assert.Equal(UnixUser.Own + 1, ServersUser.Find(_machine.Layout, $"{UnixUser.Own + 1}"));
+        Assert.Null(ServersUser.Find(_machine.Layout, ""));
+        Assert.Null(ServersUser.Find(_machine.Layout, null));
+    }
+}

@@ -1,0 +1,75 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Disk;
+using Strongroom.Manage.Tests.Deployment.Disk.Processes;
+
+namespace Strongroom.Manage.Tests.Deployment.Processes.UserSeparation;
+
+public sealed class LauncherTests : EmptyDeployment
+{
+    [Fact]
+    public async Task Launcher_runs_only_the_programs_of_its_unit_after_its_folder_was_shared()
+    {
+        Guest.SkipWithoutAcls();
+        using var stop = new CancellationTokenSource();
+        var unit = LauncherUnit.OfServers(Layout);
+        Directory.CreateDirectory(unit.Folder);
+        var running = new Launcher(Layout, unit, NullLogger.Instance).RunAsync(stop.Token);
+        try
+        {
+            Assert.False(File.Exists(unit.SocketPath));
+            SharedFolder.Share(unit.Folder, UnixUser.Own, Guest.Id, canWrite: true);
+
+            Assert.Equal("", await RunAsync(LauncherUnit.PortPart));
+
+            // The second start of a program waits for the end of the first.
+            Assert.Contains("Unknown argument 'extra'", await RunAsync(ConsoleProgram.Name));
+            Assert.Contains("Unknown argument 'extra'", await RunAsync(ConsoleProgram.Name));
+            var outdated = await UnixSocketClient.AskAsync(unit.SocketPath, Encoding.UTF8.GetBytes($"{Launcher.OutdatedQuestion}\n\n"), Cancel);
+            Assert.Equal(ReplacedCode.Of(null) is [], Encoding.UTF8.GetString(outdated) == "[]");
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Waiting.Limit, Cancel);
+        }
+
+        Assert.False(File.Exists(unit.SocketPath));
+
+        async Task<string> RunAsync(string part)
+        {
+            using var output = new MemoryStream();
+            var launched = LaunchedProgram.RunAsync(Layout, unit, part, () => [LaunchedProgram.WithArguments(["extra"])], output, Cancel);
+            Assert.False(await launched.WaitAsync(Waiting.Limit, Cancel));
+            return Encoding.UTF8.GetString(output.ToArray());
+        }
+    }
+
+    [Theory]
+    [InlineData("servers", "echo $GIVEN; echo error >&2; exit 3", false, 3, "value\nerror\n")]
+    [InlineData("servers", "exec sleep 200", true, 128 + 15, "the process of the servers was ended by signal 15\n")]
+    [InlineData("etcd", "exec sleep 200", true, NamedShell.Killed, "")]
+    [InlineData("etcd", "kill -KILL $$", false, NamedShell.Killed, "the process of the etcd was ended by signal 9\n")]
+    public async Task Program_writes_to_its_caller_and_ends_when_that_leaves(string part, string script, bool hasLeft, int exitCode, string output)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var caller = new TcpClient();
+        await caller.ConnectAsync((IPEndPoint)listener.LocalEndpoint, Cancel);
+        using var accepted = await listener.AcceptTcpClientAsync(Cancel);
+        var launcher = new Launcher(Layout, LauncherUnit.OfServers(Layout), NullLogger.Instance);
+        var start = Launcher.StartInfo(["/bin/sh", "-c", script], new() { ["GIVEN"] = "value" });
+
+        var running = launcher.RunAsync(part, start, accepted.GetStream(), hasLeft ? Task.CompletedTask : new TaskCompletionSource().Task);
+
+        Assert.Equal(exitCode, await running.WaitAsync(Waiting.Limit, Cancel));
+        accepted.Client.Shutdown(SocketShutdown.Send);
+        using var reader = new StreamReader(caller.GetStream());
+        Assert.Equal(output, await reader.ReadToEndAsync(Cancel));
+    }
+}

@@ -1,0 +1,129 @@
+using System.Diagnostics;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Manage.Tests.Deployment.Health.Rules;
+using Strongroom.Manage.Tests.Deployment.Machines.Etcd;
+
+namespace Strongroom.Manage.Tests.Deployment.Processes.UserSeparation;
+
+[Collection(nameof(ReplacedEtcd))]
+public sealed class OutdatedProcessesTests : IDisposable
+{
+    private readonly MachineFolder _machine = new();
+
+    public void Dispose()
+    {
+        MemberView.Simulated = null;
+        _machine.Dispose();
+    }
+
+    [Theory]
+    [InlineData("leader voter voter", false)]
+    [InlineData("voter leader silent", true)]
+    [InlineData("silent leader voter", false)]
+    [InlineData("leader voter", false)]
+    [InlineData("alone silent silent", false)]
+    [InlineData("voter leader voter voter silent", false)]
+    [InlineData("voter leader voter silent silent", true)]
+    public async Task Member_is_needed_when_its_restart_would_end_the_majority(string states, bool expected)
+    {
+        using var etcd = new ScriptedMembers(states);
+        MemberView.Simulated = etcd;
+        _machine.AddMember();
+        _machine.List.Keep(etcd.All);
+        var processes = new OutdatedProcesses(_machine.Layout, new TestClock());
+
+        Assert.Equal(expected, await processes.IsMemberNeededAsync(TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task Current_servers_restart_only_on_request(bool alsoCurrentServers, int renewals)
+    {
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+
+        await new OutdatedProcesses(_machine.Layout, new TestClock()).RestartAsync(TestContext.Current.CancellationToken, alsoCurrentServers);
+
+        Assert.Equal(Enumerable.Repeat(SupervisorVerb.Renew, renewals), supervisor.Verbs.Where(verb => verb != SupervisorVerb.Report));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Child_with_a_replaced_program_is_restarted_but_only_etcd_without_its_supervisor(bool isEtcd)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var (name, program, hsm) = (isEtcd ? MemberProgram.Name : ConsoleProgram.Name, _machine.PathOf("sleep"), _machine.AddHsm().Hsm);
+        using var current = new NamedShell("current", []);
+        using var child = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "cp /bin/sleep \"$0\" && exec \"$0\" 1000", program]))!;
+        try
+        {
+            var pid = child.Id;
+            await Waiting.UntilAsync(() => new FileInfo($"/proc/{pid}/exe").LinkTarget == program);
+            await Waiting.UntilAsync(() => File.ReadAllText($"/proc/{pid}/maps").Contains("libc", StringComparison.Ordinal));
+            await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+            supervisor.Children = () =>
+                [
+                    new(name, ChildState.Running, pid, Directory.Exists($"/proc/{pid}") ? 1 : 2, ""),
+                    new(hsm, ChildState.Running, pid, 1, ""),
+                    new("current", ChildState.Running, current.Id, 1, ""),
+                ];
+            var processes = new OutdatedProcesses(_machine.Layout, TimeProvider.System);
+            Assert.Empty(await processes.FindAsync(cancel));
+
+            File.Delete(program);
+            var found = Assert.Single(await processes.FindAsync(cancel));
+            Assert.Equal((name, "sleep"), (found.Name, Assert.Single(found.Files)));
+            Assert.False(await processes.IsOutdatedMemberNeededAsync(cancel));
+            Assert.Equal(name, Assert.Single((await NoConsoleSetting.ReaderOf(_machine.Layout).ReadAsync(cancel)).Outdated).Name);
+            await processes.RestartAsync(cancel).WaitAsync(Waiting.Limit, cancel);
+
+            Assert.Equal((false, true), (Directory.Exists($"/proc/{pid}"), current.IsRunning));
+            Assert.Equal(!isEtcd, supervisor.Verbs.Contains(SupervisorVerb.Renew));
+        }
+        finally
+        {
+            child.Kill();
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Member_hands_over_before_its_restart_and_must_follow_afterwards(bool returns)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var etcd = new ScriptedMembers("leader voter voter");
+        MemberView.Simulated = etcd;
+        _machine.AddMember();
+        _machine.List.Keep(etcd.All);
+        var (clock, own) = (new TestClock(), etcd.All[0].EtcdAddress);
+        var before = etcd.Answers[own];
+
+        var restarting = new OutdatedProcesses(_machine.Layout, clock).RestartAsync("etcd", isEtcd: true, RestartAsync, cancel);
+        await clock.NextWaitAsync();
+        clock.Advance(TimeSpan.FromSeconds(119));
+        await clock.NextWaitAsync();
+        if (returns)
+        {
+            etcd.Answers[own] = before;
+        }
+
+        clock.Advance(TimeSpan.FromSeconds(2));
+
+        var failure = await Record.ExceptionAsync(() => restarting.WaitAsync(Waiting.Limit, cancel));
+        Assert.Equal(returns ? null : typeof(RefusalException), failure?.GetType());
+        Assert.Equal("a hands over to 2, restart", string.Join(", ", etcd.Changes));
+
+        Task RestartAsync()
+        {
+            etcd.Changes.Add("restart");
+            etcd.Answers.Remove(own);
+            return Task.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using Strongroom.Aws;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Servers.ControlPlane;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.ControlPlane;
+
+public sealed class ControlPlaneSocketTests : IAsyncDisposable
+{
+    private readonly TemporaryDirectory _folder = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource<CancellationToken> _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ControlPlaneClient _control;
+    private readonly Task _serving;
+
+    public ControlPlaneSocketTests()
+    {
+        var answers = new ControlAnswers();
+        answers.Add(ControlRequests.ReadEndpointCa, input => Answer(input));
+        answers.Add(ControlRequests.Reload, async (_, cancel) =>
+        {
+            await using var onLeaving = cancel.Register(() => Left.TrySetResult());
+            _begun.SetResult(cancel);
+            await Left.Task.WaitAsync(_stop.Token);
+            return true;
+        });
+        _control = new(new Layout(_folder.Path)) { OtherSocket = _folder["s"] };
+        _serving = ControlPlaneSocket.ServeAsync(_folder["s"], answers, guest: null, _ => { }, _stop.Token);
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private TaskCompletionSource Left { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        _stop.Dispose();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10_000)]
+    [InlineData(ControlPlaneSocket.MaxRequest - 100)]
+    public async Task Answer_arrives_whole(int length)
+    {
+        var text = new string('a', length) + " b\nc";
+
+        Assert.Equal($"<{text}>", await _control.AskAsync(ControlRequests.ReadEndpointCa, text, Cancel));
+        Assert.Equal($"<{text}>", AskBlocking(text));
+    }
+
+    [Theory]
+    [InlineData("aws", typeof(AwsException))]
+    [InlineData("hsm", typeof(HsmUnreachableException))]
+    [InlineData("disk", typeof(IOException))]
+    [InlineData("other", typeof(RefusalException))]
+    public async Task Failure_keeps_its_kind_and_message(string input, Type type)
+    {
+        var failure = await Assert.ThrowsAsync(type, () => _control.AskAsync(ControlRequests.ReadEndpointCa, input, Cancel));
+
+        Assert.Equal("the\ncause", failure.Message);
+        Assert.Equal(input == "aws" ? "Throttled" : null, (failure as AwsException)?.Code);
+        Assert.False(failure is HsmUnreachableException { MayHaveTakenEffect: true });
+    }
+
+    [Fact]
+    public async Task Request_over_the_limit_gets_no_answer()
+    {
+        var text = new string('a', ControlPlaneSocket.MaxRequest + 10_000);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => _control.AskAsync(ControlRequests.ReadEndpointCa, text, Cancel));
+
+        Assert.Contains("does not answer", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Missing_socket_is_a_refusal()
+    {
+        File.Delete(_folder["s"]);
+
+        Assert.Contains("does not answer", Assert.Throws<RefusalException>(() => AskBlocking("a")).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Work_is_cancelled_when_the_caller_leaves()
+    {
+        using var caller = new CancellationTokenSource();
+        var asking = _control.AskAsync(ControlRequests.Reload, caller.Token);
+        Assert.False((await _begun.Task.WaitAsync(Waiting.Limit, Cancel)).IsCancellationRequested);
+
+        await caller.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asking);
+        await Left.Task.WaitAsync(Waiting.Limit, Cancel);
+    }
+
+    [Fact]
+    public async Task Unknown_request_and_missing_input_are_refused_with_their_causes()
+    {
+        var unknown = await Assert.ThrowsAsync<RefusalException>(() => _control.AskAsync(ControlRequests.EndTrail, Cancel));
+        var empty = await Assert.ThrowsAsync<RefusalException>(() => _control.AskAsync(ControlRequests.ReadEndpointCa, null!, Cancel));
+
+        Assert.Equal(("The control plane has no such request.", "ReadEndpointCa needs an input."), (unknown.Message, empty.Message));
+    }
+
+    private static string Answer(string input) =>
+        input switch
+        {
+            "aws" => throw new AwsException("Throttled", "the\ncause"),
+            "hsm" => throw new HsmUnreachableException("the\ncause", mayHaveTakenEffect: false),
+            "disk" => throw new IOException("the\ncause"),
+            "other" => throw new InvalidOperationException("the\ncause"),
+            _ => $"<{input}>",
+        };
+
+    private string AskBlocking(string input) => _control.Ask(ControlRequests.ReadEndpointCa, input);
+}

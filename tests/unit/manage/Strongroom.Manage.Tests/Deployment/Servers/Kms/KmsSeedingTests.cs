@@ -1,0 +1,52 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.Kms;
+
+public sealed class KmsSeedingTests : IAsyncDisposable
+{
+    private readonly ScriptedMachine _machine = new();
+
+    public ValueTask DisposeAsync() => _machine.DisposeAsync();
+
+    [Theory]
+    [InlineData(true, "file")]
+    [InlineData(false, "passphrase")]
+    [InlineData(false, "file", "passphrase")]
+    [InlineData(false)]
+    public void Seeds_are_taken_only_when_all_HSMs_have_their_root_in_a_file(bool isTaken, params string[] roots)
+    {
+        _machine.AddKms();
+        HsmRecord[] hsms = [.. roots.Select(root => new HsmRecord(HsmId.New().Value, TestHsm.Cluster, "::1", root, "a"))];
+        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = [new(TestHsm.Cluster, "FIPS", default)], Hsms = hsms });
+
+        var refusal = Record.Exception(() => KmsSeeding.RequireTestCluster(_machine.Layout));
+
+        Assert.Equal(isTaken ? null : typeof(RefusalException), refusal?.GetType());
+    }
+
+    [Fact]
+    public void Seeded_keys_of_the_KMS_and_the_HSMs_are_findings()
+    {
+        Assert.Empty(KmsSeeding.FindSeededKeys(_machine.Layout, null));
+
+        KmsSeeding.NoteHsmKeys(_machine.Layout, ["label"]);
+
+        var findings = KmsSeeding.FindSeededKeys(_machine.Layout, ScriptedMachine.Healthy with { SeededKeys = ["arn"] });
+        Assert.Equal(["arn", "label"], findings.Select(finding => finding.Subject));
+    }
+
+    [Fact]
+    public void Seed_copy_of_an_earlier_release_is_a_finding()
+    {
+        _machine.AddKms();
+        var file = new KmsFiles(_machine.Layout).SeedFile;
+        Assert.Empty(KmsSeeding.FindSeededKeys(_machine.Layout, null));
+
+        File.WriteAllText(file, "{}");
+
+        Assert.Equal(file, Assert.Single(KmsSeeding.FindSeededKeys(_machine.Layout, null)).Subject);
+    }
+}

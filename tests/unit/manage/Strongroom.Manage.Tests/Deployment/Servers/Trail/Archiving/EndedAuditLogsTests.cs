@@ -1,0 +1,98 @@
+using Strongroom.Audit;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Evidence;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Archiving;
+
+public sealed class EndedAuditLogsTests : IAsyncDisposable
+{
+    private const int KeepDays = 500;
+
+    private readonly ScriptedHsms _machine = new();
+
+    public EndedAuditLogsTests()
+    {
+        var removed = new HsmRecord(TestHsm.Hsm, MachineFolder.ClusterName, "127.0.0.1", "file", "a");
+        var audit = Directory.CreateDirectory(LocalLogs.AuditFolder(_machine.Layout, removed)).FullName;
+        using var log = new WrittenLog(removed.Hsm);
+        log.Restart();
+        foreach (var name in (string[])[LogFiles.Certificates, LogFiles.NameOf(1, compressed: false)])
+        {
+            File.Copy(Path.Combine(log.Folder, name), Path.Combine(audit, name));
+            File.SetLastWriteTimeUtc(Path.Combine(audit, name), WrittenLog.Day(0).UtcDateTime);
+        }
+
+        KeptAuditLogs.Keep(_machine.Layout, removed.Id);
+        _machine.Store(_machine.Stored.With(SharedValue.Kind, new SharedValue("hsm/audit", $$"""{"keepDays":{{KeepDays}} }""", 1)));
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => _machine.DisposeAsync();
+
+    [Theory]
+    [InlineData(KeepDays - 1, 1)]
+    [InlineData(KeepDays, 0)]
+    public async Task Kept_log_is_sent_until_the_retention_of_audit_logs_has_passed(int days, int sources)
+    {
+        _machine.Add();
+        AddRepository("store");
+
+        await new EndedAuditLogs(_machine.Layout).SendAllAsync(WrittenLog.Day(days), Cancel);
+
+        Assert.Equal(sources, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Kept_log_waits_for_a_repository_and_the_settings_and_is_sent_once_to_each_repository()
+    {
+        var (ended, now) = (new EndedAuditLogs(_machine.Layout), WrittenLog.Day(1));
+        _machine.Add().Stop();
+        await ended.SendAllAsync(now, Cancel);
+        AddRepository("store");
+        await ended.SendAllAsync(now, Cancel);
+        Assert.Equal(0, await CountSourcesAsync());
+
+        _machine.Add();
+        await ended.SendAllAsync(now, Cancel);
+        Assert.Equal(1, await CountSourcesAsync());
+
+        // Another attempt would fail now.
+        Directory.Delete(_machine.Folder.PathOf("store"), recursive: true);
+        await ended.SendAllAsync(now, Cancel);
+
+        AddRepository("next");
+        await ended.SendAllAsync(now, Cancel);
+        Assert.Equal(1, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Removal_continues_when_the_repository_is_away_and_only_the_later_attempt_fails()
+    {
+        _machine.Add();
+        AddRepository("store");
+        Directory.Delete(_machine.Folder.PathOf("store"), recursive: true);
+        var ended = new EndedAuditLogs(_machine.Layout);
+
+        await ended.TrySendKeptAsync(MachineFolder.ClusterName, TestHsm.Hsm, Cancel);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => ended.SendAllAsync(WrittenLog.Day(1), Cancel));
+    }
+
+    private void AddRepository(string name)
+    {
+        var folder = _machine.Folder.PathOf(name);
+        FolderRepository.Mark(folder);
+        var regions = new RegionFiles(_machine.Layout);
+        regions.Replace(regions.HomeRegion, new RegionRecord(1, folder) { IsMarked = true }, new string('0', 64), hasLogs: true);
+    }
+
+    private async Task<int> CountSourcesAsync() => (await LogRepository.Of(_machine.Layout, _machine.Cluster)!.ListSourcesAsync(Cancel)).Length;
+}

@@ -1,0 +1,49 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Archiving;
+
+public sealed class LogBranchTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("hsm-a", "hsm-a", 1)]
+    [InlineData("hsm-a.2", "hsm-a", 2)]
+    [InlineData("hsm-a.65535", "hsm-a", 65535)]
+    [InlineData("hsm-a.1", "hsm-a.1", 1)]
+    [InlineData("hsm-a.02", "hsm-a.02", 1)]
+    [InlineData("hsm-a.x", "hsm-a.x", 1)]
+    public void Each_branch_has_one_name(string source, string log, int number)
+    {
+        var branch = LogBranch.Parse(source);
+
+        Assert.Equal((log, number, source), (branch.Log, branch.Number, branch.Source));
+    }
+
+    [Fact]
+    public void Newest_branch_has_the_highest_number_of_its_own_log() =>
+        Assert.Equal(new LogBranch("a", 10), LogBranch.Newest("a", ["a.9", "a.10", "a", "b.11"]));
+
+    [Fact]
+    public async Task Disk_without_the_last_stored_part_continues_the_branch_only_when_it_has_freed_that_part()
+    {
+        using var folder = new TemporaryDirectory();
+        var repository = new LogRepository(new RegionRecord(1, folder.Path), new byte[32], "cluster");
+        await repository.AddFolderAsync(["trail-a"], isListed: false, Cancel);
+        await repository.PutAsync("trail-a", new("2030-01-02.0001.jsonl.gz", 0, 1, 1), [1], Cancel);
+        (string Files, int Branch)[] disks =
+        [
+            ("2030-01-03.0001.jsonl", 1),
+            ("2030-01-01.0001.jsonl.index 2030-01-03.0001.jsonl", 1),
+            ("2030-01-01.0001.jsonl.gz 2030-01-02.0001.changes.gz", 1),
+            ("2030-01-01.0001.jsonl.gz hsm-a.crt", 2),
+            ("2030-01-01.0001.jsonl.gz 2030-01-03.0001.jsonl", 2),
+        ];
+
+        foreach (var disk in disks)
+        {
+            Assert.Equal(disk, (disk.Files, (await LogBranch.ChooseAsync(repository, "trail-a", disk.Files.Split(' '), Cancel)).Number));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Servers.Trail.Delivering;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Delivering;
+
+public sealed class TrailJobsTests
+{
+    private readonly TrailJobs _jobs = new(NullLogger.Instance);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Failure_is_reported_until_the_same_job_succeeds()
+    {
+        await _jobs.TryAsync("b", _ => throw new IOException("full"), Cancel);
+        await _jobs.TryAsync("a", _ => throw new InvalidDataException("damaged"), Cancel);
+        Assert.Equal(["a fails: damaged", "b fails: full"], _jobs.Failures.Select(failure => failure.Text));
+
+        await _jobs.TryAsync("a", _ => Task.CompletedTask, Cancel);
+
+        Assert.Equal((false, true), (_jobs.Fails("a"), _jobs.Fails("b")));
+    }
+
+    [Fact]
+    public async Task Stop_is_not_a_failure_but_a_defect_is_thrown()
+    {
+        await _jobs.TryAsync("a", Task.FromCanceled, new CancellationToken(canceled: true));
+
+        Assert.Empty(_jobs.Failures);
+        await Assert.ThrowsAsync<KeyNotFoundException>(() => _jobs.TryAsync("a", _ => throw new KeyNotFoundException(), Cancel));
+    }
+
+    [Theory]
+    [InlineData(typeof(UnauthorizedAccessException))]
+    [InlineData(typeof(System.Text.Json.JsonException))]
+    [InlineData(typeof(InvalidOperationException))]
+    [InlineData(typeof(ArgumentException))]
+    [InlineData(typeof(FormatException))]
+    public async Task Newest_failure_of_a_job_is_its_finding(Type type)
+    {
+        var failure = (Exception)Activator.CreateInstance(type)!;
+        await _jobs.TryAsync("a", _ => throw new RefusalException("earlier"), Cancel);
+
+        await _jobs.TryAsync("a", _ => throw failure, Cancel);
+
+        Assert.Equal(new ReportedFinding(FindingKind.TrailJobFailing.Code, "a", $"a fails: {failure.Message}"), Assert.Single(_jobs.Failures));
+    }
+}

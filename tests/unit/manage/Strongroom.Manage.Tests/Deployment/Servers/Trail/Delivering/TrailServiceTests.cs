@@ -1,0 +1,84 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Audit;
+using Strongroom.Aws.Logging;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Trail.Delivering;
+using Strongroom.Deployment.Servers.Trail.Reading;
+using Strongroom.Trail;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Delivering;
+
+public sealed class TrailServiceTests
+{
+    [Theory]
+    [InlineData(0, true, true)]
+    [InlineData(-1, true, false)]
+    [InlineData(0, false, false)]
+    public async Task Calls_are_deleted_only_after_their_retention_and_when_the_control_plane_agrees(int seconds, bool agrees, bool isDeleted)
+    {
+        await using var machine = new ScriptedMachine();
+        machine.AddKms(trailDays: 2);
+        var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
+        using var calls = new CallLog(folders.Prepare, clock);
+        var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
+        var marker = new TrailMarker(calls.Open(), (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), clock) { Writer = () => ("a", "") };
+        for (var day = 0; day < 2; day++)
+        {
+            calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", "Call", [], clock.Now));
+            await marker.RunAsync(isLast: true, TestContext.Current.CancellationToken);
+            clock.Advance(TimeSpan.FromDays(1));
+        }
+
+        clock.Jump(TimeSpan.FromSeconds(seconds));
+        answers.Add(ControlRequests.IsExpired, _ => agrees);
+        var service = new TrailService(machine.Layout, calls, new ControlPlaneClient(machine.Layout, answers), NullLogger.Instance, clock);
+        using var stop = new CancellationTokenSource();
+
+        // A round compresses first, and does not stop before it has deleted the expired parts.
+        var keeping = service.Loops.Single(loop => loop.Name == "compressing the trail").Run(stop.Token);
+        await Waiting.UntilAsync(() => TrailPart.In(folders.Own)[0].Form != PartForm.Plain);
+        await stop.CancelAsync();
+        await keeping;
+
+        Assert.Equal(isDeleted ? PartForm.Gone : PartForm.Compressed, TrailPart.In(folders.Own)[0].Form);
+        Assert.Equal(isDeleted, TrailSearch.All.Read(folders.Own).Any(line => line.Contains("DeleteExpiredCalls", StringComparison.Ordinal)));
+        Assert.Empty(service.Findings);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Signing_takes_in_commands_unless_it_closes_the_trail_and_then_reports_its_end(bool closes)
+    {
+        await using var machine = new ScriptedMachine();
+        machine.AddKms();
+        DeploymentFile.Change(machine.Layout, all => all with { Clusters = [new(TestHsm.Cluster, "FIPS", default)] });
+        var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
+        using var calls = new CallLog(folders.Prepare, clock);
+        calls.Append(CallLog.EventOf("app", "AwsApiCall", "Call", [], clock.Now));
+        await new CommandEvents(machine.Layout).Begin(CallLog.EventOf("root", "Command", "Typed", [], clock.Now)).DisposeAsync();
+        var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
+        var hasEnded = false;
+        answers.Add(ControlRequests.SignMark, _ => new MarkSignature(default, "hsm-a", head).Text);
+        answers.Add(ControlRequests.DescribeMachine, _ => new MachineFacts("machine", null));
+        answers.AddAction(ControlRequests.EndTrail, () => hasEnded = true);
+        var service = new TrailService(machine.Layout, calls, new ControlPlaneClient(machine.Layout, answers), NullLogger.Instance, clock);
+        using var stop = new CancellationTokenSource();
+        if (closes)
+        {
+            service.Close();
+        }
+
+        var signing = service.Loops.Single(loop => loop.Name == "signing the trail").Run(stop.Token);
+        await Waiting.UntilAsync(() => closes ? TrailClosure.IsClosed(new TrailSource(folders.Own)) : DeploymentLogs.FindSigned(folders.Own) is not null);
+        await stop.CancelAsync();
+        await signing;
+
+        var mark = DeploymentLogs.FindSigned(folders.Own)!.Mark;
+        Assert.Equal(("machine", "kms-a", closes, true), (mark.Machine, mark.Server, service.IsClosed, hasEnded));
+        Assert.Equal(["Call", closes ? "CloseTrail" : "Typed"], TrailSearch.All.Read(folders.Own).Select(line => LoggedCall.Parse(line).Operation));
+        Assert.Empty(service.Findings);
+    }
+}

@@ -1,0 +1,227 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.VaultServing;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.VaultServing;
+
+public sealed class VaultSetupTests : IAsyncDisposable
+{
+    private readonly ScriptedMachine _machine = new();
+    private readonly TestClock _clock = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private VaultSetup Setup => new(_machine.Layout, _clock);
+
+    public ValueTask DisposeAsync() => _machine.DisposeAsync();
+
+    [Theory]
+    [InlineData(true, 8200)]
+    [InlineData(false, 0)]
+    [InlineData(false, 65536)]
+    [InlineData(false, EndpointRecord.DefaultPort)]
+    public async Task Serve_refuses_plain_HTTP_and_unusable_ports(bool plainHttp, int port)
+    {
+        _machine.AddEndpoint(plainHttp);
+
+        await Assert.ThrowsAsync<RefusalException>(() => Setup.ServeAsync(port, Cancel));
+
+        Assert.Throws<RefusalException>(() => Setup.Read());
+        Assert.Throws<RefusalException>(() => Setup.CreateToken("user", "a"));
+    }
+
+    [Fact]
+    public async Task Serve_stores_the_port_and_region_and_reloads()
+    {
+        var address = _machine.AddEndpoint();
+
+        Assert.Equal($"{address}:18200", await Setup.ServeAsync(18200, Cancel));
+
+        Assert.Equal(($"{address}:18200", 1), ($"{Setup.Read().Listens}", _machine.Reloads));
+        var settings = ServiceSettings.Find(_machine.Files.Records, ServiceSettings.Vault);
+        Assert.Equal(EndpointRecord.DefaultRegion, settings!.Region);
+    }
+
+    [Fact]
+    public async Task Tokens_are_stored_as_hashes_and_deleted_by_name()
+    {
+        await EnableAsync();
+        var token = Setup.CreateToken("user-1", "b");
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        Setup.CreateToken("user-2", "a");
+
+        Assert.Throws<RefusalException>(() => Setup.CreateToken("user-3", "a"));
+        Assert.Equal(["b", "a"], Setup.Read().Tokens.Select(one => one.Name));
+
+        Setup.DeleteToken("a");
+
+        var left = Assert.Single(Setup.Read().Tokens);
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+        Assert.Equal((hash, "user-1"), (left.Hash, left.UserId));
+        Assert.Equal((_clock.Start, _machine.Files.Records.Machine), (left.Created, left.Machine));
+        Assert.Matches(@"^hvs\.[A-Za-z0-9]{43}$", token);
+        Assert.Throws<RefusalException>(() => Setup.DeleteToken("a"));
+    }
+
+    [Fact]
+    public async Task AddSecret_refuses_reserved_mounts_and_bad_paths()
+    {
+        await EnableAsync();
+        string[] mounts = ["transit", "sys", "auth", "retired", "a/b", "", new('a', 65)];
+
+        Assert.All(mounts, mount => Assert.Throws<RefusalException>(() => Setup.AddSecret(mount, "id", "key")));
+        Assert.Throws<RefusalException>(() => Setup.AddSecret("kv", "a b", "key"));
+        Assert.Empty(Setup.Read().Secrets);
+    }
+
+    [Fact]
+    public async Task AddSecret_replaces_a_secret_only_before_its_first_use()
+    {
+        await EnableAsync();
+        Put("unused", null, "other");
+        Put("used", "data key", "other");
+
+        await Setup.AddCheckedSecretAsync("kv", "unused", "new", Cancel);
+        Assert.Throws<RefusalException>(() => Setup.AddSecret("kv", "used", "new"));
+
+        Assert.Equal(["unused new", "used key"], Describe(secret => $"{secret.Id} {secret.Key}"));
+    }
+
+    [Fact]
+    public async Task AddCheckedSecret_refuses_a_key_that_the_KMS_lacks()
+    {
+        await EnableAsync();
+        _machine.AnswerKms = request =>
+        {
+            _clock.Advance(TimeSpan.FromSeconds(2));
+            return ScriptedMachine.Healthy with { IsKeyMissing = request.FindKey == "alias/none" };
+        };
+
+        await Assert.ThrowsAsync<RefusalException>(() => Setup.AddCheckedSecretAsync("kv", "a", "alias/none", Cancel));
+
+        Assert.Empty(Setup.Read().Secrets);
+    }
+
+    [Fact]
+    public async Task Rename_keeps_the_data_key_and_its_first_path()
+    {
+        await EnableAsync();
+        Put("a", "data key", "other");
+        Put("taken", "another", "other");
+
+        Assert.Throws<RefusalException>(() => Setup.RenameSecret("kv", "none", null, "kv", "b"));
+        Assert.Throws<RefusalException>(() => Setup.RenameSecret("kv", "a", null, "kv", "taken"));
+        Setup.RenameSecret("kv", "a", null, "kv", "b");
+        Setup.RenameSecret("kv", "b", null, "retired", "c");
+
+        var moved = Assert.Single(Setup.Read().Secrets, secret => secret.Id != "taken");
+        Assert.Equal("retired/c data key kv/a", $"{moved.Path} {moved.Ciphertext} {moved.FirstPath}");
+        Assert.Null(moved.Separated);
+    }
+
+    [Fact]
+    public async Task Rename_moves_only_the_machines_that_share_the_chosen_data_key()
+    {
+        await EnableAsync();
+        Put("a", "first", "m1");
+        Put("a", "first", "m2");
+        Put("a", "second", "m3");
+
+        Assert.Throws<RefusalException>(() => Setup.RenameSecret("kv", "a", null, "kv", "b"));
+        Setup.RenameSecret("kv", "a", "m2", "kv", "b");
+
+        Assert.Equal(
+            ["a m3 second False", "b m1 first True", "b m2 first True"],
+            Describe(secret => $"{secret.Id} {secret.Machine} {secret.Ciphertext} {secret.Separated is not null}")
+        );
+    }
+
+    [Fact]
+    public async Task Secrets_are_listed_oldest_first_and_can_have_the_longest_names()
+    {
+        await EnableAsync();
+        var longest = "z-_" + new string('Z', 61);
+        Setup.AddSecret(longest, longest, "first");
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        Setup.AddSecret("a", "b", "second");
+
+        var secrets = Setup.Read().Secrets;
+
+        Assert.Equal([$"{longest}/{longest} first", "a/b second"], secrets.Select(secret => $"{secret.Path} {secret.Key}"));
+        Assert.Equal((_clock.Now, _machine.Files.Records.Machine), (secrets[1].Created, secrets[1].Machine));
+    }
+
+    [Fact]
+    public async Task Rename_takes_the_copy_of_this_machine_and_drops_unused_ones()
+    {
+        await EnableAsync();
+        Put("a", "own", _machine.Files.Records.Machine);
+        Put("a", "foreign", "m1");
+        Put("a", null, "m2");
+        Put("single", "third", "m1");
+
+        Assert.Throws<RefusalException>(() => Setup.RenameSecret("kv", "single", "m2", "kv", "c"));
+        Assert.Throws<RefusalException>(() => Setup.RenameSecret("kv", "a", null, "sys", "b"));
+        Setup.RenameSecret("kv", "a", null, "kv", "b");
+
+        Assert.Equal(["a foreign", "b own", "single third"], Describe(secret => $"{secret.Id} {secret.Ciphertext}"));
+    }
+
+    [Fact]
+    public async Task Serve_refuses_a_port_in_use_unless_it_is_the_present_one()
+    {
+        var address = _machine.AddEndpoint();
+        await Setup.ServeAsync(18200, Cancel);
+        using var own = new TcpListener(address, 18200);
+        using var other = new TcpListener(address, 0);
+        own.Start();
+        other.Start();
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Setup.ServeAsync(((IPEndPoint)other.LocalEndpoint).Port, Cancel));
+
+        Assert.StartsWith("Another program", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal($"{address}:18200", await Setup.ServeAsync(18200, Cancel));
+    }
+
+    [Fact]
+    public async Task Thousandth_token_is_the_last()
+    {
+        await EnableAsync();
+        var tokens = Enumerable.Range(1, 999).Select(number => new VaultToken($"{number:x64}", "user", $"{number}", _clock.Now, "other"));
+        _machine.Files.Records.Change(all => tokens.Aggregate(all, (next, token) => next.With(VaultToken.Kind, token)));
+
+        Setup.CreateToken("user", "last");
+
+        Assert.Equal("There are 1000 tokens, which is the maximum.", Assert.Throws<RefusalException>(() => Setup.CreateToken("user", "more")).Message);
+    }
+
+    [Fact]
+    public async Task AddCheckedSecret_checks_the_path_first_and_waits_for_a_new_key()
+    {
+        await EnableAsync();
+        var (setup, asked) = (new VaultSetup(_machine.Layout, new HurriedTime()), 0);
+        _machine.AnswerKms = request => ScriptedMachine.Healthy with { IsKeyMissing = request.FindKey == "alias/new" && ++asked == 1 };
+
+        await Assert.ThrowsAsync<RefusalException>(() => setup.AddCheckedSecretAsync("sys", "a", "alias/new", Cancel));
+        Assert.Equal(0, asked);
+
+        await setup.AddCheckedSecretAsync("kv", "a", "alias/new", Cancel);
+        Assert.Equal((2, "kv/a"), (asked, Assert.Single(Setup.Read().Secrets).Path));
+    }
+
+    private async Task EnableAsync()
+    {
+        _machine.AddEndpoint();
+        await Setup.ServeAsync(18200, Cancel);
+    }
+
+    private string[] Describe(Func<VaultSecret, string> text) => [.. Setup.Read().Secrets.Select(text).Order(StringComparer.Ordinal)];
+
+    private void Put(string id, string? ciphertext, string machine) =>
+        _machine.Files.Records.Change(all => all.With(VaultSecret.Kind, new VaultSecret("kv", id, "key", ciphertext, _clock.Now, machine)));
+}

@@ -1,0 +1,49 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Init;
+
+namespace Strongroom.Manage.Tests.Deployment.Setup.Init;
+
+public sealed class BackupAnswersTests
+{
+    private static readonly InitAnswers InS3 = new()
+    {
+        Backups = "s3://bucket/new",
+        S3Endpoint = "https://s3.test",
+        S3Region = "signed-for",
+        S3Credentials = "key",
+    };
+
+    private static readonly RegionRecord Answered = new(RegionRecord.CurrentFormat, "s3://bucket/new")
+    {
+        S3Endpoint = "https://s3.test",
+        S3Region = "signed-for",
+        Credentials = "/folder/key",
+    };
+
+    [Fact]
+    public void Options_of_S3_are_refused_without_a_repository()
+    {
+        var none = new InitAnswers { Backups = "none", S3Endpoint = "amazon" };
+
+        Assert.Null(Read(none, Answered));
+        Assert.Throws<RefusalException>(() => Read(none with { S3Ca = "/ca" }, null));
+        Assert.Throws<RefusalException>(() => Read(none with { S3Credentials = "/key" }, null));
+        Assert.Throws<RefusalException>(() => Read(none with { S3Endpoint = "https://s3.test" }, null));
+    }
+
+    [Fact]
+    public void Repeated_run_keeps_the_options_that_it_does_not_ask_for_only_in_the_same_bucket()
+    {
+        var kept = Answered with { S3Authorities = "ca", S3Encryption = "aws:kms", S3KmsKey = "id", IsMarked = true };
+        var present = kept with { Store = "s3://bucket/old", Credentials = "/old" };
+
+        Assert.Equal(Answered, Read(InS3, null));
+        Assert.Equal(Answered, Read(InS3, present with { Store = "s3://other/new" }));
+        Assert.Equal(kept, Read(InS3, present));
+        Assert.Equal(kept with { S3Endpoint = null, S3Authorities = null }, Read(InS3 with { S3Endpoint = "amazon" }, present));
+    }
+
+    private static RegionRecord? Read(InitAnswers answers, RegionRecord? present) => BackupAnswers.Read(answers, "xx-west-1", present, "/folder");
+}

@@ -1,0 +1,54 @@
+$ machine a
+$ mkdir repository
+$ cat > wanted.json
+< {"endpoint": {"region": "xx-west-2", "port": 12226}, "regions": {"xx-west-2": {"store": "repository", "key": "region.key"}},
+<  "prices": {"currency": "EUR", "hsm_hour": 1.5, "million_operations": 0, "backup_gib_month": 0}}
+$ strongroom apply wanted.json
+2> Nothing was done: there is no terminal to ask on.
+[exit 1]
+$ strongroom apply wanted.json
+? no
+- serve AWS's clients at a loopback address, port 12226, region xx-west-2
+- keep the backups of xx-west-2 in $PWD/repository
+- take the prices, in EUR
+! ok
+[exit 1]
+$ strongroom apply wanted.json
+? yes
+ok take the prices
+! is as wanted.json says
+$ strongroom backup region list
+xx-west-2 $PWD/repository
+$ strongroom usage show
+backup GiB-hours EUR
+$ strongroom apply wanted.json
+is as wanted.json says
+
+# Only the part that has changed is in the plan.
+$ sed -i s/12226/12227/ wanted.json
+$ strongroom apply wanted.json --yes
+no longer at https://…:12226, region xx-west-2, but at a loopback address, port 12227
+! take the prices
+! keep the backups
+$ grep AWS_ENDPOINT_URL= a/endpoint/env
+12227
+
+# Paths are relative to the file.
+$ mkdir -p other/repository && cp wanted.json other
+$ strongroom apply other/wanted.json
+To do in $PWD/a:
+- keep the backups of xx-west-2 in $PWD/other/repository
+[exit 1]
+
+$ echo '{"cluster": {"hsms": []}}' > wrong.json
+$ strongroom apply wrong.json --yes
+2> A cluster has 1 to 28 HSMs.
+[exit 1]
+$ echo '{"cluster": {"hsms": [{"zone": "a", "root_of_trust": "tpm2"}]}}' > wrong.json
+$ strongroom apply wrong.json --yes
+2> 'tpm2' can't be chosen here.
+[exit 1]
+$ echo '{"clusters": {}}' > wrong.json
+$ strongroom apply wrong.json --yes
+2> clusters
+[exit 1]

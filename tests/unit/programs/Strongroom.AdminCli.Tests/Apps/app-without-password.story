@@ -1,0 +1,54 @@
+$ strongroom app create aws --out aws.bundle
+2> Strongroom itself uses the name aws.
+[exit 1]
+$ strongroom app create Day-job --out day.bundle
+2> can't be an application's name.
+[exit 1]
+$ strongroom app create day-job --out missing/day.bundle
+2> There is no folder
+[exit 1]
+
+# A key whose alias has the name belongs to the application from its first day.
+$ kms CreateKey
+"KeyId": "{KEY}"
+$ kms CreateAlias '{"AliasName": "alias/day-job", "TargetKeyId": "$KEY"}'
+$ strongroom app create day-job --out day.bundle
+2> day-job can use KMS keys that exist already
+$ strongroom app create day-job --out again.bundle
+2> There is already a user day-job.
+[exit 1]
+
+# A second rotation ends the overlap of the first.
+$ grep -o 'AKIA[A-Z0-9]*' day.bundle
+{FIRST_KEY}
+$ strongroom app rotate day-job --out second.bundle --overlap 30d
+The former ones end at {LAST_DAY}
+! exist already
+$ test $(date -ud $LAST_DAY +%s) -gt $(date -ud '+28 days' +%s)
+$ strongroom app show day-job
+$FIRST_KEY
+$ strongroom app rotate day-job --out third.bundle
+$ strongroom app show day-job
+! $FIRST_KEY
+$ test ! -e third.bundle.new
+
+$ strongroom app delete day-job
+These KMS keys stay
+2> there is no terminal to confirm it on.
+[exit 1]
+$ strongroom app delete day-job --new-owner shop --yes
+ok deleted the IAM user day-job
+2> day-job has no crypto-user, so --new-owner gets nothing.
+$ strongroom app revoke day-job
+2> There is no application day-job.
+[exit 1]
+
+# An admin whom the command names must log in, although none is needed.
+$ strongroom app create late-job --out late.bundle --as nobody --as-password-file $PASSWORD
+[exit 1]
+$ test ! -e late.bundle
+
+$ strongroom app create zoe --kms-only --out zoe.bundle
+2> An admin or an auditor is also named zoe.
+$ strongroom app delete zoe --yes
+ok deleted the IAM user zoe

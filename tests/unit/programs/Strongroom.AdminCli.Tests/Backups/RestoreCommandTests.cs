@@ -1,0 +1,64 @@
+using Strongroom.AdminCli.Backups;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Servers;
+using Strongroom.AdminCli.Tests.Terminal;
+
+namespace Strongroom.AdminCli.Tests.Backups;
+
+[Collection(typeof(AloneInProcess))]
+public sealed class RestoreCommandTests
+{
+    [Fact]
+    public void Continued_command_has_all_options_in_the_released_spelling_with_full_paths()
+    {
+        const string Bucket = "s3://vault/site --s3-endpoint https://s3.test --s3-region eu-west-1";
+        const string Same = "--address 127.0.0.2 --without-kms --replace-endpoint --root-of-trust file --zone c --store etcd --pcrs 7";
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder["ca"], SmallCa.Pem);
+        var (credentials, regionKey, rootKey, roots) = (
+            Path.GetFullPath("creds"),
+            Path.GetFullPath("region"),
+            Path.GetFullPath("root"),
+            Path.GetFullPath("roots")
+        );
+
+        Assert.Equal("--backup /found", Continue("--backup file"));
+        Assert.Equal($"--from {folder.Path} --without-kms", Continue($"--repository {folder.Path} --without-kms"));
+        Assert.Equal(
+            $"--from {Bucket} --s3-credentials {credentials} --s3-ca {folder["ca"]} --backup backup-1 --cluster cluster-a "
+                + $"--key {regionKey} --root-key {rootKey} {Same} --ceremony {roots} --as ann --waive-fips-provider",
+            Continue(
+                $"--repository {Bucket} --s3-credentials creds --s3-ca {folder["ca"]} --backup backup-1 --cluster cluster-a "
+                    + $"--region-key region --root-key root {Same} --ceremony roots --as ann --as-password-file pw --waive-fips-provider"
+            )
+        );
+
+        static string Continue(string options) => string.Join(' ', RestoreCommand.OptionsToContinue(RealCommands.Root.Parse($"restore {options}"), "/found"));
+    }
+
+    [Theory]
+    [InlineData("--backup file", "yes\n", true)]
+    [InlineData("--backup file", "no\n", false)]
+    [InlineData("--backup file", null, false)]
+    [InlineData("--repository folder", "yes\n", true)]
+    [InlineData("--repository folder --dry-run", "yes\n", false)]
+    [InlineData("--backup file --without-kms", "yes\n", false)]
+    [InlineData("--replace-endpoint", "yes\n", false)]
+    public async Task Terminal_is_asked_about_a_drill_only_when_the_copy_could_reach_production(string options, string? typed, bool isDrill)
+    {
+        using var folder = new TemporaryDirectory();
+        var parsed = RealCommands.Root.Parse($"restore --dir {folder.Path} {options}");
+
+        var printed = await Printed.OfAsync(() => Screen.Line($"{RestoreCommand.AskIfDrill(parsed)}"), typed);
+
+        Assert.Equal($"{isDrill}\n", printed.Results);
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("yes\n", true)]
+    [InlineData("\n", false)]
+    public async Task Other_identity_CAs_need_a_yes_only_on_a_terminal(string? typed, bool isAccepted) =>
+        Assert.Equal($"{isAccepted}\n", (await Printed.OfAsync(() => Screen.Line($"{RestoreCommand.ConfirmOtherCas()}"), typed)).Results);
+}

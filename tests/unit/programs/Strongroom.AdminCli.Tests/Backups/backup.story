@@ -1,0 +1,247 @@
+$ cp -r $KIT/. . && mkdir repository
+$ machine a
+$ strongroom init --answers answers.json
+$ export REGION_KEY=region.key
+$ strongroom backup region set --repository repository --region-key $REGION_KEY $ADMINS
+ok xx-central-1 has its backups in $PWD/repository
+$PWD/region.key is new.
+! is in the repository
+! is in the deployment's folder
+$ strongroom cluster list
+created {CLUSTER}
+zone {HSM}
+$ until kms CreateKey
+"KeyId": "{KEY}"
+$ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
+"CiphertextBlob": "{BLOB}"
+
+$ strongroom backup create --out file --region xx-central-1
+2> Choose either a file or a region
+[exit 1]
+$ strongroom backup create --region west
+2> 'west' is not a region
+[exit 1]
+$ strongroom backup create --out answers.json
+2> already exists, and is not overwritten.
+[exit 1]
+$ strongroom backup create --out whole.backup
+restore --dir $PWD/a-restored --backup $PWD/whole.backup --root-key {ROOT_KEY} --ceremony $PWD/safe --drill
+For a real restore, leave out --drill.
+! The shares of set
+2> Only the HSM's root.key opens it.
+$ strongroom backup create --out cluster.backup --without-kms --json
+"file": "$PWD/cluster.backup"
+! To try it
+$ head -qn 1 whole.backup cluster.backup
+strongroom-backup 3 $CLUSTER
+strongroom-backup 2 $CLUSTER
+$ find $STRONGROOM_DIR/backups -name '*Z-*'
+! .backup
+
+$ strongroom backup region list
+xx-central-1 $PWD/repository
+$ until strongroom backup list
+fault {BACKUP} $CLUSTER
+$ strongroom backup list --repository repository --dir nowhere --json
+"backup": "$BACKUP", "cluster": "$CLUSTER"
+"deletion": "", "fault": ""
+$ strongroom backup list --dir nowhere
+2> has no backup repository.
+[exit 1]
+$ strongroom backup list --repository nothing
+2> There is no folder $PWD/nothing.
+[exit 1]
+$ strongroom backup list --s3-region eu-west-1
+2> Option '--s3-region' needs '--repository'.
+[exit 1]
+$ strongroom backup region expire xx-central-1 --cluster $CLUSTER --yes
+2> This deployment knows no backup of $CLUSTER that another deployment has put
+[exit 1]
+
+# A test of the newest backup fails unless it has used a key of the cluster. This key can only wrap.
+$ strongroom user create tester --password-file $PASSWORD $ADMINS
+$ generate-key tester:password1 tested
+$ strongroom backup create --region xx-central-1
+$PWD/repository/backup-
+aws cloudhsmv2 describe-backups --region xx-central-1
+! To try it
+$ strongroom backup test --password-file $PASSWORD $ADMINS
+2> --password-file is for a crypto user.
+[exit 1]
+$ strongroom backup test $ADMINS
+2> Only a crypto user can use the keys of $CLUSTER.
+[exit 1]
+$ strongroom backup test --user tester --client-key $PASSWORD $ADMINS
+2> --client-key is for a client certificate.
+[exit 1]
+$ strongroom backup test --user tester --client-cert $PASSWORD $ADMINS
+2> Cannot read the client certificate $PASSWORD
+[exit 1]
+$ strongroom backup test --user tester --client-cert safe/customerCA.crt --client-key missing.key $ADMINS
+2> missing.key
+[exit 1]
+$ strongroom backup test --user tester --ceremony missing $ADMINS
+2> There are no identity CAs in $PWD/missing.
+[exit 1]
+$ strongroom backup test --user tester --password-file $PASSWORD $ADMINS
+from $PWD/repository
+the admins have accepted the copy at epoch 1, sequence
+the temporary HSM has opened every key
+2> tester could not use a key of the backup: the user has no AES key that may encrypt
+! has passed the test
+! would be lost with this machine
+[exit 1]
+
+# The former repository names the new one, until the backups move back.
+$ mkdir next
+$ strongroom backup move next $ADMINS
+$ strongroom backup list --repository repository
+2> the backups of $CLUSTER have moved to "$PWD/next"
+$ strongroom backup move repository $ADMINS
+$ ls repository
+! .moved
+$ strongroom restore --repository next --region-key $REGION_KEY --dry-run --dir nowhere
+2> have moved to "$PWD/repository"
+$ printf 'a\033[2Jb' > next/$CLUSTER.moved
+$ strongroom backup list --repository next
+2> have moved to "a\u001b[2Jb"
+
+# The machine is lost.
+$ power-off a
+$ machine b
+
+# The servers may have made another backup meanwhile. Only the newest one stays.
+$ strongroom backup list --repository repository
+fault {BACKUP}
+$ find repository -name 'backup-*' ! -name "$BACKUP*" -delete
+$ strongroom restore
+2> Option '--backup' is required
+[exit 1]
+$ strongroom restore --replace-endpoint --zone b
+2> Option '--backup' is required
+[exit 1]
+$ strongroom restore --backup whole.backup --cluster $CLUSTER
+2> Option '--cluster' needs '--repository'.
+[exit 1]
+$ strongroom restore --backup whole.backup --region-key $REGION_KEY
+2> Option '--region-key' needs '--repository'.
+[exit 1]
+$ strongroom restore --backup whole.backup --dry-run
+2> Option '--dry-run' needs '--repository'.
+[exit 1]
+$ strongroom restore --backup whole.backup --waive-fips-provider
+2> Only admins can waive
+[exit 1]
+$ strongroom restore --backup whole.backup --ceremony safe
+2> --root-key
+[exit 1]
+$ strongroom restore --repository repository --backup backup-abcdefghijk --dry-run
+2> has no backup backup-abcdefghijk.
+[exit 1]
+$ strongroom restore --repository repository --backup $BACKUP --cluster cluster-abcdefghijk --dry-run
+2> has no backup $BACKUP of cluster-abcdefghijk.
+[exit 1]
+$ strongroom restore --repository repository --ceremony missing --dry-run
+2> There are no identity CAs in $PWD/missing.
+[exit 1]
+$ strongroom ceremony create --out strangers --no-passphrase
+$ strongroom restore --repository repository --ceremony strangers --dry-run --drill
+The plan: restore $CLUSTER and its KMS from $BACKUP
+2> other identity CAs
+! For a drill, add --drill.
+$ strongroom restore --repository repository --region-key $REGION_KEY --ceremony safe --dry-run
+$BACKUP
+$ strongroom cluster list
+! $CLUSTER
+
+# In a drill, the copy does not get the repository. It serves when the admins have accepted it.
+$ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony safe --zone d --drill
+$CLUSTER is restored into
+AWS's clients will reach its KMS at
+It serves once an admin of the cluster has accepted it:
+store accept
+Applications keep their keys and passwords
+2> Its backups stay on this machine
+! identity CAs are unknown
+! other identity CAs
+! without a KMS server
+! No KMS was restored
+$ strongroom status
+unaccepted
+[exit 1]
+$ strongroom store accept $ADMIN
+2> --as once for each admin
+[exit 1]
+$ strongroom store accept $ADMINS
+accepted as it was at epoch 1, sequence … epoch 2 has begun
+! nothing to accept
+$ strongroom store accept
+there is nothing to accept.
+! accepted as it was
+! are enrolled again
+$ strongroom restore --replace-endpoint --dir b --drill --address $MACHINE_ADDRESS
+The KMS of $CLUSTER is in use. No other KMS waits.
+$ strongroom hsm list
+d … ACTIVE
+! $HSM
+$ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
+"Plaintext": "c2VjcmV0"
+$ strongroom backup region list
+! repository
+$ power-off b
+
+$ machine c
+$ strongroom restore --repository repository --region-key $REGION_KEY --cluster $CLUSTER --ceremony safe --without-kms --address $MACHINE_ADDRESS $ADMINS
+accepted as it was
+2> Its backups stay on this machine
+! will reach its KMS
+! It serves once
+$ strongroom hsm list
+a $MACHINE_ADDRESS
+$ strongroom app list
+shop yes no 0
+$ strongroom backup create
+2> makes the keys of a KMS that $PWD/c does not have
+[exit 1]
+$ strongroom backup create --without-kms
+For a real restore, leave out --without-kms.
+! --drill
+$ power-off c
+
+# A restored cluster shows itself in the repository at once, so that the lost site is warned if it returns.
+$ cp -a repository kept
+$ machine d
+$ strongroom restore --repository repository --region-key $REGION_KEY --ceremony safe $ADMINS
+its daily backups go to
+accepted as it was
+! If this is only a drill
+! other identity CAs
+$ until strongroom restore --repository repository --dry-run --dir nowhere
+It has epoch 2
+$ until strongroom backup region keep xx-central-1 --cluster $CLUSTER
+ok the remaining backups of $CLUSTER by lost deployments do not expire
+$ strongroom backup region expire xx-central-1 --cluster $CLUSTER --yes
+so it may still run. Its backups stay.
+2> Nothing expires.
+[exit 1]
+$ power-off d
+$ rm -r repository && mv kept repository
+
+# The deletion of the only backup is announced.
+$ touch repository/$BACKUP.deleting
+$ strongroom backup list --repository repository
+$BACKUP … scheduled
+$ strongroom backup expire
+2> Option '--repository' is required.
+[exit 1]
+$ strongroom backup expire --repository repository
+ok deleted 0 of 1 backups
+2> they stay until they are 90 days old
+$ strongroom backup expire --repository repository --keep-days 0
+$BACKUP stays, because it is the last whole backup
+$ strongroom backup expire --repository repository --keep-days 0 --including-last-of $CLUSTER --dry-run
+$BACKUP would be deleted.
+$ strongroom backup expire --repository repository --keep-days 0 --including-last-of $CLUSTER
+ok deleted 1 of 1 backups
+$ strongroom backup list --repository repository
+[exit 1]

@@ -1,0 +1,45 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.Client;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Tests.Clients;
+
+/// <summary>These files name the PKCS#11 library, which only this project has beside its tests.</summary>
+public sealed class ClientFilesTests
+{
+    [Fact]
+    public async Task Files_name_the_cluster_and_only_an_explicit_write_replaces_them()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var machine = new AnsweringMachine();
+        using var customer = new TestAuthority("customer", ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+        using var certificate = customer.IssueServer(IPAddress.Loopback);
+        var (layout, pem) = (machine.Layout, certificate.ExportCertificatePem());
+        var folder = new ClientFolder(layout);
+        machine.Add(address: "127.0.0.2").On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", pem, ""));
+        new ClusterControl(layout).KeepTrust(machine.Cluster, customer.Pem);
+
+        Assert.True(await ClientFiles.WriteMissingAsync(layout, machine.Cluster, cancel));
+        Assert.DoesNotContain("export STRONGROOM_PIN", File.ReadAllText(layout.EnvironmentFile));
+        await ClientFiles.WriteAsync(layout, machine.Cluster, "web:a b", cancel);
+        await ClientFiles.WriteMissingAsync(layout, machine.Cluster, cancel);
+
+        Assert.Contains("export STRONGROOM_TOKEN_LABEL=hsm1\nexport STRONGROOM_PIN='web:a b'\n", File.ReadAllText(layout.EnvironmentFile));
+        Assert.Equal(customer.Pem, folder.FindAuthority());
+        var written = File.ReadAllText(ClientConfiguration.PathIn(layout));
+        new ClientConfiguration(
+            [new(AnsweringMachine.ClusterName, "hsm1", folder.Authority, ClusterTrust.KeySha256(certificate), [new("127.0.0.2", 2223)])],
+            new(Path.Combine(layout.Client, "pkcs11.log"), "info")
+        ).Write(layout);
+        Assert.Equal(File.ReadAllText(ClientConfiguration.PathIn(layout)), written);
+
+        ClientFiles.Remove(layout, machine.Cluster);
+        Assert.False(File.Exists(Path.Combine(layout.Client, "env")));
+    }
+}

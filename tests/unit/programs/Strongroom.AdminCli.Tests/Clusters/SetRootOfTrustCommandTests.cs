@@ -1,0 +1,23 @@
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Hsms;
+
+namespace Strongroom.AdminCli.Tests.Clusters;
+
+[Collection(typeof(AloneInProcess))]
+public sealed class SetRootOfTrustCommandTests
+{
+    [Theory]
+    [InlineData("--root-of-trust tpm2 --pcrs 0,7 --shares")]
+    [InlineData("--pcrs 7")]
+    public async Task Named_hsm_gets_exactly_the_given_options(string options)
+    {
+        await using var machine = new AnsweringMachine();
+        machine.Add("passphrase");
+        var hsm = machine.Add("passphrase");
+
+        var printed = await ScriptedHsmProgram.RunAsync(machine, $"hsm set-root-of-trust {hsm.Name} {options}");
+
+        Assert.Equal($"set-root-of-trust --state {hsm.Folder} {options} True", machine.Commands);
+        Assert.Equal(1, printed.Code);
+    }
+}

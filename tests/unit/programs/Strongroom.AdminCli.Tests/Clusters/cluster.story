@@ -1,0 +1,188 @@
+# A cluster step by step, with an HSM that has a passphrase.
+$ cp -r $KIT/safe . && echo 'the passphrase of an HSM' > hsm-input
+$ machine a
+$ strongroom user list
+2> quickstart
+[exit 1]
+$ strongroom cluster create
+2> There are no identity CAs
+2> ceremony create
+[exit 1]
+$ strongroom cluster create --ceremony safe --etcd-ca ca.crt
+2> --etcd-ca is for a cluster whose records are in etcd.
+[exit 1]
+$ strongroom cluster create --ceremony safe --root-of-trust passphrase --zone c --address $MACHINE_ADDRESS
+2> is made and waits, sealed, for its passphrase.
+2> --cluster {CLUSTER} --ceremony $PWD/safe
+[exit 1]
+$ strongroom unseal
+$ strongroom cluster create --ceremony safe --cluster $CLUSTER
+ok $CLUSTER is created in {HSM}
+Activation code, shown this once: {CODE}
+cluster csr show --dir $PWD/a --cluster $CLUSTER --out cluster.csr
+$ strongroom cluster list
+$CLUSTER UNINITIALIZED NON_FIPS
+$HSM $CLUSTER ACTIVE $MACHINE_ADDRESS c
+$ strongroom user list
+2> cluster csr show
+[exit 1]
+$ strongroom cluster csr show --json
+"csr": "-----BEGIN CERTIFICATE REQUEST-----
+$ strongroom cluster certificate export --out exported
+$PWD/exported/$CLUSTER…
+$ strongroom cluster certificate export --json
+"$PWD/cluster-…_ClusterCsr.csr"
+$ strongroom cluster csr show --json --out both.csr
+"csr":
+! wrote
+$ test -s both.csr
+$ strongroom cluster csr show --out cluster.csr
+ok wrote cluster.csr
+openssl x509 -req -days 3652 -in cluster.csr -CA
+cluster initialize --dir $PWD/a --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor customerCA.crt
+! BEGIN CERTIFICATE REQUEST
+$ openssl x509 -req -days 30 -in cluster.csr -CA safe/customerCA.crt -CAkey safe/customerCA.key -out cluster.crt
+$ strongroom cluster initialize --signed-cert cluster.crt --trust-anchor safe/owner-root.crt
+2> The HSM refused
+[exit 1]
+$ strongroom cluster initialize --signed-cert cluster.crt --trust-anchor safe/customerCA.crt
+ok $CLUSTER is initialised
+cluster activate --dir $PWD/a --cluster $CLUSTER
+$ strongroom cluster csr show
+2> has no certificate request
+[exit 1]
+$ strongroom cluster activate --password-file $PASSWORD
+< a-wrong-code
+2> The HSM refused
+[exit 1]
+$ echo $CODE > code
+$ strongroom cluster activate --code-file code --password-file $PASSWORD
+ok $CLUSTER is active
+user create --dir $PWD/a --cluster $CLUSTER app --role crypto-user
+. $PWD/a/env
+$ strongroom cluster list --json --cluster $CLUSTER
+"state": "ACTIVE"
+$ strongroom quorum show
+No admin has an approval key.
+$ strongroom user create app --password-file $PASSWORD $ADMIN
+$ generate-key app:password1 kept
+$ strongroom app create batch --kms-only --out batch.bundle
+2> has no KMS, so its applications need a crypto-user.
+[exit 1]
+
+# The certificate ends in 30 days.
+$ strongroom certificate list
+$CLUSTER … 29
+2> certificate
+$ strongroom certificate request --out renewal.csr
+ok wrote renewal.csr
+openssl x509 -req -in renewal.csr -CA renewedCA.crt
+certificate renew-cluster --dir $PWD/a --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor renewedCA.crt
+$ openssl x509 -req -days 200 -in renewal.csr -CA safe/customerCA.crt -CAkey safe/customerCA.key -out renewed.crt
+$ strongroom certificate renew-cluster --signed-cert renewed.crt --trust-anchor safe/customerCA.crt --wait --approval unused.token
+2> --wait is for a request that other admins approve.
+[exit 1]
+$ strongroom certificate renew-client-ca --trust-anchor safe/customerCA.crt --wait --approval unused.token
+2> --wait is for a request that other admins approve.
+[exit 1]
+$ strongroom certificate renew-cluster --signed-cert renewed.crt --trust-anchor safe/customerCA.crt $ADMIN
+ok the cluster has its new certificate
+$ strongroom certificate list --json
+"days_left": 199
+"source":
+"renewal":
+$ strongroom certificate renew-client-ca --trust-anchor safe/customerCA.crt $ADMIN
+ok the CA is trust anchor {ANCHOR}
+$ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=clients -days 123 -keyout clients.key -out clients.crt
+$ strongroom certificate renew-client-ca --trust-anchor clients.crt --replace-anchor $ANCHOR $ADMIN
+ok the CA is trust anchor
+$ strongroom certificate list --json
+"days_left": 122
+$ mv safe unmounted
+$ strongroom certificate renew-roots
+2> that were in $PWD/safe, and are not there now.
+[exit 1]
+$ mv unmounted safe
+$ strongroom certificate renew-roots
+ok the identity CAs in $PWD/safe are renewed
+certificate renew-hsms --dir $PWD/a --ceremony $PWD/safe
+$ cmp -s safe/owner-root.crt $KIT/safe/owner-root.crt
+[exit 1]
+$ strongroom certificate renew-hsms --hsm hsm-abcdefghijk
+2> hsm-abcdefghijk
+[exit 1]
+$ cp a/hsms/$HSM/owner-hardware.crt before.crt
+$ strongroom certificate renew-hsms --hsm $HSM
+ok $HSM has new hardware certificates
+$ cmp -s a/hsms/$HSM/owner-hardware.crt before.crt
+[exit 1]
+
+$ strongroom cluster rotate-key --every 30 --end-logins $ADMIN
+2> --end-logins can't be used with --every
+[exit 1]
+$ strongroom cluster rotate-key --every 30 $ADMIN
+ok the HSMs replace the key of $CLUSTER every 30 days
+! has begun
+$ strongroom cluster rotate-key $ADMIN
+ok epoch 2 has begun
+Login tickets of the old key end within 16 minutes.
+$ strongroom cluster rotate-key --end-logins $ADMIN
+ok epoch 3 has begun
+All logins have ended.
+
+# After a start of the machine, the HSM is sealed.
+$ power-off a
+$ strongroom status
+not running
+[exit 1]
+$ machine a
+$ until strongroom status
+$HSM $CLUSTER sealed
+strongroom unseal
+[exit 1]
+$ strongroom up
+$HSM $CLUSTER sealed
+strongroom unseal
+! every HSM serves
+$ strongroom doctor
+MiB are free on the disk
+2> fault [hsm-sealed] $HSM is sealed
+[exit 1]
+$ strongroom doctor --json
+"fault": true, "code": "hsm-sealed", "severity": "fault", "subject": "$HSM"
+[exit 1]
+$ strongroom ready
+not ready
+[exit 1]
+$ mv hsm-input passphrase && echo 'another passphrase' > hsm-input
+$ strongroom unseal
+2> $HSM is still sealed
+[exit 1]
+$ cp passphrase hsm-input
+$ strongroom unseal --require-unsealed
+$HSM $CLUSTER active
+! No HSM is sealed.
+! STILL SEALED
+$ strongroom unseal
+No HSM is sealed.
+$ strongroom app show app $ADMIN
+kept app
+
+$ strongroom cluster delete
+2> This deletes $CLUSTER for good: users (2), keys (1)
+2> The passphrase of $HSM opens its backups
+2> Nothing was deleted: there is no terminal
+[exit 1]
+$ strongroom cluster delete
+? yes
+2> Nothing was deleted.
+[exit 1]
+$ strongroom cluster delete cluster-abcdefghijk --yes
+2> There is no cluster cluster-abcdefghijk
+[exit 1]
+$ strongroom cluster delete $CLUSTER --yes
+ok $CLUSTER is deleted
+$ strongroom cluster list
+! $CLUSTER
+$ ls a/hsms
+! $HSM

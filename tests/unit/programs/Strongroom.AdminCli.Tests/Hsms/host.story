@@ -1,0 +1,115 @@
+# The machine b runs no member of etcd. The simulated etcd does not check its certificate.
+$ cp -r $KIT/. .
+$ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=b -keyout etcd.key -out etcd.crt
+$ machine a
+$ sed -i "s/\"local\"/\"$MACHINE_ADDRESS\"/g" answers.json
+$ strongroom init --answers answers.json --store etcd --machine a --host-name kms.test
+$ strongroom cluster list
+{OWN} ACTIVE NON_FIPS
+$ export ENROLL="--cluster $OWN --zone d --etcd-endpoints $MACHINE_ADDRESS:2379 --etcd-ca etcd.crt --etcd-cert etcd.crt --etcd-key etcd.key"
+$ strongroom hsm host enroll $ENROLL --with-servers
+2> already has servers.
+[exit 1]
+
+$ machine b
+$ export NEW=hsm-bbbbbbbbbbb NEW_ADDRESS=$MACHINE_ADDRESS
+$ strongroom hsm host enroll $ENROLL
+2> --address is missing
+[exit 1]
+$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --machine-fips-module
+2> This machine has no FIPS provider.
+[exit 1]
+$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --machine-fips-module --fips-module fips.so --fips-config fips.cnf
+2> Give either --machine-fips-module or --fips-module.
+[exit 1]
+
+# The HSM's program gets this option, and refuses it without --fips-module.
+$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --fips-config fips.cnf
+2> No HSM was made
+[exit 1]
+$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --hsm $NEW
+ok $NEW runs and applies to $OWN: $NEW.application
+
+# A repeated command continues with the same HSM, but only with the same choices.
+$ strongroom hsm host enroll --cluster $OWN --root-of-trust passphrase
+2> $NEW already exists, and its root of trust is file.
+[exit 1]
+$ strongroom hsm host enroll --cluster $OWN --zone c
+2> --zone c (earlier: d)
+2> cluster delete
+[exit 1]
+$ strongroom hsm host enroll --cluster $OWN --out request
+ok $NEW runs and applies to $OWN: request
+hsm host admit … --application request --sha256 {APPLIED} --as admin
+
+$ machine a
+$ strongroom hsm host admit --application request --sha256 00 $ADMINS
+2> it has another SHA-256.
+2> Copy it again
+[exit 1]
+$ strongroom hsm host admit --application request --sha256 $APPLIED --no-wait $ADMINS
+2> --no-wait is only for a machine that joins with its servers.
+[exit 1]
+$ strongroom hsm host admit --application request --sha256 $APPLIED
+2> $NEW is not admitted
+2> Repeat the command with --as admin.
+[exit 1]
+$ strongroom hsm host admit --application request --sha256 $APPLIED $ADMINS
+ok $NEW, which will serve on $NEW_ADDRESS, is admitted to $OWN: $NEW.admission
+hsm host join --dir $PWD/b --admission $NEW.admission --sha256 {ADMITTED}
+$ strongroom hsm host join --admission $NEW.admission --sha256 $ADMITTED
+2> is for $NEW, which is not in $PWD/a.
+[exit 1]
+
+$ machine b
+$ strongroom hsm host join --admission $NEW.admission --sha256 $ADMITTED
+ok $NEW has joined $OWN; it serves on $NEW_ADDRESS in zone d
+$ test -s b/env
+$ until strongroom cluster list
+$OWN ACTIVE NON_FIPS
+$ machine a
+$ until strongroom hsm list
+$NEW d $NEW_ADDRESS ACTIVE
+
+$ machine b
+$ strongroom hsm host leave hsm-zzzzzzzzzzz
+2> has no HSM hsm-zzzzzzzzzzz.
+[exit 1]
+$ strongroom hsm host leave $NEW --out missing/receipt
+2> so $NEW keeps its keys.
+[exit 1]
+$ strongroom hsm host leave $NEW
+ok $NEW has destroyed its keys: $NEW.receipt
+hsm delete … $NEW --receipt $NEW.receipt
+cluster delete --dir $PWD/b $OWN
+
+$ machine a
+$ strongroom hsm delete hsm-zzzzzzzzzzz $ADMINS
+2> $OWN has no HSM hsm-zzzzzzzzzzz.
+[exit 1]
+$ strongroom hsm delete $NEW --receipt $NEW.receipt $ADMINS
+ok $NEW has destroyed its keys and is removed
+with a new cluster key.
+! may still have the old keys
+$ strongroom hsm list
+! $NEW
+
+# A machine that also brings its servers needs a request, and its approval certifies the HSM.
+$ machine c
+$ strongroom hsm host enroll $ENROLL --address $MACHINE_ADDRESS --with-servers --out servers.request
+ok {THIRD} runs and applies
+--application servers.request --sha256 {APPLIED}
+! --as admin
+$ machine a
+$ strongroom hsm host admit --application servers.request --sha256 $APPLIED --ceremony safe --no-wait
+2> --ceremony is not for a machine that joins with its servers.
+[exit 1]
+$ strongroom hsm host admit --application servers.request --sha256 $APPLIED --no-wait
+2> (code {CODE})
+[exit 1]
+$ mkdir sent
+$ strongroom hsm host admit --application servers.request --sha256 $APPLIED --ceremony safe --out sent/answer $ADMINS
+is admitted to $OWN: sent/answer
+hsm host join --dir $PWD/c --admission answer --sha256 {ADMITTED}
+$ sha256sum sent/answer
+$ADMITTED

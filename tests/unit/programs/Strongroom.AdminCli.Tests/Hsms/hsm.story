@@ -1,0 +1,176 @@
+$ cp -r $KIT/. . && sed -i 's/"kms": "local"/"kms": "none"/' answers.json
+$ machine a
+$ strongroom init --answers answers.json
+A production cluster in $PWD/a
+ok created cluster-… in hsm-…, which serves on
+has a certificate of your CA
+is active
+ok created the admin alice
+ok created the admin zoe
+ok created the crypto-user shop; $PWD/a/customer/shop.env has its PIN
+! Your answers are in
+ok admin signs approvals with $PWD/safe/admin.key
+ok 2 of 3 admins approve what changes users or the cluster
+! the KMS makes its keys
+! created the IAM user
+! On each new machine
+It has its PIN. For another machine
+! aws kms
+$ strongroom hsm list --json
+"hsm": "{FIRST}"
+
+# A repeated set-up uses the stored answers, and does not bring back a deleted user.
+$ strongroom user delete shop $ADMINS
+$ strongroom init
+Store these now
+2> shop is not created, because a finished set-up has had this user. To add it, use `strongroom app create`.
+! created the crypto-user
+
+# A repeated command continues with the same HSM, but only with the same choices.
+$ machine other
+$ export SECOND_ADDRESS=$MACHINE_ADDRESS
+$ machine a
+$ strongroom hsm create --zone d --address $SECOND_ADDRESS --ceremony safe
+2> The new HSM waits to be admitted
+2> --as admin --ceremony $PWD/safe
+[exit 1]
+$ strongroom hsm create --zone b $ADMINS
+2> --zone b (earlier: d)
+[exit 1]
+$ strongroom hsm create --zone d $ADMINS
+$ strongroom hsm list
+$FIRST a … ACTIVE
+{SECOND} d $SECOND_ADDRESS ACTIVE
+$ strongroom hsm restart $SECOND
+$ until strongroom status --json
+"hsm": "$SECOND"
+"starts": 2
+
+# One admin's approval also signs the new certificates.
+$ strongroom certificate renew --ceremony safe
+2> The CAs are not needed on this machine.
+[exit 1]
+$ strongroom certificate renew --ca-folder safe
+2> The CAs are not needed on this machine.
+[exit 1]
+$ strongroom certificate renew --no-wait
+2> code {CODE}:
+[exit 1]
+$ strongroom approve --key safe/alice.key --request $CODE
+The admin who has the identity CAs adds --ceremony FOLDER and --ca-folder FOLDER.
+$ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
+2> This request also needs your CA
+! has approved
+[exit 1]
+$ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe --ca-folder safe
+the CAs have signed the new certificates
+$ strongroom certificate renew --no-wait
+ok $FIRST has done its part
+the cluster and the endpoints with the built-in CA have new certificates
+$ strongroom certificate renew --keep-cluster-certificate --ceremony safe --approval renewal.token
+2> renewal.token is for request
+2> 2 admins must approve this
+2> the input ended before the approvals were complete.
+[exit 1]
+$ strongroom certificate renew --keep-cluster-certificate --ceremony safe $ADMINS
+have new certificates
+! the cluster and the endpoints
+$ strongroom job continue
+2> has no open job.
+[exit 1]
+$ strongroom job continue shares
+2> has no open job shares.
+[exit 1]
+$ strongroom job continue --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom job cancel --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom certificate renew --no-wait --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom hsm delete $SECOND --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom hsm create --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom job cancel shares
+2> has no open job shares.
+[exit 1]
+$ strongroom backup move safe $ADMINS
+2> has no backup repository that could be moved.
+[exit 1]
+$ strongroom backup move safe --region eu-west-3 $ADMINS
+2> eu-west-3 has no backup repository that could be moved.
+[exit 1]
+$ strongroom audit receiver create SIEM --to nonsense $ADMINS
+2> The receiver is not valid: --name
+[exit 1]
+$ strongroom audit receiver create siem --to https://$ADDRESS:2226/v1/logs --ca missing.crt $ADMINS
+2> The receiver is not valid: --ca: there is no file missing.crt
+[exit 1]
+$ strongroom audit receiver create siem --to nonsense $ADMINS
+2> The receiver is not valid: --to
+[exit 1]
+
+# `apply` adds the new HSM before it removes the old one.
+$ echo '{"cluster": {"hsms": [{"zone": "a"}, {"zone": "c"}]}}' > wanted.json
+$ strongroom apply wanted.json
+- add an HSM in zone c
+- destroy the keys of $SECOND in zone d
+2> Nothing was done: there is no terminal to ask on.
+[exit 1]
+$ strongroom apply wanted.json --yes $ADMINS
+$ strongroom hsm list
+$FIRST a … ACTIVE
+{THIRD} c … ACTIVE
+! $SECOND
+$ strongroom apply wanted.json
+is as wanted.json says
+
+$ strongroom hsm zeroize hsm-abcdefghijk --yes
+2> has no HSM hsm-abcdefghijk. Nothing was zeroized.
+[exit 1]
+$ strongroom hsm zeroize $THIRD
+? no
+2> Nothing was zeroized.
+[exit 1]
+$ ls a/hsms/$THIRD/root.key
+$ strongroom hsm zeroize $THIRD --yes --reason 'a test'
+hsm delete --dir $PWD/a --cluster … $THIRD
+2> This destroys the keys of $THIRD for good.
+! only a backup
+! Run this on one of their machines
+$ ls a/hsms/$THIRD/root.key
+[exit 2]
+$ strongroom hsm delete $THIRD $ADMINS
+ok $THIRD is removed; it did not serve
+The cluster has begun epoch
+$ strongroom hsm list
+! $THIRD
+$ strongroom hsm delete $FIRST $ADMINS
+2> To delete the cluster
+[exit 1]
+
+# The second machine only provides a free address.
+$ machine spare
+$ export NEW_ADDRESS=$MACHINE_ADDRESS
+$ machine a
+$ strongroom hsm set-address --address $NEW_ADDRESS
+2> Restarting $FIRST
+! configure-pkcs11 -a
+$ until strongroom hsm list
+$FIRST a $NEW_ADDRESS ACTIVE
+$ strongroom hsm set-address $FIRST --address $NEW_ADDRESS
+ok $FIRST serves at $NEW_ADDRESS already
+! Restarting
+
+$ printf 'the passphrase of an HSM\n' > hsm-input
+$ strongroom hsm set-root-of-trust --root-of-trust passphrase
+If the service's credential contains an earlier passphrase
+ok the root key and the cluster key are replaced.
+! This run has not changed
+$ until strongroom status --json
+"root_of_trust": "passphrase"

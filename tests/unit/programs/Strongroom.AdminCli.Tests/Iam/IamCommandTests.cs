@@ -1,0 +1,195 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Servers;
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Servers;
+using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+
+namespace Strongroom.AdminCli.Tests.Iam;
+
+/// <summary>The commands in a second account, whose lists no other test changes.</summary>
+[Collection(typeof(AloneInProcess))]
+public sealed class IamCommandTests : IDisposable
+{
+    private const string Account = "444455556666";
+    private const string InAccount = $"--account {Account}";
+    private const string Listing = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}]}""";
+    private const string Trust =
+        """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"AWS":"arn:aws:iam::444455556666:root"}}]}""";
+
+    private readonly TemporaryDirectory _folder = new();
+    private readonly EndpointFiles _files;
+
+    public IamCommandTests()
+    {
+        var layout = new Layout(_folder.Path);
+        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        _files = new(layout);
+        File.WriteAllText(_folder["listing"], Listing);
+        File.WriteAllText(_folder["trust"], Trust);
+    }
+
+    private IdentityRecord Stored => new EndpointFiles(new Layout(_folder.Path)).Identities.Read().Record;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Users_keys_and_policies_are_listed_with_all_their_values()
+    {
+        Assert.Equal(Account, await RunAsync($"account create {Account}"));
+        await RunAsync($"user create app {InAccount}");
+        var exported = await RunAsync($"key create --user app {InAccount}");
+        var user = Stored.Find(Account, "app");
+        var key = Assert.Single(user.Keys);
+        var unused = $"{key.Id} app {Account} {key.Created.UtcDateTime:yyyy-MM-dd} active";
+        Assert.Equal($"export AWS_ACCESS_KEY_ID={key.Id}\nexport AWS_SECRET_ACCESS_KEY={key.Secret}", exported);
+        Assert.Contains($"{unused} never", await RunAsync("key list"), StringComparison.Ordinal);
+
+        var clock = new TestClock();
+        using (var uses = new AccessKeyUses(_files.Records.Folder, clock))
+        {
+            uses.Note(key.Id, "kms", "xx-west-1");
+        }
+
+        Assert.Contains($"{unused} {clock.GetUtcNow().UtcDateTime:yyyy-MM-dd}, kms", await RunAsync("key list"), StringComparison.Ordinal);
+        var listedKey = await FindAsync("key");
+        Assert.Equal("kms xx-west-1", $"{listedKey["last_service"]} {listedKey["last_region"]}");
+        Assert.Equal((key.Created, clock.GetUtcNow()), ((DateTimeOffset)listedKey["created"]!, (DateTimeOffset)listedKey["last_used"]!));
+        var listedUser = await FindAsync("user");
+        Assert.Equal((user.Id, user.Created), ((string)listedUser["user_id"]!, (DateTimeOffset)listedUser["created"]!));
+
+        await RunAsync($"policy create own --user app --policy-file listing {InAccount}");
+        var policy = await FindAsync("policy");
+        Assert.Equal($"app own {Listing}", $"{policy["user"]} {policy["name"]} {policy["document"]}");
+        Assert.Contains($"\nown app {Account}", await RunAsync("policy list"), StringComparison.Ordinal);
+        Assert.Equal("ok app no longer has the policy own", await RunAsync($"policy delete own --user app {InAccount}"));
+
+        const string Managed = $"arn:aws:iam::{Account}:policy/shared";
+        var input = new Dictionary<string, string> { ["PolicyName"] = "shared", ["PolicyDocument"] = Listing };
+        _files.Identities.Run(new("CreatePolicy", Account, input), DateTimeOffset.UtcNow);
+        input = new() { ["UserName"] = "app", ["PolicyArn"] = Managed };
+        _files.Identities.Run(new("AttachUserPolicy", Account, input), DateTimeOffset.UtcNow);
+        Assert.Single(Stored.PoliciesOf(Stored.Find(Account, "app")));
+        await RunAsync($"policy delete {Managed} --user app {InAccount}");
+        Assert.Empty(Stored.PoliciesOf(Stored.Find(Account, "app")));
+    }
+
+    [Fact]
+    public async Task Role_is_created_in_its_account_and_the_console_finds_it_there()
+    {
+        await RunAsync($"account create {Account}");
+        await RunAsync($"role create auditor --trust trust {InAccount}");
+        var role = Stored.FindRole(Account, "auditor");
+        var listed = await FindAsync("role");
+        Assert.Equal(
+            $"auditor arn:aws:iam::{Account}:role/auditor {role.Id} 3600",
+            $"{listed["role"]} {listed["arn"]} {listed["role_id"]} {listed["longest_session"]}"
+        );
+
+        await File.WriteAllTextAsync(_folder["ca"], SmallCa.Pem, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(_folder["secret"], "hidden\n", TestContext.Current.CancellationToken);
+        string[] needed = ["--issuer https://login.test", "--client-id console", "--group-role staff=auditor"];
+        var files = $"--ca {_folder["ca"]} --client-secret-file {_folder["secret"]}";
+        var least = ReadProvider(needed);
+        var most = ReadProvider([.. needed, files, "--groups-claim teams --name-claim login --scopes openid"]);
+
+        Assert.Equal("groups|openid email|||", $"{least.GroupsClaim}|{least.Scopes}|{least.NameClaim}|{least.ClientSecret}|{least.Authorities}");
+        Assert.Equal($"teams|openid|login|hidden|{SmallCa.Pem}", $"{most.GroupsClaim}|{most.Scopes}|{most.NameClaim}|{most.ClientSecret}|{most.Authorities}");
+        Assert.Equal(("https://login.test", "console", new WebConsole.GroupRole("staff", role.Id)), (most.Issuer, most.ClientId, Assert.Single(most.Roles)));
+        Assert.All(needed, option => Assert.Throws<RefusalException>(() => ReadProvider(needed.Except([option]))));
+    }
+
+    [Fact]
+    public async Task Each_change_applies_to_the_named_account()
+    {
+        // With stored keys, nothing connects to the issuer. The key is that of RFC 7517, A.1.
+        const string Keys = """
+            {"keys": [{"kty": "EC", "crv": "P-256", "kid": "1",
+                       "x": "MKBCTNIcKUSDii11ySs3526iDZ8AiTo7Tu6KPAqv7D4", "y": "4Etl6SRW2YiLUrN5vfvVHuhp7x8PxltmWWlbbM4IFyM"}]}
+            """;
+        await File.WriteAllTextAsync(_folder["keys"], Keys, TestContext.Current.CancellationToken);
+        await RunAsync($"account create {Account}");
+        await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust trust");
+        await ChangeAsync("role update job --longest-session 4000", "provider create https://ci.test --audience a --keys keys");
+        await ChangeAsync("policy create g --group team --policy-file listing", "policy create r --role job --policy-file listing");
+
+        Assert.EndsWith($"\n{Account}", await RunAsync("account list"), StringComparison.Ordinal);
+        Assert.Equal($"group account users policies\nteam {Account} app g", await RunAsync("group list"));
+        Assert.EndsWith($"\nr role job {Account}\ng group team {Account}", await RunAsync("policy list"), StringComparison.Ordinal);
+        Assert.Equal($"provider audiences keys\narn:aws:iam::{Account}:oidc-provider/ci.test a stored", await RunAsync("provider list"));
+        Assert.Equal("team", (string?)(await FindAsync("group"))["group"]);
+        Assert.Equal(Stored.FindRole(Account, "job").Created, (DateTimeOffset)(await FindAsync("role"))["created"]!);
+
+        await ChangeAsync("policy delete g --group team", "policy delete r --role job", "group remove team --user app");
+        Assert.Equal($"group account users policies\nteam {Account}", await RunAsync("group list"));
+        Assert.Equal($"role longest session policies\narn:aws:iam::{Account}:role/job 4000 s", await RunAsync("role list"));
+
+        await ChangeAsync("group delete team", "role delete job", "provider delete https://ci.test", "user delete app");
+        Assert.Empty(Stored.AllGroups());
+        Assert.Empty(Stored.AllRoles());
+        Assert.Empty(Stored.AllProviders());
+        Assert.DoesNotContain(Stored.Users, user => user.Account == Account);
+
+        async Task ChangeAsync(params string[] lines)
+        {
+            foreach (var line in lines)
+            {
+                await RunAsync($"{line} {InAccount}");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Each_statement_that_protects_nothing_gets_a_warning()
+    {
+        const string Denials = """
+            {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Action": "kms:*", "Resource": "arn:aws:kms:*:*:alias/a"},
+                                                    {"Effect": "Deny", "Action": "kms:*", "Resource": "arn:aws:kms:*:*:alias/b"}]}
+            """;
+        await File.WriteAllTextAsync(_folder["denials"], Denials, TestContext.Current.CancellationToken);
+        await RunAsync("user create app");
+
+        var printed = await RunAsync("policy create denials --user app --policy-file denials");
+
+        Assert.Contains("2> The policy's statement 1 protects only the alias", printed, StringComparison.Ordinal);
+        Assert.Contains("2> The policy's statement 2 protects only the alias", printed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Api_is_always_on_in_development_mode()
+    {
+        const string Cluster = "cluster-devonlyaaaaaaaaa";
+        DeploymentFile.Change(new Layout(_folder.Path), deployment =>
+            deployment with
+            {
+                Clusters = [new(Cluster, "NON_FIPS", DateTimeOffset.UnixEpoch)],
+                Hsms = [new("hsm-aaaaaaaaaaa", Cluster, "127.0.0.2", "file", "a")],
+            }
+        );
+
+        Assert.StartsWith("The IAM API is on.", await RunAsync("api show"), StringComparison.Ordinal);
+        Assert.True((bool)JsonNode.Parse((await Printed.RunAsync(_folder.Path, "iam api show --json")).Results)!["enabled"]!);
+        Assert.Contains("the IAM API is always on.", (await Printed.RunAsync(_folder.Path, "iam api disable")).Errors, StringComparison.Ordinal);
+    }
+
+    private WebConsole.ProviderSettings ReadProvider(IEnumerable<string> options) =>
+        ProviderCommand.Read(RealCommands.Root.Parse($"console oidc set --dir {_folder.Path} {InAccount} {string.Join(' ', options)}"));
+
+    private async Task<JsonNode> FindAsync(string kind)
+    {
+        var printed = await Printed.RunAsync(_folder.Path, $"iam {kind} list --json");
+        return Assert.Single(JsonNode.Parse(printed.Results)!.AsArray(), entry => (string?)entry!["account"] == Account)!;
+    }
+
+    private async Task<string> RunAsync(string line)
+    {
+        var printed = await Printed.RunAsync(_folder.Path, $"iam {line}");
+        Assert.True(printed.Code == 0, printed.Text);
+        return printed.Text;
+    }
+}

@@ -1,0 +1,93 @@
+# A second deployment gets a multi-Region key of the shared one.
+$ export FIRST=$STRONGROOM_DIR
+$ cp -r $KIT/. .
+$ machine paris
+$ strongroom init --answers answers.json
+$ until strongroom ready
+$ strongroom upgrade
+ok every machine of cluster-… with the code that is installed
+! can be upgraded
+$ strongroom machine restart
+ok this machine serves with the installed programs
+2> Restarting hsm-…
+$ strongroom kms address export --out paris.address $ADMIN
+ok paris.address is valid until 2…; it is not secret
+This cluster signs with the key {PARIS_KEY}.
+kms partner create NAME --address-file paris.address
+$ strongroom kms address export --out paris.address $ADMIN
+2> paris.address is there already.
+[exit 1]
+$ strongroom kms address export --out first.address --dir $FIRST $ADMIN
+$ strongroom kms partner create first --address-file answers.json $ADMINS
+2> answers.json has no key address
+[exit 1]
+
+# The address is found after other PEM blocks.
+$ (cat $SAFE/owner-root.crt; echo; cat first.address) > mail
+$ strongroom kms partner create first --address-file mail $ADMINS
+$ strongroom kms partner create paris --address-file paris.address --dir $FIRST $ADMINS
+ok multi-Region keys may be sent to paris and taken from it
+It signs with the key $PARIS_KEY.
+$ strongroom kms partner list --dir $FIRST $ADMIN
+paris $PARIS_KEY
+$ strongroom kms partner list $ADMIN
+(this one) $PARIS_KEY
+
+$ . $FIRST/env
+$ kms CreateKey '{"MultiRegion": true}'
+"KeyId": "{KEY}"
+$ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
+"CiphertextBlob": "{BLOB}"
+$ strongroom kms send-key $KEY --address-file paris.address --out key.parcel
+$KEY is in key.parcel
+kms receive-key key.parcel
+$ strongroom kms send-key $KEY --address-file paris.address --out key.parcel
+2> key.parcel is there already.
+[exit 1]
+$ strongroom kms send-key $KEY --address-file paris.address --out other.parcel --account 999988887777
+$ strongroom kms partner delete paris $ADMINS
+ok no more keys are sent to paris or taken from it
+$ strongroom kms send-key $KEY --address-file paris.address --out late.parcel
+2> The KMS refused SendKey
+[exit 1]
+
+$ . paris/env && export AWS_REGION=eu-west-3
+$ until strongroom ready
+$ strongroom kms receive-key other.parcel
+2> The KMS refused ReceiveKey
+[exit 1]
+$ strongroom kms receive-key key.parcel
+ok this cluster has arn:aws:kms:eu-west-3:…:key/$KEY
+$ kms Decrypt '{"CiphertextBlob": "$BLOB"}'
+"Plaintext": "c2VjcmV0"
+
+# A withdrawn server comes back with its keys.
+$ strongroom kms server list $ADMIN
+of this machine {SERVER}
+$ strongroom kms server delete $SERVER $ADMINS
+ok $SERVER may no longer use keys
+This is the server of this machine.
+kms create --dir $PWD/paris --cluster
+kms rotate-key --dir $PWD/paris
+$ strongroom kms server list $ADMIN
+! $SERVER
+$ strongroom kms rotate-key $ADMINS
+2> $SERVER is not enrolled
+[exit 1]
+$ strongroom kms create $ADMINS
+$ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
+"Plaintext": "c2VjcmV0"
+
+# A seed stays in the findings of `status`, so the shared deployment gets none.
+$ cat > seed.json
+< {"keys": [{"id": "11111111-2222-4333-8444-555555555555"}]}
+$ strongroom kms seed seed.json
+ok the KMS has all keys of seed.json: 1
+2> existing keys get only the aliases
+! the HSM has all users
+$ cat > seed.json
+< {"hsm": {"users": [{"name": "alice", "password": "password1", "role": "admin"}]}}
+$ export STRONGROOM_PIN=shop:unused
+$ strongroom kms seed seed.json
+< password1
+ok the HSM has all users and keys of seed.json

@@ -1,0 +1,92 @@
+$ cp -r $KIT/. .
+$ machine a
+$ sed -i "s/\"local\"/\"$MACHINE_ADDRESS\"/g" answers.json
+$ strongroom init --answers answers.json --machine a
+2> --machine is for an etcd that Strongroom runs.
+[exit 1]
+$ strongroom init --answers answers.json --store etcd --machine a --host-name kms.test
+strongroom connect shop.bundle
+On each new machine
+strongroom join $MACHINE_ADDRESS
+$ strongroom machine invite --valid-for 8d
+2> --valid-for
+[exit 1]
+$ grep kms.test a/init.json
+$ strongroom machine invite --valid-for 7d
+On each new machine, until {DAY}
+--token {WEEK}
+$ test $(date -u -d $DAY +%s) -gt $(date -d '5 days' +%s)
+
+# The token's data begins with the time of its expiry.
+$ echo $WEEK | cut -d- -f3- | tr _- /+ | base64 -d | od -An -tx1 -N8 | tr -d ' '
+{EXPIRY}
+$ test $((0x$EXPIRY)) -gt $(date -d '6 days' +%s)
+$ strongroom machine invite
+strongroom join {FIRST} … --token {TOKEN}
+$ until kms CreateKey
+"KeyId": "{KEY}"
+$ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
+"CiphertextBlob": "{BLOB}"
+
+$ machine b
+$ strongroom join $FIRST --token $TOKEN --zone b --machine b --address $MACHINE_ADDRESS --no-wait
+2> (code {CODE})
+[exit 1]
+
+# A repeated command remembers the machine's name, and refuses other choices.
+$ strongroom join $FIRST --token $TOKEN --zone c --root-of-trust passphrase --no-wait
+2> --zone c (earlier: b), --root-of-trust passphrase (earlier: file)
+[exit 1]
+$ strongroom join $FIRST --token $TOKEN --zone b --machine c --no-wait
+2> has begun to join as b at $MACHINE_ADDRESS.
+[exit 1]
+$ strongroom approve --key safe/alice.key --request $CODE
+The admin who has the identity CAs adds --ceremony FOLDER.
+$ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
+the identity CAs have certified its HSM
+$ strongroom join $FIRST --token $TOKEN --zone b --machine b --address $MACHINE_ADDRESS --no-wait
+b has joined … It serves at $MACHINE_ADDRESS
+! To let the service
+$ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
+$ until strongroom status
+a a $FIRST
+b b $MACHINE_ADDRESS
+$ strongroom config show haproxy --bind $FIRST
+bind $FIRST:2226
+server b $MACHINE_ADDRESS:2226
+$ strongroom config show haproxy --bind host
+2> 'host' is not an IP address.
+[exit 1]
+$ strongroom config show prometheus
+$MACHINE_ADDRESS:9223
+$ strongroom machine set-address --address $FIRST --no-wait
+2> $FIRST is the address of the machine a.
+[exit 1]
+$ strongroom cluster delete --yes
+2> on another machine ($FIRST)
+[exit 1]
+
+$ machine a
+$ strongroom machine delete b c --no-wait
+2> The cluster has no machine c.
+[exit 1]
+$ strongroom machine delete b --no-wait
+2> (code {CODE})
+[exit 1]
+$ strongroom machine delete b b --stolen $ADMINS
+ok b is removed
+The thief has the files of that machine.
+! b and b
+$ strongroom hsm list
+! b
+$ strongroom machine recover --off b $ADMINS
+2> so there is nothing to recover.
+[exit 1]
+
+# The third machine only provides a free address.
+$ machine spare
+$ export NEW_ADDRESS=$MACHINE_ADDRESS
+$ machine a
+$ strongroom machine set-address --address $NEW_ADDRESS --no-wait
+2> (code {CODE})
+[exit 1]

@@ -1,0 +1,97 @@
+$ strongroom vault list
+2> does not serve Vault's clients yet.
+[exit 1]
+$ strongroom vault enable --port 2226
+2> 2226 is the endpoint's.
+[exit 1]
+$ until strongroom vault enable --port 18200
+ok Vault's clients reach the KMS at https://$ADDRESS:18200; $STRONGROOM_DIR/client/endpoint-ca.crt certifies it
+strongroom vault token create APP_HOST --user APP_USER --dir $STRONGROOM_DIR
+$ export VAULT=https://$ADDRESS:18200/v1
+
+$ kms CreateKey
+"KeyId": "{KEY}"
+$ strongroom vault secret create 1 --mount transit --kms-key $KEY
+2> Vault's own mounts
+[exit 1]
+$ strongroom vault secret create 1 --mount mariadb --kms-key $KEY
+ok programs read it at /v1/mariadb/data/1
+2> Back up the KMS after that read
+$ strongroom vault token create db1 --user admin --account 999999999999
+2> There is no account 999999999999.
+[exit 1]
+$ strongroom vault token create db1 --user admin
+{TOKEN}
+$ strongroom vault token create db1 --user shop
+2> There is a token db1 already.
+[exit 1]
+$ strongroom vault token create db2 --user shop --json
+"token": "{TOKEN_OF_SHOP}"
+$ strongroom vault list
+https://$ADDRESS:18200
+token user created
+db1 admin
+db2 shop
+secret key state
+mariadb/1 $KEY not read yet
+
+# A token has the permissions of its user.
+$ vault $VAULT/mariadb/data/1 $TOKEN_OF_SHOP
+2> 403
+[exit 1]
+$ until vault $VAULT/mariadb/data/1 $TOKEN
+"data":"{SECRET}"
+$ strongroom vault secret create 1 --mount mariadb --kms-key $KEY
+2> The secret mariadb/1 already exists.
+[exit 1]
+
+$ strongroom vault secret rename 1 --mount mariadb
+2> Nothing would change
+[exit 1]
+$ strongroom vault secret rename 1 --mount mariadb --new-id 2 --machine other
+2> Add --machine with one of these: {SECRETS_MACHINE}.
+[exit 1]
+$ strongroom vault secret rename 1 --mount mariadb --new-mount billing --new-id 2 --machine $SECRETS_MACHINE
+2> Give the new path to the programs
+ok programs read it at /v1/billing/data/2
+! cancel-key-deletion
+$ until vault $VAULT/billing/data/2 $TOKEN
+"data":"$SECRET"
+$ strongroom vault list --json
+"url": "https://$ADDRESS:18200", "tokens": [
+"token": "db1", "user": "admin", "created":
+"secret": "billing/2", "key": "…$KEY", "state": "in use"
+! mariadb/1
+$ strongroom vault secret rename 2 --mount billing --new-mount retired
+2> The secret is retired
+! cancel-key-deletion
+$ strongroom vault list
+retired/2 …$KEY retired
+$ strongroom vault secret rename 2 --mount retired --new-id 3
+ok programs read it at /v1/retired/data/3
+! cancel-key-deletion
+$ strongroom vault secret rename 3 --mount retired --new-mount billing --new-id 2
+2> Give the new path to the programs
+2> cancel-key-deletion
+
+$ strongroom vault token create db3 --user admin --account $ACCOUNT
+{TOKEN}
+$ until vault $VAULT/billing/data/2 $TOKEN
+$ strongroom vault token delete db3
+ok the token db3 is refused
+$ until vault $VAULT/billing/data/2 $TOKEN
+2> 403
+[exit 1]
+$ strongroom vault token delete db3
+2> There is no token db3.
+[exit 1]
+$ strongroom vault list
+db2 shop
+! db3
+
+$ strongroom iam user create former-reader
+$ strongroom vault token create db4 --user former-reader
+$ strongroom iam user delete former-reader
+$ strongroom vault list
+db4 deleted
+$ strongroom vault token delete db4

@@ -1,0 +1,93 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Files;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Tests.Stories;
+
+/// <summary>The clients with which a story sees a command's effect, as an application would. They use the deployment of <c>$STRONGROOM_DIR</c>.</summary>
+internal static class StoryClients
+{
+    public static string[] Names => ["kms", "vault", "login", "generate-key"];
+
+    private static Layout Layout => new(Story.Expand("$STRONGROOM_DIR"));
+
+    /// <returns>1 after a refusal, which goes to standard error.</returns>
+    public static async Task<int> RunAsync(string[] words, CancellationToken cancel)
+    {
+        try
+        {
+            Console.WriteLine(
+                await (
+                    words switch
+                    {
+                        ["kms", var operation, .. var input] => CallKmsAsync(operation, input.SingleOrDefault("{}"), cancel),
+                        ["vault", var url, var token] => ReadVaultAsync(new(url), token, cancel),
+                        ["login", var pin] => UseHsmAsync(pin, label: null, cancel),
+                        ["generate-key", var pin, var label] => UseHsmAsync(pin, label, cancel),
+                        _ => throw new InvalidDataException($"Wrong arguments for {words[0]}."),
+                    }
+                )
+            );
+            return 0;
+        }
+        catch (Exception refused)
+            when (refused is KmsClientException or HsmRefusedException or HsmUnreachableException or HttpRequestException or RefusalException)
+        {
+            await Console.Error.WriteLineAsync(refused.Message);
+            return 1;
+        }
+    }
+
+    private static async Task<string> CallKmsAsync(string operation, string input, CancellationToken cancel)
+    {
+        using var kms = new KmsConnection(EndpointEnvironment.KmsAccessOf(Layout, Environment.GetEnvironmentVariable));
+        return $"{await kms.CallJsonAsync(operation, JsonNode.Parse(input)!.AsObject(), cancel)}";
+    }
+
+    private static async Task<string> ReadVaultAsync(Uri url, string token, CancellationToken cancel)
+    {
+        using var handler = PrivateCa.Handler(Path.Combine(Layout.Client, "endpoint-ca.crt"));
+        using var http = new HttpClient(handler) { DefaultRequestHeaders = { { "X-Vault-Token", token } } };
+        return await http.GetStringAsync(url, cancel);
+    }
+
+    // Logs in as a crypto user. With a label, it also generates an AES key.
+    private static async Task<string> UseHsmAsync(string pin, string? label, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(Layout);
+        var parts = pin.Split(':', 2);
+        await using var client = await UserLogin.LoginAsync(
+            clusters,
+            clusters.Find(null),
+            Role.CryptoUser,
+            parts[0],
+            [Encoding.UTF8.GetBytes(parts[1])],
+            Task.FromResult,
+            cancel
+        );
+        if (label is null)
+        {
+            return "logged in";
+        }
+
+        byte[] yes = [1];
+        await using var session = await client.OpenSessionAsync(readWrite: true, cancel);
+        WireAttribute[] template =
+        [
+            new(Cka.Label, Encoding.UTF8.GetBytes(label)),
+            new(Cka.ValueLen, BitConverter.GetBytes(32UL)),
+            new(Cka.Token, yes),
+            new(Cka.Wrap, yes),
+        ];
+        return $"0x{await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), template, cancel):x16}";
+    }
+}

@@ -1,0 +1,91 @@
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Tests.Clusters;
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Tests.Supervision;
+
+[Collection(typeof(AloneInProcess))]
+public sealed class SupervisorCommandsTests
+{
+    [Fact]
+    public async Task Up_needs_an_endpoint_only_beside_a_ca_and_warns_if_it_is_damaged()
+    {
+        using var folder = new IdleFolder();
+        var record = new EndpointFiles(folder.Layout).RecordFile;
+        Directory.CreateDirectory(Path.GetDirectoryName(record)!);
+        await File.WriteAllTextAsync(record, "damaged", TestContext.Current.CancellationToken);
+
+        var withoutCa = await Printed.OfAsync(() => SupervisorCommands.CreateEndpoint(folder.Layout));
+        await File.WriteAllTextAsync(Path.Combine(folder.Layout.Customer, "customerCA.key"), "", TestContext.Current.CancellationToken);
+        var withCa = await Printed.OfAsync(() => SupervisorCommands.CreateEndpoint(folder.Layout));
+
+        Assert.Equal(new Printed(0, "", ""), withoutCa);
+        Assert.StartsWith("2> There is no endpoint for AWS's clients: ", withCa.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Up_only_warns_when_the_records_of_the_endpoint_have_lost_their_key()
+    {
+        using var folder = new IdleFolder();
+        var endpoint = Directory.CreateDirectory(new EndpointFiles(folder.Layout).Folder).FullName;
+        await File.WriteAllTextAsync(Path.Combine(endpoint, "records.sealed"), "damaged", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(folder.Layout.Customer, "customerCA.key"), "", TestContext.Current.CancellationToken);
+
+        var printed = await Printed.OfAsync(() => SupervisorCommands.CreateEndpoint(folder.Layout));
+
+        Assert.StartsWith("2> There is no endpoint for AWS's clients: ", printed.Text, StringComparison.Ordinal);
+        Assert.Contains(Path.Combine(endpoint, "root.key"), printed.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(HsmState.Initialized, 0)]
+    [InlineData(HsmState.Failed, 1)]
+    public async Task Up_fails_when_any_hsm_has_failed_but_not_when_it_waits_for_a_person(HsmState state, int code)
+    {
+        await using var machine = new AnsweringMachine();
+        machine.Add(state: HsmState.Initialized);
+        var hsm = machine.Add(state: state);
+
+        var printed = await Printed.RunAsync(machine.Layout.Root, "up");
+
+        Assert.Equal(code, printed.Code);
+        Assert.Contains($"\n{hsm.Name} {AnsweringMachine.ClusterName} ", printed.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("every HSM serves", printed.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Stop_says_when_nothing_was_running()
+    {
+        using var folder = new IdleFolder();
+
+        Assert.Matches(@"\Aok nothing was running[^\n]*\z", (await Printed.RunAsync(folder.Layout.Root, "stop")).Text);
+    }
+
+    [Fact]
+    public async Task Logs_shows_twenty_lines_and_then_follows_every_log()
+    {
+        using var folder = new IdleFolder();
+        var layout = folder.Layout;
+        await File.WriteAllLinesAsync(layout.ServersLog, Enumerable.Range(1, 21).Select(number => $"{number}"), TestContext.Current.CancellationToken);
+
+        var printed = await RealCommands.InterruptAsync(["logs", "--follow", "--dir", layout.Root], () =>
+        {
+            File.AppendAllText(layout.ServersLog, "one\n");
+            File.AppendAllText(layout.SupervisorLog, "two\n");
+        });
+
+        var lines = printed.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal("servers  2", lines[0]);
+        Assert.Equal("servers  one|supervisor  two", string.Join('|', lines.Skip(20).Order(StringComparer.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(null, "Pipe")]
+    [InlineData("", "Terminal")]
+    public async Task Passphrase_without_a_file_comes_from_the_pipe_or_the_terminal(string? typed, string source) =>
+        Assert.Equal(source, (await Printed.OfAsync(() => Console.Out.Write($"{new TerminalHsmCommands().Source}"), typed)).Text);
+}

@@ -1,0 +1,27 @@
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+
+namespace Strongroom.AdminCli.Tests.Terminal;
+
+public sealed class QuestionTests
+{
+    [Theory]
+    [InlineData("y", true)]
+    [InlineData("Yes", true)]
+    [InlineData(" YES ", true)]
+    [InlineData("N", false)]
+    [InlineData("No", false)]
+    [InlineData("\nyep\nyes", true)]
+    public void Decide_asks_until_yes_or_no_in_any_case(string typed, bool answer) => Assert.Equal(answer, Decide(typed));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\nmaybe\n")]
+    public void Decide_refuses_at_the_end_of_the_input(string typed) => Assert.Throws<RefusalException>(() => Decide(typed));
+
+    private static bool Decide(string typed)
+    {
+        using var input = new StringReader(typed);
+        return Question.Decide("Drill?", "No answer.", input, TextWriter.Null);
+    }
+}

@@ -1,0 +1,15 @@
+$ strongroom help hsm zeroize
+Destroy an HSM's root key at once
+--reason
+$ strongroom help hsm zeroise
+2> Did you mean: strongroom hsm zeroize
+! --reason
+[exit 1]
+$ strongroom version --json
+"version":
+$ strongroom completion bash
+complete
+$ strongroom version
+! "version"
+$ strongroom help vault token
+Example: strongroom vault token create db1

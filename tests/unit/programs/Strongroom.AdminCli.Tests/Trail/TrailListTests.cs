@@ -1,0 +1,57 @@
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Reading;
+
+namespace Strongroom.AdminCli.Tests.Trail;
+
+/// <summary><c>trail list</c> on a log with 51 calls, one in each minute from noon on. The log lacks its start.</summary>
+[Collection(typeof(AloneInProcess))]
+public sealed class TrailListTests : IDisposable
+{
+    private readonly TemporaryDirectory _folder = new();
+
+    public TrailListTests()
+    {
+        var layout = new Layout(_folder.Path);
+        layout.Create();
+        File.WriteAllText(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""");
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        var calls = Enumerable
+            .Range(0, 51)
+            .Select(minute => $$"""{"eventTime":"2026-11-24T12:{{minute:00}}:00.000Z","eventName":"Sign","requestID":"{{minute}}"}""");
+        File.WriteAllLines(Path.Combine(trail, "2026-11-24.0001.jsonl"), calls.Prepend($$"""{"continues":"{{new string('1', 64)}}"}"""));
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("", 1, 50, @"Only the newest 50 matching calls are shown\. For more, add --lines N\.\n")]
+    [InlineData("--lines 50", 1, 50, "")]
+    [InlineData("--since 2026-11-24T12:02:00Z", 2, 49, "")]
+    [InlineData("--since 2026-11-24T12:02:00Z --until 2026-11-24", 2, 49, "")]
+    [InlineData("--since 2026-11-24T12:02:00Z --until 2026-11-24T12:05:00Z", 2, 3, "")]
+    [InlineData("--lines 52", 0, 51, """\{"gap":.+ are missing: .+\n""")]
+    public async Task List_warns_only_of_calls_that_are_missing_from_the_shown_period(string options, int first, int count, string warnings)
+    {
+        var printed = await Printed.RunAsync(_folder.Path, $"trail list --json {options}");
+
+        var shown = printed.Results.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => LoggedCall.Parse(line).Request);
+        Assert.Equal(string.Join(' ', Enumerable.Range(first, count)), string.Join(' ', shown));
+        Assert.Matches($@"\A{warnings}\z", printed.Errors);
+        Assert.Equal(0, printed.Code);
+    }
+
+    [Fact]
+    public async Task Gap_is_a_sentence_beside_a_table() =>
+        Assert.Matches(@"\ACalls in .+ are missing: .+\n\z", (await Printed.RunAsync(_folder.Path, "trail list --lines 52")).Errors);
+
+    [Theory]
+    [InlineData("Decrypt", "")]
+    [InlineData("describe-clusters", "")]
+    [InlineData("DeleteKmipObject", "")]
+    [InlineData("Qqqqqqqq", "No call has the operation Qqqqqqqq.\n")]
+    public async Task Only_an_unknown_operation_gets_a_warning(string operation, string warning) =>
+        Assert.Equal(warning, (await Printed.RunAsync(_folder.Path, $"trail list --since 2026-11-24T12:02:00Z --operation {operation}")).Errors);
+}

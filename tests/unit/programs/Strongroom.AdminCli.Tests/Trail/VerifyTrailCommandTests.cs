@@ -1,0 +1,85 @@
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.AdminCli.Trail;
+using Strongroom.Audit;
+using Strongroom.Trail;
+
+namespace Strongroom.AdminCli.Tests.Trail;
+
+[Collection(typeof(AloneInProcess))]
+public sealed class VerifyTrailCommandTests
+{
+    private static readonly LogGap Expired = new("a", GapCause.Expired, "Expired.");
+    private static readonly LogGap Lost = new("b", GapCause.Lost, "Lost.");
+    private static readonly LogGap Unreachable = new("c", GapCause.Unreachable, "Unreachable.");
+
+    private static readonly (string, TrailVerdict)[] Intact =
+    [
+        ("one", new() { Calls = 10, Unsigned = 1 }),
+        ("two", new() { Calls = 20, HasStart = false }),
+        (
+            "three",
+            new()
+            {
+                Calls = 30,
+                Unsigned = 3,
+                HasStart = false,
+                UsesDeletedUntil = DateTimeOffset.UnixEpoch,
+            }
+        ),
+    ];
+
+    [Fact]
+    public async Task Intact_logs_are_listed_with_what_they_lack() =>
+        Assert.Equal(
+            """
+            ok 10 calls in one are as they were written. The newest 1 are not signed yet
+            ok 20 calls in two are as they were written. Older calls were deleted
+            ok 30 calls in three are as they were written. The newest 3 are not signed yet. Uses of keys until 1970-01-01 00:00:00Z were deleted to make room
+            2> Expired.
+            """,
+            (await ReportAsync("", Intact, [Expired])).Text
+        );
+
+    [Fact]
+    public async Task Calls_that_could_not_be_read_fail_the_verification()
+    {
+        Assert.Equal(
+            "2> Expired.\n2> strongroom: Lost.\n2> To verify only later days, add --since.\n[exit 1]",
+            (await ReportAsync("", Intact, [Expired, Lost])).Text
+        );
+        Assert.Equal(
+            "2> strongroom: Unreachable.\n2> These calls may still exist. Run `strongroom status`, repair what it reports, and verify again.\n[exit 1]",
+            (await ReportAsync("", Intact, [Unreachable])).Text
+        );
+    }
+
+    [Fact]
+    public async Task Break_in_any_log_is_reported_before_a_gap() =>
+        Assert.Equal(
+            """
+            2> Unreachable.
+            2> strongroom: The trail is not intact: changed. The 5 calls before that are intact.
+            2> To verify only later days, add --since.
+            [exit 1]
+            """,
+            (await ReportAsync("", [.. Intact, ("four", new() { Calls = 5, Break = "changed" })], [Unreachable])).Text
+        );
+
+    [Fact]
+    public async Task Json_adds_up_all_logs()
+    {
+        var printed = await ReportAsync("--json", Intact, [Lost]);
+
+        Assert.Equal(1, printed.Code);
+        printed.AssertJson(
+            """
+            {"intact": false, "verified_calls": 60, "fault": "Lost.", "unsigned_calls": 4, "anchored": true, "gaps": ["Lost."],
+             "uncovered": [{"log": "b", "cause": "lost", "since": null, "until": null, "text": "Lost."}], "heads": []}
+            """
+        );
+    }
+
+    private static Task<Printed> ReportAsync(string options, (string, TrailVerdict)[] logs, LogGap[] gaps) =>
+        Printed.WithCodeAsync(() => VerifyTrailCommand.Report(RealCommands.Root.Parse($"trail verify {options}"), logs, gaps, unanchored: null));
+}

@@ -1,0 +1,71 @@
+# The newcomer brings her own key, because encrypting a new one takes long.
+$ openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out carol.key
+$ echo password-of-carol > password
+$ strongroom admin create carol $ADMIN
+2> --as needs --from-file.
+[exit 1]
+$ strongroom admin create carol --password-file password --bundle $SAFE/cluster.bundle --cluster cluster-abcdefghijk
+2> is for $CLUSTER, not for cluster-abcdefghijk.
+[exit 1]
+$ strongroom admin create carol --token-file login.token
+2> --token-file needs --from-file.
+[exit 1]
+$ strongroom admin create carol --password-file password --client-cert client.crt
+2> No bundle names the cluster.
+[exit 1]
+$ strongroom admin create carol --password-file password
+ok wrote carol.admin
+$ cp $SAFE/cluster.bundle .
+$ strongroom admin create carol --password-file password --cluster cluster-abcdefghijk
+2> cluster.bundle is for $CLUSTER
+[exit 1]
+$ rm cluster.bundle carol.admin
+$ strongroom admin create carol --password-file password --dir nowhere
+2> No bundle names the cluster.
+[exit 1]
+$ strongroom admin create carol --password-file password --bundle $SAFE/cluster.bundle --dir nowhere
+ok wrote carol.admin with the fingerprint {FINGERPRINT}
+Keep carol.key, your approval key.
+strongroom admin create carol --from-file carol.admin --as ADMIN
+$ strongroom admin create carol --from-file carol.admin --password-file password
+2> --password-file is for the newcomer
+[exit 1]
+$ strongroom admin create carol --from-file carol.admin --bundle $SAFE/cluster.bundle
+2> --bundle is for the newcomer
+[exit 1]
+$ strongroom admin create carol --from-file carol.admin --client-cert client.crt
+2> --client-cert is for the newcomer
+[exit 1]
+
+# The approvers see the fingerprint.
+$ strongroom admin create carol --from-file carol.admin $ADMIN
+2> $FINGERPRINT
+[exit 1]
+$ strongroom admin create carol --from-file carol.admin $ADMINS
+ok carol is an admin, and can approve
+$ strongroom quorum show
+user 2 cluster 2 quorum 2
+These admins can approve: admin, alice, carol, zoe
+
+$ strongroom quorum set 3 --service quorum $ALICE --as carol --as-password-file password
+ok changes of the service quorum need 3 approvals
+$ strongroom quorum show
+user 2 cluster 2 quorum 3
+$ export THREE="$ADMINS --as zoe --as-password-file $PASSWORD"
+$ strongroom quorum set 3 --service user $THREE
+$ strongroom quorum show --json
+"user": 3, "cluster": 2, "quorum": 3, "approvers": [ "admin", "alice", "carol", "zoe" ]
+
+# A value that is already set needs no approvals.
+$ strongroom quorum set 2 --service cluster $ADMIN
+$ strongroom quorum set 3 --service user $ADMIN
+$ strongroom quorum set 3 --service quorum $ADMIN
+$ strongroom quorum set 2 $THREE
+ok all changes need 2 approvals
+$ strongroom admin delete shop $ADMINS
+2> There is no admin shop.
+[exit 1]
+$ strongroom admin delete Carol $ADMINS
+ok deleted the admin carol
+$ strongroom quorum show --json
+"user": 2, "cluster": 2, "quorum": 2, "approvers": [ "admin", "alice", "zoe" ]

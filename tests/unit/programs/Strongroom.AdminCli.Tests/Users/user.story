@@ -1,0 +1,71 @@
+# In a pipe, the admins' passwords come first, and then the new one.
+$ strongroom user create bob --as admin --as alice
+< password1
+< password1
+< password-of-bob
+ok created the crypto-user bob
+$ login bob:password-of-bob
+$ echo password-of-eve > eve
+$ strongroom user create eve --role auditor --password-file eve $ADMINS
+ok created the auditor eve
+$ strongroom user create heir --password-file $PASSWORD $ADMINS
+$ strongroom user list
+bob crypto-user no
+eve auditor no
+$ strongroom user list --json
+"name": "bob", "role": "crypto-user"
+
+# An auditor reads, and changes nothing.
+$ strongroom setting list --as eve --as-password-file eve
+wrap-with-trusted
+$ strongroom user delete bob --as eve --as-password-file eve
+2> eve is an auditor, and this needs an admin.
+[exit 1]
+
+$ strongroom user create carl --as admin --as alice --as-password-file $PASSWORD
+2> There are 2 admins and 1 password files.
+[exit 1]
+$ strongroom user create carl --password-file eve $ADMIN --as alice --as-password-file eve
+2> alice
+[exit 1]
+$ strongroom user create carl $ADMINS
+2> standard input has no line for "New password of carl"
+[exit 1]
+$ strongroom user list
+! carl
+
+# Users change their own password without an admin.
+$ strongroom user change-password bob --as bob --as-role crypto-user
+< password-of-bob
+< second-password
+ok changed the password of the crypto-user bob
+$ login bob:password-of-bob
+[exit 1]
+$ login bob:second-password
+$ strongroom user change-password bob --as bob --as admin --as-role crypto-user
+2> Several --as are only for admins
+[exit 1]
+$ strongroom user change-password bob --password-file $PASSWORD $ADMINS
+! other credentials
+
+$ generate-key bob:password1 key-of-bob
+$ strongroom user delete bob $ADMINS
+2> The HSM refused
+[exit 1]
+$ strongroom user delete eve --role auditor --new-owner heir $ADMINS
+2> --new-owner is for crypto-users
+[exit 1]
+$ generate-key heir:password1 key-of-bob
+$ strongroom user delete bob --new-owner heir $ADMINS
+2> heir can use objects with the same label or id as these
+ok deleted the crypto-user bob; heir has got 1 key or other object
+$ strongroom app show heir $ADMIN
+key-of-bob heir 0
+$ strongroom user change-password eve --role auditor --password-file $PASSWORD $ADMINS
+ok changed the password of the auditor eve
+$ strongroom user delete eve --role auditor $ADMINS
+ok deleted the auditor eve
+! other credentials
+$ strongroom user list
+! bob
+! eve
