@@ -25,6 +25,17 @@ count_tests() { # LOG EXIT-CODE
         }'
 }
 
+# A script goes on after a failed check, and later checks often fail only as a result. So the first failure explains most.
+print_cause() { # LOG
+    if grep -q '^== ' "$1" && grep -q '^FAIL ' "$1"; then
+        echo "the lines before the first failure in $1:"
+        grep -m 1 -B 30 '^FAIL ' "$1"
+    else
+        echo "the last lines of $1:"
+        tail -n 30 "$1"
+    fi
+}
+
 # Prints the line of a suite that has ended, and returns whether it passed. In CI, a skipped test fails.
 report() { # NAME EXIT-CODE SECONDS
     local log=$logs/$1.log good bad left_out
@@ -36,8 +47,7 @@ report() { # NAME EXIT-CODE SECONDS
         [ "$left_out" -eq 0 ] || grep -A 1 -E '\[SKIP\]|^skipped: ' "$log"
         if [ "$bad" -ne 0 ]; then
             grep -E '(\[FAIL\]|: error |^(FAIL|not ok)|not true: |ERROR:|\*\*\*)' "$log" | sort -u | head -n 40
-            echo "the last lines of $log:"
-            tail -n 30 "$log"
+            print_cause "$log"
         fi
     } | sed 's/^/    /'
     [ $((bad + left_out)) -ne 0 ] || remember_pass "$1"

@@ -8,8 +8,9 @@ other="another passphrase"
 scratch=$(mktemp -d) # This script uses the /tmp of the host, which other test runs share.
 export STORY_OUTPUT=$scratch/said STORY_PATIENCE=300
 
+# With -x instead of -v, the trace of a pipe's second command could follow the first command's question, and hide it.
 typing() { # typing SECRET COMMANDS: as root on a terminal, in the folder of the packages
-    "$root/tests/system/debian/typed" "$1" bash -c 'inside bash -euxc "cd /srv/packages; $1"' bash "$2"
+    "$root/tests/system/debian/typed" "$1" bash -c 'inside bash -o pipefail -euvc "cd /srv/packages; $1"' bash "$2"
 }
 
 put() { # put FOLDER: has its packages in /srv/packages of the system
