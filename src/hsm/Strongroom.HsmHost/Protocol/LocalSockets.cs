@@ -42,7 +42,7 @@ internal static class LocalSockets
 
     public static Outcome<MoveToLocalSocketReply> Move(Exchange exchange, MoveToLocalSocketRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         if (!exchange.Peer.Socket.TryMoveAfterWrite())
         {
             return NotConnected;

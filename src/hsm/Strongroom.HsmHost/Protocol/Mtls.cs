@@ -42,7 +42,7 @@ internal static class Mtls
 
     public static Outcome<ListTrustAnchorsReply> List(Exchange exchange, ListTrustAnchorsRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         return new ListTrustAnchorsReply([.. exchange.Module.Mtls.Anchors.Select(anchor => new WireTrustAnchor((ulong)anchor.Reference, anchor.Certificates))]);
     }
 

@@ -72,8 +72,7 @@ internal static class Objects
             : read.Cause;
     }
 
-    // Clients with version 1 of the protocol start their request ids from the beginning on each connection, so these ids can't identify a
-    // repeated request.
+    // The request id 0 means "none": version 1 clients reuse ids on each connection, so an id can't show a repetition.
     public static ValueTask<Outcome> SetAttributesAsync(Exchange exchange, SetAttributesRequest request, CancellationToken cancel) =>
         exchange.Module.Objects.SetAttributesAsync(
             exchange.Caller,
@@ -94,18 +93,7 @@ internal static class Objects
             (int)Math.Clamp(request.Limit, 1, ClusterLimits.MaxSearchPage),
             request.KeyTypes.Length > 0 ? Array.ConvertAll(request.KeyTypes, type => (KeyType)type) : null
         );
-        if (!found.IsOk)
-        {
-            return found.Cause;
-        }
-
-        var handles = new ulong[found.Value.Handles.Count];
-        for (var i = 0; i < handles.Length; i++)
-        {
-            handles[i] = found.Value.Handles[i].Value;
-        }
-
-        return new FindObjectsReply(handles, found.Value.More);
+        return found.Map(page => new FindObjectsReply([.. page.Handles.Select(handle => handle.Value)], page.More));
     }
 
     public static Outcome<GetObjectSizeReply> GetSize(Exchange exchange, GetObjectSizeRequest request)

@@ -69,7 +69,7 @@ internal static class Operations
             Templates.From(request.Mechanism),
             new ObjectHandle(request.Key),
             request.Data.Span,
-            default,
+            signature: default,
             exchange.Scratch,
             id
         );
@@ -112,7 +112,7 @@ internal static class Operations
         return continues.IsOk ? new FinishReply(exchange.Scratch.Written, continues.Value) : continues.Cause;
     }
 
-    /// <summary>Returns the key of the operation that the request ends, or 0.</summary>
+    /// <summary>Returns the handle of the key that the finishing operation uses, or 0 if there is none.</summary>
     public static ulong KeyOf(Exchange exchange, FinishRequest request) =>
         TryUse(request.Use, out var use) ? CryptoRequests.KeyOfOperation(exchange.Caller, new SessionId(request.Session), use).Value : 0;
 

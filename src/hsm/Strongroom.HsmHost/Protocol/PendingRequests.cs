@@ -7,9 +7,9 @@ internal static class PendingRequests
 {
     public static async ValueTask<Outcome<ListRequestsReply>> ListAsync(Exchange exchange, ListRequestsRequest request, CancellationToken cancel)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
 
-        // Another HSM may have opened a request a moment ago.
+        // This call reads the store, because another HSM may have opened a request a moment ago.
         await exchange.Module.FindStoreTroubleAsync(cancel);
         return new ListRequestsReply([.. exchange.Module.Approvals.Open.Select(ToWire)]);
     }

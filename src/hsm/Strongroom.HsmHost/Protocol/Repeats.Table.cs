@@ -38,7 +38,7 @@ internal static partial class Repeats
     /// <summary>Whether clients fetch a lost reply with GetLostReply, because another HSM would not recognise the request.</summary>
     public static bool IsFetched(Function function) => function is not (Function.Update or Function.Finish) && !ProtocolRepeats.MayRepeat(function);
 
-    /// <summary>Returns null if no reply of this function is kept.</summary>
+    /// <summary>Returns the rule that decides how a request's reply is kept. Null if replies are never kept.</summary>
     public static Func<Exchange, TRequest, Keeping?>? RuleOf<TRequest>(Function function) =>
         IsFetched(function) ? Rule<TRequest>((_, _) => new Keeping(ReplyKind.Change)) : Rules.OfType<Func<Exchange, TRequest, Keeping?>>().SingleOrDefault();
 
@@ -46,7 +46,7 @@ internal static partial class Repeats
 
     private static Keeping? KeepingOfPart(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
 
-    // Other uses in one part change nothing. Keeping their replies would cost a copy, and leave plaintext in memory.
+    // Other single-part operations change nothing. Keeping their replies would cost a copy, and retain plaintext.
     private static Keeping? KeepingOfUse(Exchange exchange, ulong session, ulong key) =>
         exchange.Module.Crypto.NeedsConsent(exchange.Caller, new ObjectHandle(key)) ? new Keeping(ReplyKind.Output, session) : null;
 }

@@ -6,11 +6,11 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Answers a repeated request with the reply to its first attempt, so that it takes effect once.</summary>
 internal static partial class Repeats
 {
-    /// <summary>Returns false for a repetition. Otherwise the caller must execute the request, and then call <see cref="End"/>.</summary>
+    /// <summary>False for a repeated request. After true, execute the request and call <see cref="End"/>.</summary>
     public static bool TryBegin(Exchange exchange, Keeping keeping) =>
         RepliesOf(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
 
-    /// <summary>The same, but it also answers a repetition. For that it waits until the first attempt has ended.</summary>
+    /// <summary>Waits for an earlier attempt, and repeats its reply. True if the request must be executed.</summary>
     public static async ValueTask<bool> BeginAsync(Exchange exchange, Keeping keeping, CancellationToken cancel)
     {
         var replies = RepliesOf(exchange, keeping);
@@ -53,7 +53,7 @@ internal static partial class Repeats
 
     public static async ValueTask<Outcome<GetLostReplyReply>> GetLostReplyAsync(Exchange exchange, GetLostReplyRequest request, CancellationToken cancel)
     {
-        var replies = exchange.Module.Sessions.RepliesOf(exchange.Caller, null)!;
+        var replies = exchange.Module.Sessions.RepliesOf(exchange.Caller, session: null)!;
         var isKnown = await replies.TryReplayAsync(request.Request, function: null, exchange.Scratch, cancel);
         return new GetLostReplyReply(isKnown ? exchange.Scratch.Written[Frames.PrefixSize..] : default);
     }

@@ -22,10 +22,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
 
     public bool AreWritten => Output.Length > 0;
 
-    /// <summary>
-    /// Whether the unsent replies are so long that they must be sent before all requests from the read are served. Otherwise many short
-    /// requests with long replies could fill the memory.
-    /// </summary>
+    /// <summary>Whether to send the replies now. Short requests with long replies could fill the memory.</summary>
     public bool AreMany => Output.Length > limits.BatchOf(connection);
 
     public Task TakeLockAsync(CancellationToken cancel) => _lock.WaitAsync(cancel);
@@ -33,8 +30,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     public void ReleaseLock() => _lock.Release();
 
     /// <summary>Sends the written replies. Only the current writer can call this.</summary>
-    /// <param name="tellsOfEventsOf">The instance, if the replies report events other than uses of keys. Its events are then written to
-    /// disk first. Otherwise null.</param>
+    /// <param name="tellsOfEventsOf">The client whose events must be on disk first. Null for mere key uses.</param>
     /// <exception cref="AuditFailedException">The events can't be logged. The replies are not sent, and the connection ends.</exception>
     /// <exception cref="TimeoutException">The client does not read its replies. The connection ends.</exception>
     /// <exception cref="IOException">The client has closed the connection.</exception>

@@ -32,13 +32,10 @@ internal abstract class ServedFunction
     /// <summary>Returns null if the reply is not kept. The caller must start the exchange again before it serves the request.</summary>
     public abstract Keeping? KeepingOf(Exchange exchange);
 
-    /// <summary>Serves the request with which the exchange was started.</summary>
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
     public abstract ValueTask ServeAsync(Exchange exchange, CancellationToken stopping);
 
-    /// <summary>
-    /// Allows this function even while this HSM can't read the store. This is for public information that helps to find the problem.
-    /// </summary>
+    /// <summary>Allows this function while the store is unreadable. Use it for public diagnostic information.</summary>
     public ServedFunction FromAnyView()
     {
         IsFromAnyView = true;
@@ -51,9 +48,7 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, awaits);
 
-    /// <summary>
-    /// Creates a function that first tries to read the store, so that it shows what another program has just changed at another HSM.
-    /// </summary>
+    /// <summary>Creates a function that first tries to read the store, to show changes made at other HSMs.</summary>
     public static ServedFunction Listing<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -76,19 +71,19 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler, generatesRsa);
 
-    /// <summary>The same, for a handler that takes long but never waits.</summary>
+    /// <summary>Creates a function that runs outside the reading loop, for a slow synchronous handler.</summary>
     public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, bool>? generatesRsa = null)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> =>
         new DeferredFunction<TRequest, TReply>((exchange, request, _) => ValueTask.FromResult(handler(exchange, request)), generatesRsa);
 
-    /// <summary>The same, for a reply without fields.</summary>
+    /// <summary>Creates a function that runs outside the reading loop, and whose reply has no fields.</summary>
     public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply> =>
         new DeferredFunction<TRequest, TReply>(async (exchange, request, cancel) => (await handler(exchange, request, cancel)).With(default(TReply)), null);
 
-    // Handlers log after their work, so none may begin without space for its events.
+    // Reserves space in the audit log before a handler runs, because handlers log afterwards. Null if the log is full.
     private EventRoom? ReserveRoom(Exchange exchange, int textBytes = 0) =>
         RoomClaims.Of(this) is { } claim ? exchange.Module.Audit.Reserve(claim, exchange.Caller, textBytes) : EventRoom.Unneeded;
 
@@ -108,7 +103,7 @@ internal abstract class ServedFunction
             var request = exchange.Reader.Fields<TRequest>();
             if (awaits is not null && awaits(exchange, request))
             {
-                return ValueTask.CompletedTask;
+                return ValueTask.CompletedTask; // The request is served again outside the reading loop.
             }
 
             if (_keeping?.Invoke(exchange, request) is not { } keeping || IsDeferred)
@@ -119,7 +114,7 @@ internal abstract class ServedFunction
             {
                 AnswerAndKeep(exchange, request);
             }
-            else if (!exchange.LeavesLoop())
+            else if (!exchange.LeavesLoop()) // A repetition must wait, which it can do only outside the reading loop.
             {
                 return AnswerRepetitionAsync(exchange, request, keeping, stopping);
             }

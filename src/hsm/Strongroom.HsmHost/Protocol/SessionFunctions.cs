@@ -27,7 +27,7 @@ internal static class SessionFunctions
 
     public static Outcome<GetMechanismsReply> GetMechanisms(Exchange exchange, GetMechanismsRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         return new GetMechanismsReply([
             .. exchange
                 .Module.Crypto.GetMechanisms()

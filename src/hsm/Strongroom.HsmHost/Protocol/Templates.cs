@@ -7,17 +7,12 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Converts attributes and mechanisms between the protocol and the module.</summary>
 internal static class Templates
 {
-    public static RawAttribute[] From(WireAttribute[] template)
-    {
-        var raw = template.Length == 0 ? [] : new RawAttribute[template.Length];
-        for (var i = 0; i < raw.Length; i++)
-        {
-            var nested = template[i].Nested is { } inner ? From(inner) : null;
-            raw[i] = new RawAttribute((AttributeType)template[i].Type, template[i].Value ?? default, nested);
-        }
-
-        return raw;
-    }
+    public static RawAttribute[] From(WireAttribute[] template) =>
+        Array.ConvertAll(template, attribute => new RawAttribute(
+            (AttributeType)attribute.Type,
+            attribute.Value ?? default,
+            attribute.Nested is { } nested ? From(nested) : null
+        ));
 
     public static WireAttribute[] To(RawAttribute[] template) =>
         Array.ConvertAll(template, attribute => new WireAttribute(

@@ -38,7 +38,7 @@ internal static class Users
     // Verifying the signature takes time, so this function runs outside the reading loop.
     public static Outcome<PrepareAdminReply> PrepareAdmin(Exchange exchange, PrepareAdminRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         var prepared = exchange.Module.NewAdmins.Prepare(request.Name, request.Password, request.Key, request.Signature);
         return prepared.IsOk ? new PrepareAdminReply(prepared.Value) : prepared.Cause;
     }
@@ -48,7 +48,7 @@ internal static class Users
 
     public static Outcome<ListUsersReply> List(Exchange exchange, ListUsersRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         var page = exchange.Module.Users.List(request.After);
         return new ListUsersReply([.. page.Users.Select(u => new WireUser(u.Name, (ulong)u.Role, u.Locked, u.MultiFactor, u.Approves))], page.More);
     }

@@ -128,7 +128,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             return Open(null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
         }
 
-        // A stored passphrase is sent only if it opens the key. So the HSM must find out by itself that the TPM refuses.
+        // Throws if the TPM refuses. No unseal would show that: a stored passphrase is sent only if it opens the key.
         file.Tpm?.Unseal().Dispose();
         return null;
     }
@@ -147,9 +147,9 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     }
 
     public override RootKey? OpenWithShares(ReadOnlySpan<byte> combined) =>
-        file.Shares?.TryOpen(combined, hsm) is { } root ? VerifyOrDispose(root, false) : null;
+        file.Shares?.TryOpen(combined, hsm) is { } root ? VerifyOrDispose(root, checksCounter: false) : null;
 
-    // A backup must open on another machine, so it never depends on the TPM.
+    // Returns the encrypted root key for a backup. A backup must open on another machine, so it never needs the TPM.
     public override (string Name, byte[] Data) Opener() =>
         file.Shares is { } shares
             ? (RootOfTrustKind.Shares.Name(), (shares with { External = Envelope() }).Encode())

@@ -7,10 +7,7 @@ namespace Strongroom.HsmHost.RootsOfTrust;
 /// </summary>
 internal sealed class PassphraseRootOfTrust(string directory, string hsm) : RootOfTrust
 {
-    /// <summary>
-    /// The minimum length of a passphrase in bytes. There must be a minimum, because anybody who steals the directory can try passphrases
-    /// offline.
-    /// </summary>
+    /// <summary>In bytes. A minimum is needed, because a thief of the directory can guess offline.</summary>
     public const int MinPassphraseLength = 12;
 
     public const string Item = "root.sealed";

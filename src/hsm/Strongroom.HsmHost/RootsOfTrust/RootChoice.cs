@@ -7,7 +7,6 @@ namespace Strongroom.HsmHost.RootsOfTrust;
 /// <summary>The root of trust that an HSM is to get.</summary>
 /// <param name="Set">Its shares or recovery shares. Null if the type has none.</param>
 /// <param name="Device">The TPM. Null if the type has none.</param>
-/// <param name="Pcrs">The PCRs to which the key is bound.</param>
 internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? Device, int[] Pcrs)
 {
     /// <summary>Null if the type has none.</summary>
@@ -66,16 +65,12 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         return new(kind, set, device, TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs));
     }
 
-    /// <summary>
-    /// Whether the holders must show their shares before an HSM gets this root of trust. They must if the set is new, or if it becomes the
-    /// only way to start the HSM.
-    /// </summary>
+    /// <summary>Whether holders must first show their shares: for a new set, or if only shares will unseal.</summary>
     /// <param name="present">The root of trust that the HSM has, or from which it takes its set.</param>
     /// <param name="arePresentSharesGiven">Whether the same command checks the shares of <paramref name="present"/>.</param>
     public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven) =>
         Set is not null && (Set.Statement != present?.Shares?.Set.Statement || (Kind == RootOfTrustKind.Shares && !arePresentSharesGiven));
 
-    /// <summary>Describes the choice for people and the audit log.</summary>
     public override string ToString()
     {
         var pcrs = Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs);

@@ -13,9 +13,7 @@ namespace Strongroom.HsmHost.RootsOfTrust;
 /// that a change is atomic. If the file exists, it is authoritative, and not "rootOfTrust" in hsm.json.
 /// </summary>
 /// <param name="Format">2 with an external key, otherwise 1.</param>
-/// <param name="RootOfTrust">The name of the type.</param>
 /// <param name="Shares">The root key, encrypted for a set of shares.</param>
-/// <param name="Tpm">The HSM's entries in the TPM.</param>
 /// <param name="Passphrase">The parameters with which a key is derived from the passphrase.</param>
 /// <param name="SealedKey">The root key, encrypted under the secret of the TPM or external key, the passphrase's key, or a key that is derived from both.</param>
 /// <param name="Tag">Authenticates the other fields under the root key. Otherwise, somebody could put in their own set of shares, and get the
@@ -80,7 +78,7 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
 
     public bool IsSignedBy(RootKey root)
     {
-        using var emptyPlaintext = root.TryOpen(Statement(), Tag);
+        using var emptyPlaintext = root.TryOpen(Statement(), Tag); // The statement is the associated data.
         return emptyPlaintext is not null;
     }
 

@@ -35,7 +35,6 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
         return sealedItem;
     }
 
-    /// <summary>Decrypts an item.</summary>
     /// <exception cref="StateException">The item was not encrypted with this root of trust, for this HSM and under this name.</exception>
     public SecretBuffer Open(string item, ReadOnlySpan<byte> sealedItem) =>
         TryOpen(item, sealedItem) ?? throw new StateException($"{item} was changed, or was not sealed by this HSM's root of trust");

@@ -20,7 +20,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
 
     /// <summary>Gives the root key the value of <paramref name="next"/>. If this fails and <see cref="StateDirectory.IsBetweenKeys"/>, the HSM must stop.</summary>
     /// <param name="anchor">Null if the HSM has no cluster.</param>
-    /// <param name="install">Step 2.</param>
+    /// <param name="install">Installs the new root of trust. This one write commits the change.</param>
     /// <param name="isUnchanged">Whether the disk still has the previous root of trust.</param>
     public void Run(RootKey next, Anchor? anchor, bool replacesMemberKey, Action install, Func<bool> isUnchanged)
     {
@@ -58,18 +58,18 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
         }
     }
 
-    /// <summary>Completes a change that was interrupted after step 2. Call it before any item is read.</summary>
+    /// <summary>Completes a change that was committed and then interrupted. Call it before any item is read.</summary>
     public void Finish()
     {
         using var mark = state.Has(MarkItem) ? state.TryReadSealed(root, MarkItem) : null;
         if (mark is not null)
         {
-            DiskSync.Directory(state.Path); // The process may have ended before step 2 was durable.
+            DiskSync.Directory(state.Path); // The process may have ended before the commit was durable.
             UseDrafts();
         }
     }
 
-    /// <summary>Removes the files of a change that was interrupted before step 2. Call it only after the root key has opened the HSM.</summary>
+    /// <summary>Removes an uncommitted change's files. Call it only after the root key has opened the HSM.</summary>
     public void DiscardDrafts() =>
         Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. FindItems("*.sealed" + DraftSuffix + "*"), AnchoredStore.AnchorItem + DraftSuffix]);
 

@@ -24,17 +24,14 @@ internal abstract class RootOfTrust
     /// <summary>The content of root.json. Null if this root of trust has no such file.</summary>
     public virtual RootFile? Described => null;
 
-    /// <summary>
-    /// Adds this root of trust to the text of the audit event Start, where <c>strongroom evidence create</c> reads it. The version is shortened if
-    /// the event has no room for both.
-    /// </summary>
+    /// <summary>Appends this root of trust to the version, which is cut to fit into the audit event Start.</summary>
+    /// <remarks><c>strongroom evidence create</c> reads it there.</remarks>
     public string AddTo(string version)
     {
         var root = $"; root of trust {Name}{(Described?.Tpm is { } tpm ? $", PCRs {tpm.PcrList}" : "")}";
         return version[..Math.Min(version.Length, RecordLayout.MaxTextLength - "version ".Length - root.Length)] + root;
     }
 
-    /// <summary>Returns the root of trust of a state directory.</summary>
     /// <param name="configured">The type in hsm.json. It applies only if there is no root.json.</param>
     /// <exception cref="StateException">root.json is missing or damaged.</exception>
     public static RootOfTrust Of(RootOfTrustKind configured, string directory, string hsm) =>
@@ -96,10 +93,8 @@ internal abstract class RootOfTrust
     /// <summary>Destroys the files of an earlier root of trust. Call it only after this one has opened the HSM.</summary>
     public virtual void RemoveEarlierFiles() { }
 
-    /// <summary>
-    /// Returns what a backup must contain so that <see cref="OpenElsewhereAsync"/> can open it on another machine. The data is useless without
-    /// the passphrase, the shares or the key file.
-    /// </summary>
+    /// <summary>Returns what a backup needs for <see cref="OpenElsewhereAsync"/> on another machine.</summary>
+    /// <remarks>The data is useless without the passphrase, the shares or the key file.</remarks>
     public abstract (string Name, byte[] Data) Opener();
 
     /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the secret is wrong.</summary>

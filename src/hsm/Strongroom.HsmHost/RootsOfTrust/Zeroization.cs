@@ -21,7 +21,6 @@ internal static class Zeroization
 
     public static bool HasBegun(string directory) => File.Exists(Path.Combine(directory, MarkItem));
 
-    /// <summary>Returns the message with which a zeroized HSM refuses to run.</summary>
     public static string Describe(string directory)
     {
         var details = HasBegun(directory) ? $" {File.ReadLines(Path.Combine(directory, MarkItem)).FirstOrDefault()}" : "";
@@ -46,6 +45,8 @@ internal static class Zeroization
     {
         var slot = FindTpmSlot(directory);
         var removal = Task.Run(() => (SlotTrouble: slot?.TryRemove(), LeftoverTrouble: TpmLeftovers.RemoveAll(directory)));
+
+        // If the TPM fails or hangs, record its entries before root.json is destroyed, so that a retry finds them.
         if (slot is not null && (!removal.Wait(TpmGoesFirstFor) || removal.Result.SlotTrouble is not null))
         {
             TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot, RootJson.Default.TpmSlot));

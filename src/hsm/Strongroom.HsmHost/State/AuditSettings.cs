@@ -4,10 +4,7 @@ using Strongroom.Hsm.Audit;
 
 namespace Strongroom.HsmHost.State;
 
-/// <summary>
-/// The settings of an HSM's audit log: "audit" in hsm.json, which is read when the HSM starts. The log itself is in the folder "audit" of
-/// the state directory.
-/// </summary>
+/// <summary>"audit" in hsm.json, read when the HSM starts. The log is in the state folder "audit".</summary>
 internal sealed record AuditSettings
 {
     private const int MiB = 1 << 20;

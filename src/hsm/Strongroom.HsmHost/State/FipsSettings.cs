@@ -24,7 +24,6 @@ internal sealed record FipsSettings
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Certificate { get; set; }
 
-    /// <summary>Names the loaded module for logs.</summary>
     public string Describe() =>
         $"{FipsModule.Loaded?.Name} {FipsModule.Loaded?.Version}{(Certificate is { } number ? $", certificate {number} as stated by the operator" : "")}";
 

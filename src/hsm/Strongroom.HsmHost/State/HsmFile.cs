@@ -10,9 +10,7 @@ namespace Strongroom.HsmHost.State;
 /// The settings of an HSM in hsm.json, which is written when the HSM is created (docs/reference/configuration.md). It contains no secrets. If an encrypted
 /// item contains the same information, the encrypted item is authoritative.
 /// </summary>
-/// <param name="Hsm">The HSM's id, hsm-….</param>
 /// <param name="Address">The IP address on which the HSM serves applications (port 2223) and metrics (port 9223).</param>
-/// <param name="RootOfTrust">The type of the root of trust, which unseals the HSM.</param>
 /// <param name="Store">The location of the cluster's store: an absolute path or a URL. If the path has moved,
 /// <see cref="StateDirectory.Open"/> finds it.</param>
 internal sealed partial record HsmFile(
@@ -81,7 +79,6 @@ internal sealed partial record HsmFile(
             _ => Fips?.Check() ?? Audit.Check(),
         };
 
-    /// <summary>Writes the file safely to disk.</summary>
     public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.HsmFile));
 
     [GeneratedRegex("^hsm-[2-7a-zA-Z]{11,16}$", RegexOptions.CultureInvariant)]

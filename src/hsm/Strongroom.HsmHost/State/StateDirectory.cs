@@ -145,7 +145,6 @@ internal sealed partial class StateDirectory : IDisposable
         return Has(item) ? Encoding.UTF8.GetString(Read(item)) : "";
     }
 
-    /// <summary>Removes items, for example those of an interrupted creation.</summary>
     public void Remove(params ReadOnlySpan<string> items)
     {
         lock (Sealing)
@@ -184,7 +183,7 @@ internal sealed partial class StateDirectory : IDisposable
         {
             // The certificates for an etcd that belongs to the deployment are also in DIR/clusters.
             var deployment = System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", ".."));
-            return CertificateOfCluster().Replace(store, file => MoveInto(deployment, file));
+            return CertificateOfCluster().Replace(store, file => RebaseOn(deployment, file));
         }
 
         var name = System.IO.Path.GetFileName(store);
@@ -198,7 +197,7 @@ internal sealed partial class StateDirectory : IDisposable
         return Directory.Exists(beside) ? System.IO.Path.Combine(beside, name) : store;
     }
 
-    private static string MoveInto(string deployment, Match file)
+    private static string RebaseOn(string deployment, Match file)
     {
         var folder = file.Groups["folder"].Value;
         var escaped = deployment.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);

@@ -1,9 +1,6 @@
 namespace Strongroom.HsmHost.State;
 
-/// <summary>
-/// Replaces a file of the state directory. After a crash, the file has either the old or the new content. When the method returns, the new
-/// content is safely on disk.
-/// </summary>
+/// <summary>Replaces a file of the state directory atomically. The new content is on disk on return.</summary>
 internal static class StateFile
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -14,7 +14,7 @@ internal sealed class UsedFiles(string directory)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, string> _hashes = [];
 
-    /// <summary>Remembers those items that exist and are not known yet.</summary>
+    /// <summary>Stores the hashes of those keys and certificates that exist and have no stored hash yet.</summary>
     public void Add(params ReadOnlySpan<string> items)
     {
         lock (_lock)
@@ -29,7 +29,7 @@ internal sealed class UsedFiles(string directory)
         }
     }
 
-    /// <summary>Runs a change of these items, and remembers its result.</summary>
+    /// <summary>Runs a change of these files, and stores their new hashes, even if the change fails.</summary>
     public void Change(string[] items, Action change)
     {
         lock (_lock)

@@ -21,7 +21,7 @@ internal static class CleanBlocks
     public static byte[] Take(int size)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, 1 << MaxBits);
-        var bits = Math.Max(MinBits, BitOperations.Log2((uint)size - 1) + 1);
+        var bits = Math.Max(MinBits, BitOperations.Log2((uint)size - 1) + 1); // Rounds up to a power of two.
         var free = FreeBlocksOf(bits);
         lock (free)
         {
@@ -34,7 +34,7 @@ internal static class CleanBlocks
         return GC.AllocateUninitializedArray<byte>(1 << bits, pinned: true);
     }
 
-    /// <summary>The caller has cleared what it wrote.</summary>
+    /// <summary>Returns a block to the pool. The caller must have cleared what it wrote.</summary>
     public static void Give(byte[] block)
     {
         var free = FreeBlocksOf(BitOperations.Log2((uint)block.Length));

@@ -24,7 +24,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        var length = Length;
+        var length = Length; // Clear resets Length.
         var needed = Length + Math.Max(sizeHint, 1);
         if (needed > _block.Length)
         {
@@ -42,7 +42,8 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
     {
         if (count > 0)
         {
-            _expected = Math.Min(Length < _expected / 16 ? Length : Math.Max(Length, _expected), MaxExpected);
+            var isMuchShorter = Length < _expected / 16;
+            _expected = Math.Min(isMuchShorter ? Length : Math.Max(Length, _expected), MaxExpected);
             Length -= count;
             _block.AsSpan(count, Length).CopyTo(_block);
             CryptographicOperations.ZeroMemory(_block.AsSpan(Length, count));

@@ -67,10 +67,10 @@ internal sealed class ClientSocket : IDisposable
         return _tls.UncheckedClientCertificates();
     }
 
-    /// <summary>Call this at most once.</summary>
+    /// <summary>Connects to the client's Unix socket, but keeps using TLS. Call this at most once.</summary>
     public bool TryConnectLocally(ReadOnlySpan<byte> name, ReadOnlySpan<byte> secret) => (_local = LocalSocket.Connect(name, secret)) is not null;
 
-    /// <summary>Makes the next write the last one with TLS. Nothing may be read until that write has ended.</summary>
+    /// <summary>Moves to the Unix socket after the next write. Nothing may be read until that write ends.</summary>
     public bool TryMoveAfterWrite()
     {
         if (_local is null || _carrier != Carrier.Tls)
@@ -116,7 +116,7 @@ internal sealed class ClientSocket : IDisposable
             var length = IsLocal ? _local!.Read(room) : _tls.Read(room);
             hasMore = IsLocal ? length == room.Length : MayHaveRecords(length ?? 0);
             buffer.Advance(length ?? 0);
-            if (length == 0)
+            if (length == 0) // 0 is the end of the connection. Null means that nothing has arrived.
             {
                 _wait.EndInput();
                 _ = _closed.CancelAsync();
@@ -167,7 +167,7 @@ internal sealed class ClientSocket : IDisposable
     /// <summary>Replies can still be written.</summary>
     public void EndInput() => _wait.EndInput();
 
-    /// <summary>Nothing more is read or written.</summary>
+    /// <summary>Ends the connection in both directions.</summary>
     public void Abort()
     {
         ShutDown(_tcp);
@@ -202,7 +202,7 @@ internal sealed class ClientSocket : IDisposable
         }
     }
 
-    // A client fills each record of a batch but the last. libssl often reads only to the end of a record, which would split the batch.
+    // Whether the batch may continue. libssl often reads only one TLS record, and only a batch's last one is short.
     private bool MayHaveRecords(int length)
     {
         var part = (_partOfRecord + length) % RecordSize;

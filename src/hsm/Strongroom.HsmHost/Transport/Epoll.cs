@@ -30,7 +30,7 @@ internal sealed unsafe partial class Epoll
         return poll(&wanted, 1, milliseconds) > 0;
     }
 
-    /// <summary>The kernel forgets the socket when it is closed.</summary>
+    /// <summary>Makes <see cref="Wait"/> report the socket's next event. Closing the socket removes it.</summary>
     public void Arm(int socket, long id, uint events, bool isKnown)
     {
         var entry = stackalloc byte[EventSize];
@@ -42,7 +42,7 @@ internal sealed unsafe partial class Epoll
     public (long Id, uint Events) Wait()
     {
         var entry = stackalloc byte[EventSize];
-        while (epoll_wait(_descriptor, entry, 1, -1) != 1)
+        while (epoll_wait(_descriptor, entry, count: 1, milliseconds: Timeout.Infinite) != 1)
         {
             // With these arguments, only a signal makes it fail.
         }

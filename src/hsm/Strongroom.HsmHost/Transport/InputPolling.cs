@@ -40,11 +40,11 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
 
         if (time.GetElapsedTime(began, now) >= CoreLostAfter)
         {
-            _restsUntil = now + ((now - began) * RestFactor);
+            _restsUntil = now + ((now - began) * RestFactor); // The thread was preempted, so others need the core.
         }
 
         _misses = isFound ? 0 : Math.Min(_misses + 1, MaxMisses);
-        _waitsToSkip = (1 << _misses) - 1;
+        _waitsToSkip = (1 << _misses) - 1; // Exponential back-off.
         return isFound;
     }
 }

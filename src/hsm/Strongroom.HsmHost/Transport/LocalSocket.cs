@@ -66,8 +66,7 @@ internal sealed unsafe partial class LocalSocket : IDisposable
         }
     }
 
-    /// <param name="sent">How much of the data the kernel has taken so far.</param>
-    /// <returns>false if the socket is full</returns>
+    /// <summary>Sends the unsent rest of the data, and updates the count. False if the socket is full.</summary>
     public bool Write(ReadOnlySpan<byte> data, ref int sent)
     {
         fixed (byte* start = data[sent..])

@@ -27,7 +27,7 @@ internal sealed class SocketWait : IDisposable
 
     public bool HasHungUp() => Epoll.WaitFor(_socket, Epoll.HungUp, 0);
 
-    /// <summary>Blocks if the calling thread serves this socket and the input comes soon. Otherwise the caller continues on such a thread.</summary>
+    /// <summary>Waits for input through epoll. A thread that serves this socket first blocks briefly.</summary>
     /// <param name="mayPoll">Whether the client has only one caller. Several callers need the core themselves.</param>
     public Task InputAsync(bool mayPoll)
     {
@@ -73,7 +73,7 @@ internal sealed class SocketWait : IDisposable
         }
     }
 
-    /// <summary>Runs the code that waits for input, on the calling thread.</summary>
+    /// <summary>Completes the waits that these epoll events end. The reader continues on the calling thread.</summary>
     public void Continue(uint events)
     {
         TaskCompletionSource? input;
@@ -87,7 +87,7 @@ internal sealed class SocketWait : IDisposable
 
             if ((_input ?? _room) is { } other)
             {
-                _ = Arm(other);
+                _ = Arm(other); // epoll reports a socket only once, so the remaining wait must be armed again.
             }
         }
 

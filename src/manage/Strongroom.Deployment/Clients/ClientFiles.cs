@@ -13,8 +13,7 @@ public static class ClientFiles
     /// <summary>The label of the cluster's PKCS#11 token, which is the same as in CloudHSM.</summary>
     public const string TokenLabel = "hsm1";
 
-    /// <summary>Writes these files, and replaces existing ones.</summary>
-    /// <param name="cluster">An initialized cluster.</param>
+    /// <summary>Writes DIR/client and DIR/env for an initialized cluster, and replaces existing files.</summary>
     /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
     {
@@ -31,8 +30,7 @@ public static class ClientFiles
         ShellEnvironment.Write(layout, label, pin);
     }
 
-    /// <summary>Writes these files if there are none. Files of another cluster are kept.</summary>
-    /// <returns>Whether the files are for this cluster.</returns>
+    /// <summary>Writes the client files if there are none. Returns false if those of another cluster stay.</summary>
     public static async Task<bool> WriteMissingAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
         if (!new ClientFolder(layout).HasCluster)
@@ -64,7 +62,7 @@ public static class ClientFiles
         }
     }
 
-    /// <summary>Deletes these files if they are for this cluster, which no longer exists.</summary>
+    /// <summary>Deletes the client files if they are for this cluster, which no longer exists.</summary>
     public static void Remove(Layout layout, DeployedCluster cluster)
     {
         if (new ClientFolder(layout).IsOf(cluster))

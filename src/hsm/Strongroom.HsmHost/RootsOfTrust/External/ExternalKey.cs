@@ -35,7 +35,7 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
         return null;
     }
 
-    /// <summary>Whether another deployment may have the key. ARNs look the same there and at AWS, so this reads the endpoint.</summary>
+    /// <summary>Whether the key may be in another Strongroom. Only the endpoint shows that an ARN is at AWS.</summary>
     public bool MayBeInDeployment() =>
         Name.StartsWith("arn:", StringComparison.Ordinal)
             ? !(File.Exists(VariablesFile) && File.ReadLines(VariablesFile).Any(IsEndpointOfAws))
@@ -43,6 +43,7 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
 
     public override string ToString() => VariablesFile is null ? Name : $"{Name} with the variables in {VariablesFile}";
 
+    // Matches lines such as AWS_ENDPOINT_URL=https://kms.eu-west-1.amazonaws.com, also for FIPS and VPC endpoints.
     private static bool IsEndpointOfAws(string line) =>
         line.Trim().TrimEnd('/').Split('=', '/', '.')
             is ["AWS_ENDPOINT_URL", ..]

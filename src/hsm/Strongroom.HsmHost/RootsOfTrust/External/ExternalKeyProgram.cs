@@ -11,7 +11,6 @@ namespace Strongroom.HsmHost.RootsOfTrust.External;
 /// exchange. Every failure is an <see cref="ExternalKeyException"/>.
 /// </summary>
 /// <param name="state">The state directory of the calling HSM.</param>
-/// <param name="hsm">The HSM to which the secret belongs.</param>
 internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, string state, string hsm)
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(45);

@@ -29,6 +29,7 @@ internal static class VariablesText
         return $" [{string.Join(", ", variables)}] (checksum {Convert.ToHexStringLower(checksum)})";
     }
 
+    // Returns a NAME=VALUE line as approvers see it, and null for any other line.
     private static string? Describe(string line)
     {
         if (line.Split('=', 2) is not [var name, [not '=', ..] value] || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))

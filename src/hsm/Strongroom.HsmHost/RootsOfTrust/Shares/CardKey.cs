@@ -41,7 +41,6 @@ internal sealed class CardKey
         }
     }
 
-    /// <summary>Encrypts a share's text with RSA-OAEP.</summary>
     public byte[] Encrypt(SecretBuffer text)
     {
         // OAEP does not depend on the collision resistance of its hash. Some tokens, such as SoftHSM 2.6, offer only SHA-1 for it.
@@ -53,7 +52,7 @@ internal sealed class CardKey
             : throw new ShareException($"the card key with SHA-256 {Sha256} is not a valid RSA key. No shares were created");
     }
 
-    // Returns nothing for a file with several PEM blocks: with the certificate of a CA, its owner would get the share.
+    // Returns no bytes for several PEM blocks. One could be a CA's certificate, and the CA would then get the share.
     private static byte[] ReadDer(string path)
     {
         var text = SavedText.ReadPemFile(path);

@@ -9,7 +9,6 @@ internal sealed class GivenShares(ShareSet set) : IDisposable
 
     public bool AreEnough => Count >= set.Threshold;
 
-    /// <summary>The names of the holders who have given their shares.</summary>
     public string[] Holders => [.. _shares.Select(share => set.Holders[share.Number - 1].Name)];
 
     /// <summary>Checks a share's text and keeps the share. A share that is given again counts once.</summary>

@@ -171,7 +171,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     {
         using var bytes = SecretBuffer.Allocate(CheckedSize + ChecksumSize);
         Convert.FromHexString(set).CopyTo(bytes.Span);
-        bytes.Span[SetSize] = (byte)((number / 10 << 4) | (number % 10));
+        bytes.Span[SetSize] = (byte)((number / 10 << 4) | (number % 10)); // BCD, so that the hex text reads as decimal.
         value.Span.CopyTo(bytes.Span[(SetSize + 1)..]);
         Hash(bytes.Span).AsSpan(0, ChecksumSize).CopyTo(bytes.Span[CheckedSize..]);
         return bytes.Move();

@@ -43,7 +43,6 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
         WriteAndList(share, "age", Encrypt(content, holder, protection), protection);
     }
 
-    /// <summary>Writes one share, encrypted for a smart card.</summary>
     public void Write(Share share, CardKey card)
     {
         using var line = share.ToText();

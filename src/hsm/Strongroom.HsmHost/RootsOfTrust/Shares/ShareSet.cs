@@ -11,7 +11,6 @@ namespace Strongroom.HsmHost.RootsOfTrust.Shares;
 /// </summary>
 /// <param name="Format">1.</param>
 /// <param name="Id">The first 8 bytes of the SHA-256 of the public key, in hexadecimal. Each share contains it.</param>
-/// <param name="Threshold">The number of shares that are needed.</param>
 /// <param name="PublicKey">The uncompressed point.</param>
 /// <param name="Holders">The holder at index i has the share with the number i + 1.</param>
 internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] PublicKey, ShareHolder[] Holders)
@@ -20,7 +19,6 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
     public const int MaxHolders = 32;
     private const int MaxFileLength = 16384;
 
-    /// <summary>Describes the set for people.</summary>
     [JsonIgnore]
     public string Summary => $"set {Id} ({Threshold} of {Holders.Length})";
 
@@ -84,7 +82,6 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
 
     public string ToJson() => JsonSerializer.Serialize(this, RootJson.Default.ShareSet) + "\n";
 
-    /// <summary>Returns the holder of a share.</summary>
     /// <exception cref="ShareException">The share does not belong to this set.</exception>
     public ShareHolder HolderOf(Share share)
     {

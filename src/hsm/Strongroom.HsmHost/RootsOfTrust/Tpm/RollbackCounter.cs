@@ -46,7 +46,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
             var next = RequireMatch(counter) + 1;
             Write(next, head);
             counter.Increment();
-            return next;
+            return next; // The result is unused.
         });
 
     /// <summary>Asks the TPM whether the disk is an older copy. This works whatever the values of the PCRs are.</summary>
@@ -80,7 +80,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
         var value = counter.Read();
         if (stored == value + 1)
         {
-            counter.Increment();
+            counter.Increment(); // A crash came between writing the file and incrementing the counter.
         }
         else if (stored != value)
         {

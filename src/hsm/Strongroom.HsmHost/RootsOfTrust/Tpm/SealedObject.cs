@@ -23,7 +23,7 @@ internal static unsafe class SealedObject
         using var sensitive = TpmStructures.Sensitive(secret);
         var template = TpmStructures.SealedData(TpmStructures.Take(digest));
         var empty = TpmStructures.Empty;
-        var session = tpm.StartSession(false, Encrypts.Command);
+        var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
         tpm.Must(Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var inner, out var outer, 0, 0, 0));
         tpm.Unload(session);
         var code = Esys_Load(tpm.Context, tpm.StorageKey, Password, None, None, inner, outer, out var loaded);
@@ -57,7 +57,6 @@ internal static unsafe class SealedObject
         return TpmStructures.TakeSecret(secret);
     }
 
-    /// <summary>Removes the object, if the TPM has it.</summary>
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
         var code = tpm.Find(entry) is { } handle ? Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) : 0;

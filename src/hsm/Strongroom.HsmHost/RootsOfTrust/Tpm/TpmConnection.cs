@@ -77,7 +77,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
         return session;
     }
 
-    /// <summary>Unloads an object or session when this connection ends. Without a resource manager, it would stay in the TPM.</summary>
+    /// <summary>Registers a handle to unload on disposal. Without a resource manager, it would stay loaded.</summary>
     public uint Loaded(uint handle)
     {
         _loaded.Add(handle);
@@ -115,7 +115,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
         return handle;
     }
 
-    /// <exception cref="TpmException">The code is not 0.</exception>
+    /// <exception cref="TpmException">The response code of tpm2-tss is not 0 (success).</exception>
     public void Must(uint code)
     {
         const uint TransportLayer = 10;

@@ -25,7 +25,6 @@ internal sealed unsafe class TpmCounter
         tpm.Must(Esys_TR_SetAuth(tpm.Context, handle, password.Span));
     }
 
-    /// <summary>Creates a counter, and returns it with its first value.</summary>
     public static (TpmEntry Entry, ulong Value) Create(TpmConnection tpm, RootKey root)
     {
         using var password = PasswordOf(root);
@@ -46,7 +45,6 @@ internal sealed unsafe class TpmCounter
     public static TpmCounter Open(TpmConnection tpm, TpmEntry entry, RootKey root) =>
         new(tpm, tpm.Find(entry) ?? throw new TpmException($"this HSM's counter 0x{entry.Handle:x8} was removed from the TPM"), root);
 
-    /// <summary>Removes the counter, if the TPM has it.</summary>
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
         var code = tpm.Find(entry) is { } handle ? Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None) : 0;

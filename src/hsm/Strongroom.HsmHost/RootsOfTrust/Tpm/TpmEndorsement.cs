@@ -14,7 +14,7 @@ internal static unsafe class TpmEndorsement
     /// <summary>Returns the certificate in DER, or null if the TPM has none.</summary>
     public static byte[]? ReadCertificate(TpmConnection tpm)
     {
-        // Some makers pad the index, so the length comes from the certificate's own header.
+        // Some makers pad the index, so the length comes from the DER header: 0x30 0x82, and two length bytes.
         if (tpm.Find(CertificateIndex) is not { } index || Read(tpm, index, 0, 4) is not [0x30, 0x82, .. var size])
         {
             return null;
@@ -26,8 +26,7 @@ internal static unsafe class TpmEndorsement
             : [.. Enumerable.Range(0, length).Chunk(ReadAtOnce).SelectMany(offsets => Read(tpm, index, offsets[0], offsets.Length))];
     }
 
-    /// <summary>Decrypts a challenge that was encrypted for the endorsement key and for another key of this TPM.</summary>
-    /// <returns>Null if the TPM refuses.</returns>
+    /// <summary>Decrypts a challenge for the endorsement key and another key. Null if the TPM refuses.</summary>
     public static byte[]? TryOpen(TpmConnection tpm, uint key, ReadOnlySpan<byte> credential, ReadOnlySpan<byte> seed)
     {
         // The policy of the endorsement key demands the password of the endorsement hierarchy.

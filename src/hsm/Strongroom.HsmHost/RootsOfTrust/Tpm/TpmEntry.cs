@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 
 /// <summary>An object or counter in a TPM's permanent memory.</summary>
-/// <param name="Handle">Its handle in the TPM.</param>
 /// <param name="Name">The hash of its public part. It distinguishes our entry from another program's entry at the same handle.</param>
 internal sealed record TpmEntry(uint Handle, byte[] Name)
 {

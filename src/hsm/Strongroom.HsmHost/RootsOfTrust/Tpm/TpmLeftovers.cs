@@ -44,7 +44,7 @@ internal static class TpmLeftovers
                 {
                     Action<TpmConnection, TpmEntry> remove = entry.IsCounter ? TpmCounter.Remove : SealedObject.Remove;
                     remove(tpm, entry);
-                    return true;
+                    return true; // The result is unused.
                 });
                 if (entry.IsCounter && entry.Handle != inUse?.Counter.Handle)
                 {

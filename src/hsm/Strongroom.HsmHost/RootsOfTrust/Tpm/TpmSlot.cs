@@ -7,7 +7,6 @@ namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 /// <param name="Device">How the TPM is reached.</param>
 /// <param name="StorageKey">The name of the TPM's storage key. It identifies the TPM.</param>
 /// <param name="Pcrs">The PCRs to which the secret is bound, with their values. The values are used only for messages.</param>
-/// <param name="Secret">The sealed secret.</param>
 /// <param name="Counter">The counter that detects a rollback.</param>
 internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionary<int, byte[]> Pcrs, TpmEntry Secret, TpmEntry Counter)
 {
@@ -47,7 +46,6 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
     }
 
     /// <summary>Stores a secret and a new counter in a TPM, and records them as <see cref="TpmLeftovers"/> of the state directory.</summary>
-    /// <returns>The slot, and the counter's value.</returns>
     public static (TpmSlot Slot, ulong Count) Create(string directory, string device, int[] pcrs, SecretBuffer secret, RootKey root) =>
         TpmConnection.Run(device, tpm =>
         {
@@ -88,8 +86,7 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
                 ?? throw new TpmException($"the TPM does not release this HSM's key, because {DescribeChange(tpm)}");
         });
 
-    /// <summary>Removes the secret and the counter from the TPM.</summary>
-    /// <returns>Null if the TPM no longer has them, otherwise the cause.</returns>
+    /// <summary>Removes the secret and the counter from the TPM. Returns why that failed, or null.</summary>
     public string? TryRemove()
     {
         try

@@ -37,23 +37,23 @@ internal static unsafe class TpmStructures
     /// <summary>Returns the coordinates of an <see cref="AttestationKey"/>, and frees its TPM2B_PUBLIC.</summary>
     public static (byte[] X, byte[] Y) TakePoint(byte* publicPart)
     {
-        const int PointAt = 22;
+        const int PointAt = 22; // After the size and the template's fixed fields.
         var wire = Empty;
         var code = Tss.Tss2_MU_TPM2B_PUBLIC_Marshal(publicPart, wire, (nuint)wire.Length, 0);
         Tss.Esys_Free(publicPart);
         Must(code);
-        return TwoNumbers(wire.AsSpan(PointAt));
+        return ReadTwoSizedBuffers(wire.AsSpan(PointAt));
     }
 
     /// <summary>Returns the two numbers of an ECDSA signature, and frees its TPMT_SIGNATURE.</summary>
     public static (byte[] R, byte[] S) TakeSignature(byte* signature)
     {
-        const int NumbersAt = 4;
+        const int NumbersAt = 4; // After the ids of the signature and hash algorithms.
         var wire = Empty;
         var code = Tss.Tss2_MU_TPMT_SIGNATURE_Marshal(signature, wire, (nuint)wire.Length, 0);
         Tss.Esys_Free(signature);
         Must(code);
-        return TwoNumbers(wire.AsSpan(NumbersAt));
+        return ReadTwoSizedBuffers(wire.AsSpan(NumbersAt));
     }
 
     /// <summary>Sealed data that only a policy opens: fixedTPM, fixedParent, adminWithPolicy, noDA.</summary>
@@ -72,13 +72,15 @@ internal static unsafe class TpmStructures
     public static byte[] Pcrs(IEnumerable<int> pcrs)
     {
         var bits = pcrs.Distinct().Sum(pcr => 1 << pcr);
+
+        // TPML_PCR_SELECTION: one selection, SHA-256 (0x000B), a bitmap of 3 bytes.
         byte[] wire = [0, 0, 0, 1, 0, 0x0B, 3, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16)];
         var structure = Empty;
         Must(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
 
-    /// <summary>The secret of an object that has no password.</summary>
+    /// <summary>A TPM2B_SENSITIVE_CREATE: its size, an empty password, the secret's size, and the secret.</summary>
     public static SecretBuffer Sensitive(ReadOnlySpan<byte> secret)
     {
         using var wire = SecretBuffer.Allocate(6 + secret.Length);
@@ -124,7 +126,7 @@ internal static unsafe class TpmStructures
         return first;
     }
 
-    private static (byte[], byte[]) TwoNumbers(ReadOnlySpan<byte> wire)
+    private static (byte[], byte[]) ReadTwoSizedBuffers(ReadOnlySpan<byte> wire)
     {
         var first = wire.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(wire));
         var rest = wire[(2 + first.Length)..];

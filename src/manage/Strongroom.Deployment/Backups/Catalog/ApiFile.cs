@@ -46,11 +46,8 @@ public sealed class ApiFile : IDisposable
         }
     }
 
-    /// <summary>
-    /// Replaces the record by the result of <paramref name="change"/>, which can refuse the change by throwing. If it returns the same record, nothing is
-    /// written.
-    /// </summary>
-    /// <returns>The new record.</returns>
+    /// <summary>Changes the record, and returns it. Nothing is written if the record stays the same object.</summary>
+    /// <param name="change">Can refuse the change by throwing.</param>
     public ApiRecord Change(Func<ApiRecord, ApiRecord> change)
     {
         lock (_changing)
@@ -81,7 +78,7 @@ public sealed class ApiFile : IDisposable
             }
 
             var store = StoreOf(cluster);
-            if (store.Read() is null)
+            if (store.Read() is null) // The shared records are unavailable, so only the local copy changes.
             {
                 var changedHere = change(record);
                 store.RequireAlone();
@@ -146,8 +143,8 @@ public sealed class ApiFile : IDisposable
         return [.. unshared];
     }
 
-    /// <summary>Returns if the cluster has no quorum, or if its admins have approved a deletion. Otherwise it opens a request, and throws.</summary>
-    /// <param name="subject">Completes the sentence "give up".</param>
+    /// <summary>Throws and opens a request if the cluster has a quorum that has not approved this deletion.</summary>
+    /// <param name="subject">What is deleted. Approvers read it after the words "give up".</param>
     public void PermitDeletion(string cluster, string subject)
     {
         if (_current.NeedsApprovals(cluster) || (StoreOf(cluster).Read() is { } shared && ClusterRecords.HasQuorum(shared.Records)))
@@ -163,6 +160,7 @@ public sealed class ApiFile : IDisposable
             ? record.With(entry with { HasQuorum = !entry.HasQuorum })
             : record;
 
+    // Adds the record that names the cluster's account, but only if there are other machines to read it.
     private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared)
     {
         var withOwner = SharedOwner.Share(record.Find(cluster), shared);

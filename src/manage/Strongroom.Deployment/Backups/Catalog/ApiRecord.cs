@@ -49,10 +49,7 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
             )
         );
 
-    /// <summary>
-    /// The backup from which a cluster without HSMs is restored. This is its newest backup. If it has none since it was created, this is the backup that it was
-    /// created from.
-    /// </summary>
+    /// <summary>The backup for a cluster without HSMs: its newest since its creation, or else its source.</summary>
     public BackupEntry? BackupToRestore(ClusterEntry cluster) =>
         BackupsOf(cluster)
             .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, Damage: null } && BackupHistory.IsSinceCreation(cluster, backup))

@@ -9,13 +9,10 @@ public static class Arns
 {
     private const int NetworkIdDigits = 17;
 
-    /// <summary>The ARN of a resource of the CloudHSM service.</summary>
-    /// <param name="region">The resource's region. It determines the partition in the ARN.</param>
-    /// <param name="account">The account's id, 12 digits.</param>
     /// <param name="resource">For example backup/backup-abcdefghijk.</param>
     public static string Of(string region, string account, string resource) => $"arn:{Partitions.Of(region)}:cloudhsm:{region}:{account}:{resource}";
 
-    /// <summary>Returns an ARN from a request with the partition of the request's region. Stored ARNs can have the partition aws in any region.</summary>
+    /// <summary>Gives an ARN the partition of the call's region. Stored ARNs can have "aws" in any region.</summary>
     public static string In(AwsCall call, string arn) => Partitions.Shown(Partitions.Stored(arn), call.Region);
 
     /// <summary>An id for a network resource that AWS has and Strongroom does not have. The same owner always gets the same id.</summary>

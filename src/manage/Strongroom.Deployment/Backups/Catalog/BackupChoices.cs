@@ -22,7 +22,7 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
 
     protected override bool IsRemovalGuarded => entry.NeverExpires;
 
-    // A caller at another server has seen the backup as ready, and was promised that it does not expire.
+    // A shared NeverExpires cancels a pending deletion, because another server has promised that to its caller.
     protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
     {
         var values = Read(json);

@@ -23,7 +23,6 @@ public sealed record BackupEntry(
     /// <summary>The HSM that wrote it. If that HSM's root of trust is a file, a copy of this file opens the backup.</summary>
     public string? Hsm { get; init; }
 
-    /// <summary>Whether its cluster's retention policy does not apply to it.</summary>
     public bool NeverExpires { get; init; }
 
     /// <summary>When it will be deleted. DeleteBackup and the cluster's retention policy set this time.</summary>
@@ -84,7 +83,6 @@ public sealed record BackupEntry(
     /// <summary>Null until its tags, its policy or <see cref="NeverExpires"/> are shared.</summary>
     public SharingMark? Sharing { get; init; }
 
-    /// <summary>The size of its file.</summary>
     public long Bytes { get; init; }
 
     /// <summary>The region whose repository has it. Null until it has arrived, and in records of earlier releases.</summary>
@@ -125,7 +123,7 @@ public sealed record BackupEntry(
     /// <summary>Whether a key may work in an older backup, but not in this one. This one must then not replace it.</summary>
     public bool HasMoreUnusableKeysThan(BackupEntry older) => Position?.UnusableKeys > (older.Position?.UnusableKeys ?? 0);
 
-    /// <summary>Also true if no hash was recorded.</summary>
+    /// <summary>Whether the hash is the recorded one. Also true if no hash was recorded.</summary>
     internal bool MatchesHash(string hash) => Sha256 is null || Sha256 == hash;
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;

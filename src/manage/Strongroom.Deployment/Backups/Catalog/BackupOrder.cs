@@ -13,7 +13,6 @@ public static class BackupOrder
 {
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
-    /// <returns>Null if there are no backups.</returns>
     public static BackupEntry? Newest(IEnumerable<BackupEntry> backups) => NewestFirst(backups, backup => backup).FirstOrDefault();
 
     public static bool IsNewer(BackupEntry backup, BackupEntry other) => !ReferenceEquals(Newest([other, backup]), other);
@@ -24,6 +23,7 @@ public static class BackupOrder
         var remaining = backups.OrderByDescending(backup => (BackupPosition.Order(entryOf(backup).Position), entryOf(backup).Created)).ToList();
         while (remaining is [var first, ..])
         {
+            // A backup that another machine made during this one has the newer KMS, so it counts as newer.
             var overlapping = remaining.Where(backup => WasMadeDuring(entryOf(backup), entryOf(first)));
             var newest = overlapping.MaxBy(backup => entryOf(backup).Position!.KmsSequence) ?? first;
             remaining.Remove(newest);
@@ -38,7 +38,7 @@ public static class BackupOrder
         && mine.Epoch == theirs.Epoch
         && (mine.Sequence > theirs.Sequence || mine.KmsSequence > theirs.KmsSequence);
 
-    // A KMS that was created again counts from zero. The dates and the HSMs distinguish that from an overlap.
+    // A higher KMS sequence is not enough, because a recreated KMS counts from zero. HSMs and dates must fit too.
     private static bool WasMadeDuring(BackupEntry inner, BackupEntry outer) =>
         inner.Position?.KmsSequence > outer.Position?.KmsSequence
         && inner.Position!.Epoch == outer.Position!.Epoch

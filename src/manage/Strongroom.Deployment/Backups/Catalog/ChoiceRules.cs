@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Backups.Catalog;
 /// </remarks>
 internal static class ChoiceRules
 {
-    /// <param name="mark">Null if the choices were made without the record.</param>
+    /// <param name="mark">This machine's last known revision. Null if it chose without the shared record.</param>
     /// <param name="storedRevision">Null if the store has no record.</param>
     /// <param name="isDefault">Whether nobody has chosen anything on this machine.</param>
     /// <param name="isOwn">False for the backup of another machine.</param>

@@ -51,7 +51,7 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
 
     private static string Write(ClusterValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.ClusterValues);
 
-    // Nobody has chosen the type and the subnets of a cluster that the API did not create.
+    // Nobody chose the type or subnets of an adopted cluster, which the API did not create. So it takes shared ones.
     private ZoneSubnet[] SubnetsWith(ClusterValues other) =>
         entry.IsAdopted
             ? [.. other.Subnets.UnionBy(entry.Subnets, subnet => subnet.Zone).OrderBy(subnet => subnet.Zone, StringComparer.Ordinal)]

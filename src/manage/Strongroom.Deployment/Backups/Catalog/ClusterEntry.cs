@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Backups.Catalog;
 /// <summary>A cluster in the API's records.</summary>
 /// <param name="HsmType">hsm1.medium or hsm2m.medium. This is only a name.</param>
 /// <param name="Mode">FIPS or NON_FIPS.</param>
-/// <param name="Created">When it was created, UTC.</param>
+/// <param name="Created">In UTC.</param>
 public sealed record ClusterEntry(string Cluster, string Account, string Region, string HsmType, string Mode, DateTimeOffset Created)
 {
     public const int DefaultRetentionDays = 90;
@@ -17,10 +17,8 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
     /// <summary>The subnets, one for each availability zone.</summary>
     public ZoneSubnet[] Subnets { get; init; } = [];
 
-    /// <summary>How many days its backups are kept.</summary>
     public int RetentionDays { get; init; } = DefaultRetentionDays;
 
-    /// <summary>The backup that the cluster was created from.</summary>
     public string? SourceBackup { get; init; }
 
     public ResourceTag[] Tags { get; init; } = [];
@@ -61,7 +59,6 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;
 
-    /// <summary>The cluster as an entry of strongroom.json.</summary>
     public DeployedCluster ToDeployed() => new(Cluster, Mode, Created);
 
     /// <summary>The cluster as strongroom.json lists it, or as it will be listed when it has an HSM.</summary>

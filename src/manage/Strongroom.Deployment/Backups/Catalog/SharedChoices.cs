@@ -56,7 +56,7 @@ internal abstract class SharedChoices
     public static bool HasUnshared(ApiRecord record, string cluster, RecordSet shared) =>
         ListChoices(record, cluster).Any(choices => choices.NeedsCommit(choices.Find(shared)));
 
-    /// <summary>Moves the choices that only this machine has into the records.</summary>
+    /// <summary>Copies this machine's unshared choices into the shared records, and removes deleted ones.</summary>
     public static (ApiRecord Record, RecordSet Shared) Share(ApiRecord record, string cluster, RecordSet shared)
     {
         foreach (var choices in ListChoices(record, cluster))

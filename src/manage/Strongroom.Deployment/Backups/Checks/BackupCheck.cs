@@ -57,7 +57,7 @@ public sealed class BackupCheck
             || _restorable.LastOrDefault(backup => !backup.IsFound) is { HasKms: true } or { KmsFault: not null };
     }
 
-    /// <param name="hsms">The HSMs of this machine, if their state is known.</param>
+    /// <param name="hsms">This machine's HSMs. If none is known to serve, no backup's epoch is too high.</param>
     public static BackupStatus[] Run(Layout layout, DateTimeOffset now, HsmStatus[]? hsms = null) =>
         [
             .. from cluster in DeploymentFile.Read(layout).Clusters
@@ -185,7 +185,8 @@ public sealed class BackupCheck
         }
     }
 
-    // The record lists backups in the order in which this machine learned of them, and an automatic one before it begins. So no clock is needed here.
+    // Reports if a restore would prefer another backup to this machine's newest. This needs no clock: the record lists
+    // backups in the order in which this machine learned of them, and lists an automatic one before it begins.
     private IEnumerable<BackupProblem> FindOutranked()
     {
         var stored = Array.FindAll(_record.Backups, backup =>
@@ -269,10 +270,10 @@ public sealed class BackupCheck
 
     private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
 
-    // Records of earlier releases do not say whether a backup has the KMS.
+    // A backup is incomplete only if it is known to lack the cluster's KMS. Earlier releases have recorded null.
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
 
-    // The servers start to work on a backup when they are started, or when the deployment gets a repository or a KMS. A missing file has a date in 1601.
+    // The grace period restarts when the servers start, or get a repository or a KMS. A missing file dates from 1601.
     private bool IsGraceOver(DateTimeOffset since)
     {
         if (_now - since <= Grace)

@@ -15,7 +15,6 @@ public static class BackupFindings
 
     public static IEnumerable<Finding> Of(string directory, IEnumerable<BackupStatus> backups) => backups.SelectMany(status => FindingsOf(directory, status));
 
-    /// <summary>Reports a warning for each problem.</summary>
     public static void Warn(string directory, IEnumerable<BackupStatus> backups, IProgress<ProgressReport> progress)
     {
         foreach (var finding in Of(directory, backups).Where(finding => finding.Remedy is not null))

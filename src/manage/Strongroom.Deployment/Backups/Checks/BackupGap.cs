@@ -11,7 +11,6 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <param name="Keys">How many keys were created, changed or re-encrypted after the backup.</param>
 internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
 {
-    /// <param name="began">When the backup began.</param>
     /// <param name="within">How long to wait for the HSMs and the KMS.</param>
     public static async Task<BackupGap> FindAsync(
         Layout layout,
@@ -59,7 +58,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             return new(isChanged || servers.ReadDatesOfSettings().Any(written => IsSince(written, began)), report?.NewKeys ?? 0);
         }
 
-        // The schedule asks again a minute later, and `status` names the server that does not answer.
+        // No answer counts as no change. The schedule asks again a minute later, and `status` names the silent server.
         async Task<T?> OrDefaultAsync<T>(Func<Task<T>> ask)
         {
             try

@@ -3,10 +3,7 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Contents;
 
-/// <summary>Describes a backup that was made.</summary>
-/// <param name="Records">The number of records from the cluster's store.</param>
-/// <param name="Epoch">The epoch of the newest commit in the backup.</param>
-/// <param name="Sequence">The sequence number of the newest commit in the backup.</param>
+/// <summary>Describes a backup that was made. Epoch and sequence are those of its newest commit.</summary>
 /// <param name="KmsRecords">The number of records of the KMS whose keys the cluster makes. Null if there is no such KMS, or if its records were left
 /// out.</param>
 public sealed record BackupDescription(string Cluster, string File, ulong Bytes, ulong Records, ulong Epoch, ulong Sequence, ulong? KmsRecords = null)

@@ -169,10 +169,8 @@ public sealed class KmsInBackups(Layout layout)
 
     /// <summary>Moves a restored KMS to its place. This can be repeated after an interruption.</summary>
     /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
-    /// <param name="time">The clock for a new certificate.</param>
     /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
-    /// <exception cref="RefusalException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
-    /// kept.</exception>
+    /// <exception cref="RefusalException">The deployment has its own endpoint or KMS. All files stay.</exception>
     public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time, bool isTrial = false)
     {
         if (!_waiting.HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
@@ -199,7 +197,7 @@ public sealed class KmsInBackups(Layout layout)
         // Programs trust this CA. It is moved before the endpoint to which it belongs, and never again after that.
         _waiting.MoveAuthority();
 
-        // The servers of the backup's machine could write their settings, so the files that these name are never lent.
+        // Lend the servers no file that the restored settings name, because the old servers could edit those settings.
         new LentFiles(layout).Begin(() => []);
         _waiting.MoveServerFolders();
         _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
@@ -214,7 +212,7 @@ public sealed class KmsInBackups(Layout layout)
         return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).Find()];
     }
 
-    // A folder that the backup lacks is in the way too. Otherwise the restored deployment would have a part of another one.
+    // Until the move begins, even folders that the backup lacks are in the way. Otherwise two deployments would mix.
     private string[] ListFoldersInTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
 
     private string? FindOtherWaiting(string cluster) => WaitingCluster is { } other && other != cluster && ClusterExists(other) ? other : null;

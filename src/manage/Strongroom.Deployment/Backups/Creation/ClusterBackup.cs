@@ -12,7 +12,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
     private const int MaxAttempts = 6;
 
     /// <param name="cluster">An initialized cluster.</param>
-    /// <param name="file">The absolute path of the backup's file.</param>
+    /// <param name="file">An absolute path.</param>
     /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
     /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
     public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)

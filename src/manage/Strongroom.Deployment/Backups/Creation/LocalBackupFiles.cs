@@ -61,7 +61,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
     }
 
-    // The settings are in use only after the admins have accepted the cluster and its KMS. An earlier backup would fail, or lack the KMS.
+    // A restore is complete when the admins have accepted the cluster and its KMS, and their settings are in use.
+    // Before that, a backup would fail or lack the KMS.
     public bool IsRestored(string cluster) =>
         DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite)
         && !MergeFiles.IsAnyRestored(layout, cluster);
@@ -128,7 +129,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public string? RepositoryOf(BackupEntry backup) => _regions.RepositoryOf(backup);
 
-    // Without its positions, a backup may lack any change.
+    // A backup whose epoch or sequences are unknown counts as outdated.
     public async Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) =>
         backup is { Position: null } or { HasKms: true, Position.KmsSequence: null }
         || (await BackupGap.FindAsync(layout, backup.Content, backup.Position, backup.Created, TimeSpan.FromSeconds(30), cancel)).Exists;

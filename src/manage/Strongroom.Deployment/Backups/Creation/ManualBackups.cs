@@ -20,7 +20,6 @@ public sealed class ManualBackups(Layout layout)
     private readonly ClusterControl _clusters = new(layout) { Liveness = new(TimeProvider.System) };
 
     /// <summary>Makes a backup. Refuses one that would lack the cluster's KMS, unless the options allow that.</summary>
-    /// <param name="progress">Null for no reports.</param>
     /// <returns>The backup, and the id of the HSM that made it. The id is null for a region's backup.</returns>
     public async Task<(BackupDescription Backup, string? Hsm)> MakeAsync(
         DeployedCluster cluster,
@@ -113,8 +112,7 @@ public sealed class ManualBackups(Layout layout)
             backup => backup.Describe()
         );
 
-    /// <summary>After a change that a restore must not undo. A failure is only a warning, because the change itself is done.</summary>
-    /// <returns>Whether the backup is stored.</returns>
+    /// <summary>Backs up a finished change, so that a restore keeps it. On failure, warns and returns false.</summary>
     internal async Task<bool> TryStoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
     {
         try
@@ -131,11 +129,8 @@ public sealed class ManualBackups(Layout layout)
         }
     }
 
-    /// <summary>
-    /// Writes a backup for a region, and waits until it is in the backup repository, if there is one. The servers move it there as they move automatic backups, so
-    /// this also shows that automatic backups arrive.
-    /// </summary>
-    /// <returns>The backup, with its final location.</returns>
+    /// <summary>Writes a backup for a region, and waits until it is in the region's repository, if any.</summary>
+    /// <remarks>The servers move it as they move automatic backups, so this also tests that those arrive.</remarks>
     /// <exception cref="RefusalException">The backup is only in DIR. The servers keep trying.</exception>
     public async Task<BackupDescription> StoreAsync(
         DeployedCluster cluster,
@@ -169,8 +164,7 @@ public sealed class ManualBackups(Layout layout)
             };
         }
 
-        var location = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}";
-        return made with { File = location };
+        return made with { File = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}" };
     }
 
     /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>

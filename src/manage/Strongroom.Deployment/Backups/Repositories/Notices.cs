@@ -12,21 +12,18 @@ internal static class Notices
     /// <summary>The ending of the notice for a backup that is PENDING_DELETION, or whose deletion the repository has refused.</summary>
     public const string Deleting = ".deleting";
 
-    /// <summary>
-    /// The ending of the notice for an extra backup that newer ones replace, and whose deletion the repository has
-    /// refused. Nobody can cancel that.
-    /// </summary>
+    /// <summary>The ending for a replaced extra backup whose deletion was refused. Nobody can cancel it.</summary>
     public const string Replaced = ".replaced";
 
     public static readonly string[] Endings = [ExpiryRequest.Ending, Replaced, Deleting];
 
-    /// <param name="files">From <see cref="Transfers.ListByNameAsync"/>.</param>
+    /// <summary>Whether <see cref="Transfers.ListByNameAsync"/> shows an active notice: an empty file.</summary>
     public static bool HasNotice(this IReadOnlyDictionary<string, StoredFile> files, string name) => files.GetValueOrDefault(name) is { Bytes: 0 };
 
-    /// <summary>Returns the notice's name for a successor, and any other name unchanged. A successor never replaces a backup or a manifest.</summary>
+    /// <summary>Maps NOTICE~RANDOM to NOTICE. Other names stay, so no backup or manifest can be replaced.</summary>
     public static string OriginalOf(string name) => name.Split('~') is [var notice, _] && Endings.Contains(Path.GetExtension(notice)) ? notice : name;
 
-    /// <summary>Returns a listing in which each notice has the size and date of its newest file. If the dates are equal, a withdrawal counts.</summary>
+    /// <summary>Keeps only the newest file of each notice. On equal dates, a withdrawal (not empty) wins.</summary>
     public static IReadOnlyList<StoredFile> Resolve(IEnumerable<StoredFile> files)
     {
         var byIsNotice = files.ToLookup(file => Endings.Contains(Path.GetExtension(OriginalOf(file.Name))) && file.Version is null);
@@ -45,7 +42,7 @@ internal static class Notices
         }
         catch (DeletionRefusedException)
         {
-            // The listing still has the notice.
+            // The notice is then withdrawn below, by giving it content.
         }
 
         if ((await repository.ListByNameAsync(cancel)).HasNotice(name))

@@ -18,7 +18,6 @@ public sealed record RegionRecord(int Format, string Store)
     /// <summary>The URL of an S3 server that is not Amazon's.</summary>
     public string? S3Endpoint { get; init; }
 
-    /// <summary>The region for which requests to the S3 server are signed.</summary>
     public string S3Region { get; init; } = "us-east-1";
 
     /// <summary>A file with the access key for S3, in the format of the AWS CLI.</summary>
@@ -28,7 +27,6 @@ public sealed record RegionRecord(int Format, string Store)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? S3AccessKey { get; init; }
 
-    /// <summary>The secret of <see cref="S3AccessKey"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? S3Secret { get; init; }
 
@@ -111,7 +109,6 @@ public sealed record RegionRecord(int Format, string Store)
     }
 
     /// <summary>Checks the settings of a region's backup repository.</summary>
-    /// <param name="repository">A folder, or a location in S3.</param>
     /// <param name="endpoint">The URL of the S3 server. Null: Amazon's server.</param>
     /// <param name="signedFor">The region for which requests to S3 are signed.</param>
     /// <param name="credentials">The file with the access key for S3.</param>

@@ -57,7 +57,7 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
         try
         {
             await AwaitAnswer(token);
-            await Task.Run(() => run(() => deadline.CancelAfter(within), token), token).WaitAsync(token);
+            await Task.Run(() => run(RestartDeadline, token), token).WaitAsync(token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -69,6 +69,8 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
         {
             throw new IOException(refusal.Message, refusal);
         }
+
+        void RestartDeadline() => deadline.CancelAfter(within);
     }
 
     private sealed class WatchedStream(Stream inner, Action moved) : Stream

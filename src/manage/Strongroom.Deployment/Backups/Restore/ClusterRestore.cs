@@ -136,7 +136,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         return _parts?.Missing ?? [];
     }
 
-    // Without --address, an HSM gets a loopback address.
+    // Returns the --address of an earlier run, or null. Without that option, the HSM has got a loopback address.
     private IPAddress? FindEarlierAddress()
     {
         var address = IPAddress.Parse(Hsm.Address);
@@ -154,7 +154,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         _checks = new(layout, input, _earlierRun, progress);
         _checks.RequireRoom(hsms);
 
-        // A later check refuses a cluster that no unfinished restore has loaded.
+        // Skip this for a cluster that no unfinished restore has loaded, because a later step refuses that.
         if (_earlierRun is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
         {
             new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_newHsm.Given, EarlierChoices.InEmptyFolder(layout));
@@ -211,7 +211,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         }
 
         // If an earlier run was killed during the load, the HSM may have finished by itself.
-        if (!await IsUnacceptedAsync(cancel))
+        var description = await _clusters.DescribeHsmAsync(Hsm, cancel);
+        if ((HsmState)description.State != HsmState.Unaccepted)
         {
             throw await ExplainFailureAsync(cancel);
         }
@@ -308,9 +309,6 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private void UpdateJournal(Func<LoadedBackup?, LoadedBackup?> change) =>
         _journal.Change(LoadedBackup.Command, Cluster.Cluster, entry => entry is null ? null : entry with { Backup = change(entry.Backup) });
-
-    private async Task<bool> IsUnacceptedAsync(CancellationToken cancel) =>
-        (HsmState)(await _clusters.DescribeHsmAsync(Hsm, cancel)).State == HsmState.Unaccepted;
 
     // An HSM that got its secret through a pipe is sealed again. So the next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
     private async Task<RefusalException> ExplainFailureAsync(CancellationToken cancel)

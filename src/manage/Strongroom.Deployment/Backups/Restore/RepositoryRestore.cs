@@ -53,7 +53,7 @@ public sealed class RepositoryRestore(
     /// <param name="restore">Null to show only the plan.</param>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
-        // A signal can end the process while it waits for a person.
+        // Destroy the plaintext root key if a signal ends the process, such as while it waits for a person.
         var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => _folder.ShredRootKey()));
         try
         {
@@ -75,7 +75,7 @@ public sealed class RepositoryRestore(
         var key = keyFile is null ? null : new RegionKeyFile(keyFile).Read();
         var listed = await ListedBackup.ListAsync(settings, cancel);
 
-        // A cluster that an interrupted run has accepted may have written newer backups since.
+        // Keep the backup that an interrupted run has accepted, although that cluster may have written newer ones.
         var interrupted = new Journal(layout).Read().Where(entry => !entry.IsPaused && (Cluster is null || entry.Cluster == Cluster));
         Backup ??= interrupted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
         var candidates = ListCandidates(listed);
@@ -109,7 +109,8 @@ public sealed class RepositoryRestore(
         );
     }
 
-    // During a drill, production writes newer backups. This does not set Backup, because a named backup is never doubtful.
+    // Returns the id of the backup that an earlier run has loaded. During a drill, production writes newer ones.
+    // It does not set Backup, because a named backup is never doubtful.
     private string? FindLoaded(ListedBackup[] candidates) =>
         new Journal(layout)
             .Read()
@@ -232,7 +233,8 @@ public sealed class RepositoryRestore(
         }
     }
 
-    // A repository that fails ends the command, because the backup may be whole.
+    // Downloads the first version whose hash is right. With a null path, it only checks the hash.
+    // A repository failure ends the command instead of skipping the backup, which may be whole.
     private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
     {
         try
@@ -335,7 +337,7 @@ public sealed class RepositoryRestore(
         }
         catch (IOException) when (backup.Manifest!.RegionKeyId == BackupManifest.IdOf(Convert.FromHexString(key)))
         {
-            throw new UnusableBackupException("its card was changed");
+            throw new UnusableBackupException("its card was changed"); // The region key is the right one.
         }
         catch (IOException failed)
         {

@@ -72,7 +72,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
     }
 
-    /// <summary>Only warns, because the keys must not be lost with the CAs, and because a manifest can be forged.</summary>
+    /// <summary>Only warns if the CAs differ: their loss must not lose the keys, and manifests can be forged.</summary>
     public static void CompareIdentityCas(string ceremony, string? ofBackup, IProgress<ProgressReport> progress)
     {
         if (ofBackup is null)
@@ -88,7 +88,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
     }
 
-    /// <summary>An HSM is certified only once, so a repeated restore can't change its CAs.</summary>
+    /// <summary>Checks the identity CAs. An HSM is certified only once, so a repeated run can't change them.</summary>
     public void CheckIdentityCas(HsmRecord? existing)
     {
         if (earlier is not null && IdentityCaId.Differs(input.Hsm.Ceremony, IdentityCaId.OfHsm(layout, existing?.Hsm)))
@@ -172,7 +172,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             return null;
         }
 
-        // The journal has the option's released name.
+        // The journal stores --drill under its former name.
         if (earlier.Backup is { WithoutRegionStore: true } || earlier.Options.Contains("--without-region-store"))
         {
             return "--drill";

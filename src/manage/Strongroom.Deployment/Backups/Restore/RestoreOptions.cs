@@ -13,10 +13,7 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>Whether the new HSM gets an external key. That key also opens a backup that was made under it.</summary>
     public bool HasExternalKey { get; init; }
 
-    /// <summary>
-    /// Whether a backup that reached the repository later was not chosen, only because of its manifest. A person must
-    /// check that before the acceptance.
-    /// </summary>
+    /// <summary>Whether a later upload's manifest claims to be older. A person must check before accepting.</summary>
     internal bool IsDoubtful { get; init; }
 
     /// <summary>The identity CAs that the backup's manifest names. Null if they are unknown.</summary>

@@ -82,7 +82,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    // A restore chooses by epoch. So the restored cluster needs a higher epoch than any earlier history of it has reached, such as that of a trial.
+    // Raises the epoch above that of all stored backups, even a trial's, because a restore chooses the highest epoch.
     private async Task OutrankStoredBackupsAsync(ListedBackup[] listed, CancellationToken cancel)
     {
         const ulong MaxEpoch = 1_000_000;
@@ -105,7 +105,6 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    /// <summary>Records that the backup lacks the KMS that its cluster had.</summary>
     public void NoteBackupWithoutKms() =>
         Missing.Add(
             new(
@@ -114,9 +113,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             )
         );
 
-    /// <summary>Says where the cluster's backups go. Call this after <see cref="InstallKmsAsync"/>, because the endpoint determines the region.</summary>
+    /// <summary>Sets up the repository. Call it after <see cref="InstallKmsAsync"/>, which sets the region.</summary>
     /// <param name="takesRepositories">Whether to use the repositories and the audit settings that the backup names.</param>
-    /// <param name="source">See <see cref="RestoreOptions.Source"/>.</param>
     public async Task InstallRepositoriesAsync(bool takesRepositories, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
         var regions = new RegionFiles(layout);

@@ -27,10 +27,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     private string Region => _regions.TargetOf(_regions.RegionOf(cluster)) ?? _regions.RegionOf(cluster);
 
-    /// <summary>
-    /// Uses the command's repository if the backup's does not work here, or was replaced by it. Otherwise the backup's credentials stay, because those of a
-    /// recovery may allow more.
-    /// </summary>
+    /// <summary>Switches to the command's repository if the restored one fails here or was replaced by it.</summary>
+    /// <remarks>Otherwise the restored credentials stay, because those of a recovery may allow more.</remarks>
     /// <param name="isChosenHere">Whether the deployment had its repository before the restore.</param>
     public async Task ChoosePlaceAsync(RegionRecord source, string? key, bool isChosenHere, CancellationToken cancel)
     {
@@ -74,9 +72,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         }
     }
 
-    /// <summary>Uses the command's key if it has replaced the backup's.</summary>
-    /// <param name="listed">The backups in <paramref name="repository"/>.</param>
-    /// <returns>The operator's next step if neither is the present key. Otherwise null.</returns>
+    /// <summary>Uses the given region key if the repository shows that it is newer than the restored one.</summary>
+    /// <returns>The operator's next step if both keys are outdated. Otherwise null.</returns>
     public async Task<RefusalException?> ChooseKeyAsync(RegionRecord repository, ListedBackup[] listed, string? given, CancellationToken cancel)
     {
         if (!new RegionKeyFile(_regions.KeyFile(Region)).Exists)
@@ -118,7 +115,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     private BackupManifest? NewestIn(IEnumerable<ListedBackup> listed) => listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Manifest;
 
-    // The manifests in a copy still name the original.
+    // Whether this is the cluster's own repository and not a copy of it. Manifests in a copy still name the original.
     private async Task<bool> IsNamedByNewestBackupAsync(RegionRecord source, CancellationToken cancel)
     {
         var listed = await ListedBackup.ListAsync(source, cancel);
@@ -141,7 +138,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         return newest?.RegionKeyId == id || isUsedLater ? KeyUse.NewestBackup : KeyUse.NotRecent;
     }
 
-    // Logs get a new key within seconds, so they show a change that no backup has followed. The new HSM's log shows nothing: it has the restored key.
+    // Whether the key decrypts a source's newest log. Logs use a new key within seconds, before any backup does.
+    // The new HSM is skipped, because its log has the restored key.
     private async Task<bool> OpensLogsAsync(LogRepository logs, CancellationToken cancel)
     {
         try

@@ -41,11 +41,11 @@ public sealed class StoreAcceptance(
     /// <summary>Whether no HSM waits for the admins any more. The KMS may still do so.</summary>
     internal bool IsClusterAccepted { get; private set; }
 
-    /// <summary>Succeeds only if the HSMs and the KMS serve afterwards.</summary>
+    /// <summary>Lets the admins accept the store. Throws unless the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
         RequireRestoredParts();
-        await AwaitLostSidesAsync(cancel);
+        await AwaitForkBackupsAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         IsClusterAccepted = true;
         if (EndsRestore)
@@ -116,7 +116,7 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // An acceptance ends the restore, so its open steps would never run. A recovery must not stop halfway because of them.
+    // Refuses during a restore, whose open steps would then never run. A recovery is exempt: it must not stop halfway.
     private void RequireRestoredParts()
     {
         var restore = cluster.Member is { IsRecovering: true } ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
@@ -129,8 +129,9 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Admins can always overrule a stop, so a missing backup only causes a warning. The machine keeps its database, and tries again.
-    private async Task AwaitLostSidesAsync(CancellationToken cancel)
+    // Waits until other machines have backed up the commits that an acceptance gives up. A missing backup only warns,
+    // because admins can always overrule a stop. That machine keeps its database, and tries again.
+    private async Task AwaitForkBackupsAsync(CancellationToken cancel)
     {
         var machines = cluster.Member is { IsRecovering: false } ? new MachineList(layout, cluster).Known : [];
         foreach (var machine in machines)
@@ -234,7 +235,7 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // A signature is for one statement. For another one, it would count like a wrong password.
+    // Drops signatures that were already used. Each fits only one statement, and would count like a wrong password.
     private WireAdminWord[] AskAdminsForKms()
     {
         var credentials = Array.ConvertAll(askAdmins(), credential => _areSignaturesUsed ? credential with { Signature = null } : credential);
@@ -274,7 +275,7 @@ public sealed class StoreAcceptance(
         {
             HsmRunState.Down => hsm.IsSupervised,
             HsmRunState.Starting => true,
-            HsmRunState.Sealed => hsm.RootOfTrust == HsmStatus.KeyInFile, // it waits for its store
+            HsmRunState.Sealed => hsm.RootOfTrust == HsmStatus.KeyInFile, // It unseals itself, but waits for its store.
             HsmRunState.Active => !hsm.IsServing,
             _ => false,
         };

@@ -10,8 +10,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// <summary>A restored KMS that is not in use, because the deployment has its own endpoint.</summary>
 public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress, TimeProvider time, RestoreOptions options)
 {
-    /// <summary>Finishes a restore that the CloudHSM API or an earlier run has begun.</summary>
-    /// <returns>The parts that could not be restored.</returns>
+    /// <summary>Finishes a restore that the CloudHSM API or an earlier run began. Returns the missing parts.</summary>
     public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
     {
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);

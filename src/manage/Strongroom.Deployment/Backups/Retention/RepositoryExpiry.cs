@@ -47,7 +47,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             throw new RefusalException($"{settings.Store} has no backup of {cluster}.", "`strongroom backup list` shows the clusters.");
         }
 
-        // If this machine's clock is ahead, the repository's newest file limits it.
+        // "Now" is never later than the repository's newest file, in case this machine's clock is ahead.
         var lastWrite = files.Select(file => file.Written).DefaultIfEmpty().Max();
         var now = lastWrite < time.GetUtcNow() ? lastWrite : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();

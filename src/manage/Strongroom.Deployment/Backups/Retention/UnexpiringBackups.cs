@@ -120,12 +120,7 @@ public static class UnexpiringBackups
     private static string? NameFirst(IEnumerable<string> names)
     {
         var all = names.ToArray();
-        if (all is [])
-        {
-            return null;
-        }
-
         var more = all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "";
-        return string.Join(", ", all.Take(MaxNamed)) + more;
+        return all is [] ? null : string.Join(", ", all.Take(MaxNamed)) + more;
     }
 }

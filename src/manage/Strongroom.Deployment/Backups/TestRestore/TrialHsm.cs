@@ -88,7 +88,6 @@ internal sealed class TrialHsm : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns how clients connect to the restored cluster.</summary>
     public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, SslStreamCertificateContext? clientCertificate, CancellationToken cancel)
     {
         await using var control = new ControlClient(Socket);

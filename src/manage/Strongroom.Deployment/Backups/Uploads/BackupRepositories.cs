@@ -9,7 +9,6 @@ internal static class BackupRepositories
 {
     public static IBackupRepository Open(RegionRecord record) => Open(record, record, hasManyFiles: false);
 
-    /// <summary>Opens a folder inside a repository.</summary>
     /// <param name="hasManyFiles">Whether each listing gets the longer time limit.</param>
     public static IBackupRepository OpenBelow(RegionRecord record, string path, bool hasManyFiles = false) =>
         Open(record, record with { Store = $"{record.Store.TrimEnd('/')}/{path}", IsMarked = false }, hasManyFiles);

@@ -47,7 +47,7 @@ public static class DeletionNotices
         {
             records.ChangeBackup(snapshot.Backup, entry => entry with { IsDeleted = true });
         }
-        else if (isPending != snapshot.IsAnnounced)
+        else if (isPending != snapshot.IsAnnounced) // The state has changed here, so the repository must follow.
         {
             if (isPending != isAnnounced)
             {
@@ -63,8 +63,9 @@ public static class DeletionNotices
                 }
             );
         }
-        else if (isAnnounced != isPending && RegionUpload.IsListed(files, snapshot)) // An empty mount point has no notices either.
+        else if (isAnnounced != isPending && RegionUpload.IsListed(files, snapshot))
         {
+            // Another machine has changed the notice. IsListed rules out an empty mount point, which has no notices.
             records.ChangeBackup(snapshot.Backup, entry =>
                 (entry.State, entry.IsAnnounced, entry.IsDeleted) == (snapshot.State, snapshot.IsAnnounced, false) ? Follow(entry, isAnnounced, now) : entry
             );

@@ -12,7 +12,7 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
 
     public BackupEntry Newest => Backups[^1];
 
-    // A restored cluster has the id of its original, but its own time of creation.
+    // Groups by cluster and machine. A restored cluster has the id of its original, but its own time of creation.
     public static IEnumerable<ForeignBackups> In(ApiRecord record, string region) =>
         record
             .Backups.Where(backup => backup.IsForeign && (backup.Store ?? backup.Region) == region)

@@ -26,7 +26,6 @@ public sealed class ListedBackup
     /// <summary>Whether the repository failed when its manifest was read. It may then be the newest whole backup of any cluster.</summary>
     public bool IsUnread { get; private init; }
 
-    /// <summary>Whether the repository has a notice of its deletion.</summary>
     public bool IsDeletionScheduled { get; private init; }
 
     /// <summary>The secret that a person must provide to open it.</summary>

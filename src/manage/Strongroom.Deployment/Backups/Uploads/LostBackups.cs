@@ -95,16 +95,15 @@ public sealed class LostBackups(Layout layout, string named)
         using var repository = BackupRepositories.Open(settings);
         var files = await repository.ListByNameAsync(cancel);
 
-        // A deletion that the repository has refused has left a notice of the second kind.
+        // A deletion that the repository has refused has also left a .deleting notice.
         foreach (var notice in backups.SelectMany(backup => (string[])[backup + ExpiryRequest.Ending, backup + Notices.Deleting]).Where(files.HasNotice))
         {
             await repository.WithdrawAsync(notice, cancel);
         }
     }
 
-    /// <summary>Does one round: deletes the backups that are due, and forgets requests whose deployment has turned out to run.</summary>
+    /// <summary>Deletes due backups, and returns their ids. Drops requests whose deployment still runs.</summary>
     /// <param name="record">The API's record, just after it has taken up the repository's backups.</param>
-    /// <returns>The ids of the deleted backups.</returns>
     public async Task<IReadOnlyList<string>> DeleteDueAsync(ApiRecord record, PassedTime passed, CancellationToken cancel)
     {
         // The requests are read before the repository, because a command writes the notice first.
@@ -124,7 +123,7 @@ public sealed class LostBackups(Layout layout, string named)
             var isKnown = foreignById.TryGetValue(id, out var found);
             var (machine, backup) = found;
 
-            // Earlier releases do not remove notices. Only a new backup shows that they run.
+            // The other deployment still runs if it has removed the notice or, in earlier releases, made a new backup.
             if (!files.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !machine.IsSilent(request.Asked)))
             {
                 await ForgetAsync(repository, id, cancel);
@@ -134,7 +133,7 @@ public sealed class LostBackups(Layout layout, string named)
             // The manifest is deleted first, so a backup without one is from an interrupted deletion.
             var isUnneeded = isKnown ? WhyKept(machine, backup, request, record) is null : !files.ContainsKey(id + BackupManifest.Ending);
 
-            // If the file of the last way back is gone, an older backup may be the only one that works.
+            // If the newest backup that a restore needs is gone, an older one may be the only one that works.
             var isLastMissing = isKnown && machine.Backups.Any(last => machine.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(files, last));
             var isDue = isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked);
             if (isDue && await TryDeleteAsync(repository, id, cancel))

@@ -52,7 +52,7 @@ public static class MoveNotice
             cancel
         );
 
-    /// <summary>Call this for a repository that the clusters use from now on.</summary>
+    /// <summary>Removes or empties the move notices in a repository that the clusters use from now on.</summary>
     internal static Task WithdrawAsync(RegionRecord present, IEnumerable<string> clusters, CancellationToken cancel) =>
         TryUseAsync(
             present,

@@ -79,7 +79,6 @@ internal static class RegionUpload
     /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
     public static string NoticeOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
 
-    /// <summary>Whether a repository's files include a backup and its manifest.</summary>
     public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>
         files.ContainsKey(backup.Backup + Ending) && files.ContainsKey(backup.Backup + BackupManifest.Ending);
 

@@ -13,7 +13,7 @@ internal static class RepositoryProbe
     private const int ProbeBytes = 64 << 10;
 
     /// <summary>Checks that the key fits the backups in the repository. Then writes, reads and opens a probe.</summary>
-    /// <param name="keyFile">For messages.</param>
+    /// <param name="keyFile">Used only in messages.</param>
     /// <exception cref="RefusalException">The repository or the key can't be used.</exception>
     public static async Task RunAsync(RegionRecord record, byte[] key, string keyFile, CancellationToken cancel)
     {
@@ -41,7 +41,8 @@ internal static class RepositoryProbe
         }
     }
 
-    // The key matters only for backups whose root of trust is a file. It may fit only some of them, because earlier releases let people change it.
+    // Returns a backup's id if the key fits no backup. One fit is enough: earlier releases let people change it.
+    // The key matters only for backups whose root of trust is a file.
     private static async Task<string?> FindMisfitAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         string? misfit = null;
@@ -68,12 +69,7 @@ internal static class RepositoryProbe
             }
         }
 
-        if (unread is not null)
-        {
-            throw unread;
-        }
-
-        return misfit;
+        return unread is null ? misfit : throw unread;
     }
 
     private static async Task WriteAndReadProbeAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)

@@ -23,7 +23,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
 
     private BackupEntry[] BackupsOfRepository => [.. records.Current.Backups.Where(backup => _regions.RepositoryOf(backup) == name)];
 
-    /// <param name="settings">Those with which the repository was opened.</param>
+    /// <param name="settings">The settings with which the repository was opened.</param>
     public async Task<RegionSnapshot> RunAsync(RegionRecord settings, CancellationToken cancel)
     {
         var ready = BackupsOfRepository.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false });
@@ -69,7 +69,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         return entry.Damage == WrongSize ? compared with { Damage = null, Checked = null } : compared;
     }
 
-    // Writes the file only once.
+    // Changes several backups with a single write of the API's file.
     private void ChangeEach(IEnumerable<BackupEntry> backups, Func<BackupEntry, BackupEntry> change) =>
         records.Change(record => backups.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, change)));
 
@@ -130,7 +130,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         }
     }
 
-    // `strongroom backup expire` deletes the notice last. An object lock ends without a sign, so one backup is tried again in each round.
+    // Clearing Refused retries a deletion. That happens when the notice is gone, which `strongroom backup expire`
+    // deletes last. It also happens for one overdue backup per round, because an object lock ends silently.
     private void RetryRefusedDeletions(BackupEntry[] stored, Dictionary<string, StoredFile> files)
     {
         var refused = stored.Where(backup => backup.Refused is not null).ToArray();

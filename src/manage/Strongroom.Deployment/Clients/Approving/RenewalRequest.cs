@@ -21,7 +21,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
 
     internal string OperationText => OperationTexts.RenewCertificates(Hsms, WithCluster);
 
-    /// <returns>Null for another kind of request.</returns>
+    /// <summary>Parses a request by rebuilding its text from the HSMs in it. Null if it is not a renewal.</summary>
     public static RenewalRequest? Find(WirePendingRequest request)
     {
         string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsOf(word, "hsm-"))];

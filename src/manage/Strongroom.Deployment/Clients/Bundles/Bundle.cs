@@ -122,7 +122,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     // The default implementation would print the credentials.
     public override string ToString() => Cluster;
 
-    // An endpoint's first name is taken for that of its load balancer.
+    // The endpoint's first name without a wildcard is assumed to be its load balancer.
     private static string UrlOf(EndpointRecord endpoint)
     {
         var balancer = endpoint.IsOfDrill ? null : endpoint.AllNames.FirstOrDefault(name => !name.StartsWith('*'));

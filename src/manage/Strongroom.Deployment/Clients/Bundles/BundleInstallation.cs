@@ -82,7 +82,7 @@ public static class BundleInstallation
             : $"{new EndpointFiles(layout).Authority} keeps CAs that the bundle lacks: {Printable.Text(string.Join("; ", added))}. Remove those that you no longer trust.";
     }
 
-    // The stale password of an unattended user counts only once, so a daily `connect` does not lock the application.
+    // An unattended user's stale password counts as one wrong guess, so a daily `connect` never locks the application.
     private static async Task LoginAsync(HsmClient client, Bundle bundle, UserType type, CancellationToken cancel)
     {
         if (bundle.Pin?.Split(':', 2) is not [var user, var password])

@@ -25,7 +25,7 @@ internal static class ClientHistory
         };
     }
 
-    /// <summary>Returns <paramref name="present"/> with all values that it has replaced.</summary>
+    /// <summary>Returns the present bundle, with the values that it has replaced in its Former lists.</summary>
     public static Bundle Record(Bundle present, Bundle given, Bundle? installed, bool mayBeDrill)
     {
         return present with

@@ -59,12 +59,13 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
         }
 
-        return (ends.Min()!.Value, ends.Skip(1).Max() ?? ends[0]!.Value);
+        return (ends.Min()!.Value, ends.Skip(1).Max() ?? ends[0]!.Value); // ends[0] is only an estimate.
     }
 
     /// <summary>Whether a command has stopped after it sent a new password. Only FILE.new has that password.</summary>
     public bool IsHalfDone(string file) => admin is not null && BundleFiles.HasDraft(file);
 
+    // Creates the application if overlap is null. Otherwise it rotates the credentials.
     private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
     {
         if (admin is null && !_list.HasKms)
@@ -178,7 +179,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         return isReplaced ? (null, false) : (draft, true);
     }
 
-    // Returns 0 if there is no former password, and null if the HSM is too old to tell.
+    // Returns when the former password ends, in Unix seconds. 0 if there is none, and null if the HSM is too old.
     private async Task<ulong?> FindFormerEndAsync(string name, CancellationToken cancel)
     {
         try
@@ -267,7 +268,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    // A second replacement ends the overlap of the first, as it does for the password.
+    // Adds the key, and schedules the end of the others. Keys from an earlier overlap end now, as the password does.
     private void AddKey(string name, AccessKey key, bool isNew, DateTimeOffset endOfOthers)
     {
         var replaced = new ReplacedKeys(layout, time);

@@ -44,8 +44,9 @@ public sealed class AppDescription(Layout layout)
     {
         var state = user.Locked ? "locked" : "active";
 
-        // A later login shows that an admin has set another password.
-        var isRevoked = revoked is not null && !(TimeOf(details.LastLogin) > revoked);
+        // A login after the revocation shows that an admin has set another password.
+        var isUsedAgain = TimeOf(details.LastLogin) > revoked;
+        var isRevoked = revoked is not null && !isUsedAgain;
         yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = isRevoked ? "revoked" : state };
         if (TimeOf(details.FormerPasswordEnds) is { } end)
         {
@@ -68,7 +69,6 @@ public sealed class AppDescription(Layout layout)
         }
     }
 
-    /// <summary>Returns a credential for each certificate.</summary>
     public static IEnumerable<Credential> OfClients(IEnumerable<KmipClient> clients) =>
         from client in clients
         from certificate in client.Certificates

@@ -52,7 +52,6 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return await client.ListUsersAsync(cancel);
     }
 
-    /// <summary>Returns the IAM user that has this name now, or null.</summary>
     internal User? FindIamUser(string name) => ReadRecords()?.Identities() is { } identities ? ApplicationPolicy.FindUser(identities, name) : null;
 
     /// <summary>Whether an admin or an auditor has this name.</summary>

@@ -19,16 +19,11 @@ public static class ConsoleAccess
 
     public static bool HasPassword(RecordSet records, string userId) => records.All(Passwords).Any(password => password.UserId == userId);
 
-    /// <summary>Whether a session that began at this time was revoked.</summary>
-    public static bool IsRevoked(RecordSet records, string userId, DateTimeOffset began) => began <= RevocationOf(records, userId);
+    public static bool IsRevoked(RecordSet records, string userId, DateTimeOffset began) =>
+        long.TryParse(Setting.Read(records, Prefix + userId), CultureInfo.InvariantCulture, out var revokedAt)
+        && began <= DateTimeOffset.FromUnixTimeSeconds(revokedAt);
 
-    /// <summary>Returns null if the user was never revoked.</summary>
-    private static DateTimeOffset? RevocationOf(RecordSet records, string userId) =>
-        long.TryParse(Setting.Read(records, Prefix + userId), CultureInfo.InvariantCulture, out var seconds)
-            ? DateTimeOffset.FromUnixTimeSeconds(seconds)
-            : null;
-
-    /// <summary>Deletes the user's password, and ends the sessions that have begun by now.</summary>
+    /// <summary>Deletes the user's password, and ends the sessions that began before the next full second.</summary>
     internal static RecordSet Revoke(RecordSet records, string userId, DateTimeOffset now) =>
         Setting.Write(Forget(records, userId), Prefix + userId, (now.ToUnixTimeSeconds() + 1).ToString(CultureInfo.InvariantCulture));
 

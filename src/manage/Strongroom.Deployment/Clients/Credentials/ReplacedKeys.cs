@@ -15,6 +15,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
 
     private readonly EndpointFiles _files = new(layout);
 
+    /// <summary>Schedules the deletion of an access key. An existing schedule stays.</summary>
     public void Add(string id, DateTimeOffset end) =>
         _files.Records.Change(all =>
             Setting.Write(all, Prefix + id, Setting.Read(all, Prefix + id) ?? end.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture))
@@ -86,7 +87,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
         );
         logged["eventSource"] = "iam.amazonaws.com";
         logged["recipientAccountId"] = owner.Account;
-        new CommandEvents(layout).Begin(logged).Dispose();
+        new CommandEvents(layout).Begin(logged).Dispose(); // Begin writes the event, and disposing completes it.
     }
 
     private bool IsDue(Setting setting, TimeSpan offset) =>

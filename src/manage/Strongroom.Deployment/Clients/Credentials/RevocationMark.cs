@@ -30,10 +30,11 @@ public sealed record RevocationMark(DateTimeOffset Time, string Stage)
             ? new(DateTimeOffset.FromUnixTimeSeconds(seconds), stage)
             : null;
 
-    /// <summary>The time is rounded up.</summary>
+    /// <summary>Stores the mark. Its time is rounded up to the next second.</summary>
     internal static RecordSet Write(RecordSet records, string application, DateTimeOffset now, string stage) =>
         Setting.Write(records, NameOf(application), string.Create(CultureInfo.InvariantCulture, $"{now.ToUnixTimeSeconds() + 1} {stage}"));
 
+    // The mark keeps its time: Write adds the second that is subtracted here.
     internal static RecordSet Renew(RecordSet records, string application) =>
         Read(records, application) is { IsInForce: true } mark ? Write(records, application, mark.Time.AddSeconds(-1), Renewed) : records;
 

@@ -18,9 +18,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         return (int)(service == QuorumService.User ? settings.User : settings.Cluster);
     }
 
-    /// <summary>Writes the token file that the admins sign.</summary>
-    /// <param name="file">The file to write. An existing file is replaced.</param>
-    /// <param name="change">The only change that the admins approve with this file.</param>
+    /// <summary>Writes or replaces the token file that the admins sign to approve only this change.</summary>
     public async Task RequestAsync(string file, ApprovedChange change, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(change);

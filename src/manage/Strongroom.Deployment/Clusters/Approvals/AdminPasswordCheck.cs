@@ -13,7 +13,7 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
 {
     private readonly ClusterControl _clusters = new(layout);
 
-    /// <summary>For a cluster that serves. Any number of admins passes, because a request can supply the other approvals.</summary>
+    /// <summary>Checks the passwords at a serving HSM. Too few admins pass: a request can supply the rest.</summary>
     public async Task BeforeChangeAsync(DeployedCluster cluster, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var named = Array.FindAll(credentials, credential => credential.User is not "");
@@ -25,7 +25,7 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
         await AskAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel), named, copy: "", needsQuorum: false, cancel);
     }
 
-    /// <summary>For a store that the admins will accept. Also refuses too few admins.</summary>
+    /// <summary>Checks the passwords before the admins accept a store. Also refuses too few admins.</summary>
     /// <param name="copy">A SQLite copy of that store. Empty if the HSM already waits for the acceptance.</param>
     public Task BeforeAcceptanceAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, CancellationToken cancel) =>
         AskAsync(hsm, credentials, copy, needsQuorum: true, cancel);

@@ -20,7 +20,7 @@ public static class ApprovalText
         }
 
         var isKnown = Enum.TryParse<ApprovedOperation>(name, out var operation) && Enum.IsDefined(operation);
-        if (!isKnown || role is not ("0" or "1" or "2" or "6"))
+        if (!isKnown || role is not ("0" or "1" or "2" or "6")) // No role, admin, crypto-user, auditor.
         {
             return Printable.Text(operationText);
         }

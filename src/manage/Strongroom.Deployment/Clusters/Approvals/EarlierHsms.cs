@@ -8,10 +8,8 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
 {
     private const int MaxStatementBytes = 1024;
 
-    /// <summary>
-    /// Returns the change in a form that all HSMs accept, because the repeated command can log in at any of them. Earlier HSMs accept only requests that name
-    /// no key. Approvers see those as "ANY key".
-    /// </summary>
+    /// <summary>Drops the change's key if an HSM is too old to accept it. Approvers then see "ANY key".</summary>
+    /// <remarks>All HSMs count, because the repeated command can log in at any of them.</remarks>
     public async Task<ApprovedChange> AdaptAsync(ApprovedChange change, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(change);

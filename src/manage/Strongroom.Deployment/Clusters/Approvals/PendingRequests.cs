@@ -6,10 +6,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
 
-/// <summary>
-/// Opens requests for the admins' approvals at this machine's HSMs. The same operations find the same request again, so
-/// commands can be repeated.
-/// </summary>
+/// <summary>Opens approval requests at this machine's HSMs. A repeated command finds the same request.</summary>
 public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 {
     /// <summary>What admins do about a request.</summary>
@@ -42,11 +39,11 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     }
 
     public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) =>
-        AskAsync(new(operations, "", (ulong)QuorumService.Cluster, false), cancel);
+        AskAsync(new(operations, "", (ulong)QuorumService.Cluster, Create: false), cancel);
 
     /// <param name="question">A certificate signing request for the admin who has the roots; or empty.</param>
     public async Task<WirePendingRequest> OpenAsync(string operations, string question, QuorumService service, CancellationToken cancel) =>
-        (await AskAsync(new(operations, question, (ulong)service, true), cancel))!.Value;
+        (await AskAsync(new(operations, question, (ulong)service, Create: true), cancel))!.Value;
 
     /// <summary>Opens a request, and returns when admins have approved it.</summary>
     /// <param name="waits">False to refuse instead of waiting.</param>
@@ -94,9 +91,8 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         return request;
     }
 
-    /// <param name="text">A result of <see cref="WaitOf"/>.</param>
+    /// <summary>Turns a text from <see cref="WaitOf"/> into a refusal that says how to approve.</summary>
     /// <param name="request">The request, if this machine can approve it.</param>
-    /// <param name="address">See <see cref="NewAddress"/>.</param>
     public static RefusalException Waiting(string text, WirePendingRequest? request = null, IPAddress? address = null) =>
         new($"The {text}.", $"{HowToApproveAt(address)}\nThen repeat this command.") { Data = { [RequestKey] = request } };
 
@@ -191,12 +187,13 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         }
     }
 
-    // An HSM finds a request by its operations and its service, but does not report the service.
+    // Tries each service, because an HSM finds a request by operations and service, but does not report the service.
     private async Task<WirePendingRequest?> RereadAsync(WirePendingRequest request, CancellationToken cancel)
     {
         foreach (var service in (QuorumService[])[QuorumService.Cluster, QuorumService.User, QuorumService.Quorum])
         {
-            if (await AskAsync(new(request.Acts, "", (ulong)service, false), cancel) is { } found && found.Id == request.Id)
+            var found = await AskAsync(new(request.Acts, Question: "", (ulong)service, Create: false), cancel);
+            if (found?.Id == request.Id)
             {
                 return found;
             }

@@ -37,7 +37,6 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
         return new(cluster, id, expires, operations);
     }
 
-    /// <summary>Returns the signatures that admins have added to this request's file.</summary>
     /// <exception cref="InvalidDataException">The file is damaged, or belongs to another request.</exception>
     public (string Admin, byte[] Signature)[] SignaturesIn(JsonObject file, string path)
     {

@@ -34,9 +34,8 @@ public sealed class AuthorityPassphrase(string ceremony, CustomerAuthority? cust
         }
     }
 
-    /// <summary>After an interruption, each key has one of the two passphrases. The same call then changes the remaining keys.</summary>
+    /// <summary>Gives all keys the new passphrase. After an interruption, the same call changes the rest.</summary>
     /// <param name="presentForms">The forms in which the present passphrase may have been stored.</param>
-    /// <param name="progress">Gets a line for each key.</param>
     public void Change(byte[][] presentForms, byte[] next, IProgress<ProgressReport> progress)
     {
         RequireKeys();

@@ -32,9 +32,8 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         await ClientFiles.FollowAuthorityAsync(layout, cluster, cancel);
     }
 
-    /// <summary>Registers a CA for client certificates, and returns its reference.</summary>
-    /// <param name="certificates">The CA in PEM.</param>
-    /// <param name="replaces">The reference of the trust anchor that it replaces, or 0.</param>
+    /// <summary>Registers a CA for client certificates, given in PEM, and returns its reference.</summary>
+    /// <param name="replaces">The reference of the trust anchor that it replaces, or 0 for none.</param>
     public async Task<ulong> RenewClientAuthorityAsync(string certificates, ulong replaces, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var reference = 0UL;
@@ -67,7 +66,6 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         roots.CopyCertificatesTo(layout.Hsm(hsm.Id));
     }
 
-    /// <summary>Replaces the certificates of the etcd that the supervisor runs.</summary>
     public async Task RenewEtcdAsync(IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
     {
         var members = cluster.Etcd

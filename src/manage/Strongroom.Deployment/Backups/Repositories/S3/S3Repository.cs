@@ -81,7 +81,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             };
             using var response = await Client.GetObjectAsync(request, cancel);
             await response.ResponseStream.CopyToAsync(target, cancel);
-            return true;
+            return true; // The result is unused.
         });
 
     // In a bucket with versions, deleting a name only hides its content behind a delete marker. A deleted backup must be gone, because it contains keys.
@@ -102,7 +102,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             }
             catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
             {
-                // The listing also fails if the credentials are not valid at all.
+                // A refusal matters only if the file exists. Invalid credentials make this listing fail too.
                 if ((await ListCurrentAsync(_prefix + name, cancel)).Any(file => file.Name == name))
                 {
                     throw new DeletionRefusedException($"s3://{_bucket}/{_prefix}{name} can't be deleted: {CauseOf(refusal)}", refusal)
@@ -181,7 +181,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
 
     private StoredFile VersionOf(S3ObjectVersion version)
     {
-        var id = version.IsLatest == true ? null : version.VersionId;
+        var id = version.IsLatest == true ? null : version.VersionId; // Null stands for the current version.
         return FileOf(version.Key, version.Size, version.LastModified) with { Version = id };
     }
 
@@ -234,7 +234,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         }
     }
 
-    // Leaves out keys with several versions, because a batch has no order.
+    // Leaves out keys with several versions: those must be deleted in order, and a batch has no order.
     private async Task<List<KeyVersion>> FindOnlyVersionsAsync(string[] keys, CancellationToken cancel)
     {
         var first = keys.Min(StringComparer.Ordinal)!;
