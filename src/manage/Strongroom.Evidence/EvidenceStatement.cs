@@ -3,9 +3,8 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Evidence;
 
 /// <summary>One answer to an auditor.</summary>
-/// <param name="Text">The statement for people.</param>
 /// <param name="Basis">How the statement is known: <see cref="Logged"/>, <see cref="Observed"/> or <see cref="KmsLogged"/>.</param>
-/// <param name="Facts">The same for programs.</param>
+/// <param name="Facts">The statement in a form for programs.</param>
 /// <param name="Entries">The signed entries of the audit logs that prove or support the statement.</param>
 public sealed record EvidenceStatement(string Text, string Basis, JsonObject Facts, params IReadOnlyList<AuditEntry> Entries)
 {

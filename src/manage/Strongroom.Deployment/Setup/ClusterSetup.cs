@@ -120,7 +120,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
 
     private async Task CreateUnclaimedAsync(CancellationToken cancel)
     {
-        CryptographicOperations.ZeroMemory(choices.ReadRootsPassphrase());
+        CryptographicOperations.ZeroMemory(choices.ReadRootsPassphrase()); // Only the certification needed it.
         try
         {
             Created = await _clusters.CreateClusterAsync(_cluster, cancel);
@@ -184,9 +184,10 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         {
             await using var client = await _clusters.ConnectAsync(_cluster, cancel);
             var existing = (await client.ListUsersAsync(cancel)).Select(user => (user.Name, (Role)user.Role));
-            var byWasDeleted = Customer.Users.Except(existing).ToLookup(user => Customer.CreatedUsers.Contains(user.Name));
-            _missingUsers = [.. byWasDeleted[false]];
-            foreach (var (name, role) in byWasDeleted[true])
+            var absent = Customer.Users.Except(existing).ToArray();
+            var deleted = Array.FindAll(absent, user => Customer.CreatedUsers.Contains(user.Name));
+            _missingUsers = [.. absent.Except(deleted)];
+            foreach (var (name, role) in deleted)
             {
                 var command = role == Role.Admin ? "admin create" : "app create";
                 progress.Warning($"{name} is not created, because a finished set-up has had this user. To add it, use `strongroom {command}`.");

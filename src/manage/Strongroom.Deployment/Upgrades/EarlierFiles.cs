@@ -49,7 +49,7 @@ internal sealed class EarlierFiles(Layout layout)
 
     public LocalRecords? Read()
     {
-        // If the endpoint has only lost its copy, the proxy's file is outdated.
+        // A newer endpoint that has lost its records must not import the XKS proxy's file, which is outdated by then.
         var xks = Exist || !Has("endpoint/endpoint.json") ? OpenJson(Xks, "xks")?["Stores"] : null;
         if (!Exist && xks is null)
         {
@@ -107,7 +107,7 @@ internal sealed class EarlierFiles(Layout layout)
 
     private RecordSet WithEndpoint(RecordSet records)
     {
-        // A withdrawn server loses the changes that the others did not receive.
+        // A withdrawn (frozen) server takes the shared identities. It loses changes that the others did not receive.
         var common = Open(Common, "common identities");
         records = records.WithIdentities(EarlierIdentities.Read(Has(Frozen) && common is not null ? common : Open(Identities, "identities")));
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(PathOf(Has(Sessions) ? Sessions : Root))));

@@ -30,7 +30,8 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     /// <summary>Retires the files of release 0.1 if the records have replaced them. With a KMS, they stay for its backup before the import.</summary>
     public void RetireIfImported(LocalRecords local, bool hasKms)
     {
-        if (_files.Exist && (local.Revision > 0 || (!hasKms && local.Version > 0)))
+        var isImportedByKms = local.Revision > 0;
+        if (_files.Exist && (isImportedByKms || (!hasKms && local.Version > 0)))
         {
             _files.Retire();
         }
@@ -61,7 +62,7 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     /// <summary>Returns the restores that releases up to 0.9.0 have left unfinished.</summary>
     internal IEnumerable<JournalEntry> ReadProcedures() => RestoreMarkers.Read(layout);
 
-    /// <summary>Call this when the journal has the entries of <see cref="ReadProcedures"/>.</summary>
+    /// <summary>Deletes the files of <see cref="ReadProcedures"/>. Add its entries to the journal first.</summary>
     internal void ForgetProcedures() => RestoreMarkers.Delete(layout);
 
     /// <summary>Returns the file in which releases before 0.8.0 kept the last seed in plaintext. Null if there is none.</summary>

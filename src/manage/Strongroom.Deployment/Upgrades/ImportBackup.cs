@@ -41,7 +41,7 @@ internal sealed class ImportBackup(Layout layout)
             }
 
             // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.
-            new EndpointFiles(layout).Records.Update(local => local);
+            new EndpointFiles(layout).Records.Update(local => local); // Saves the old files' content as records.
             earlierFiles.Retire();
             return null;
         }

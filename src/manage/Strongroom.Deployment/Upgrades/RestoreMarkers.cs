@@ -18,7 +18,7 @@ internal static class RestoreMarkers
             var isLoaded = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
             var entry = new JournalEntry(LoadedBackup.Command, cluster, options, "load the backup") { IsPaused = isLoaded };
 
-            // The acceptance deleted only the fingerprint.
+            // Accepting a restore deleted only the fingerprint. So a loaded backup without one is finished.
             if (File.Exists(fingerprint))
             {
                 yield return entry with
@@ -33,7 +33,7 @@ internal static class RestoreMarkers
         }
     }
 
-    /// <summary>Call this when the journal has their entries.</summary>
+    /// <summary>Deletes the marker files. Add their entries to the journal first.</summary>
     public static void Delete(Layout layout)
     {
         foreach (var folder in ListMarked(layout))

@@ -24,7 +24,7 @@ public static class ExternalKeyCall
         [RootOfTrustKind.Kms.Name()] = use => new ForeignKmsKey(use),
     };
 
-    /// <param name="input">Contains the secret or the wrapped secret.</param>
+    /// <summary>Reads the plain or wrapped secret. Writes a status byte, a 16-bit length and the answer.</summary>
     public static async Task AnswerAsync(string[] arguments, Stream input, CancellationToken cancel)
     {
         await using var output = KeyProcess.Isolate();

@@ -18,7 +18,7 @@ internal static partial class KeyProcess
     {
         _ = alarm(MaxSeconds);
         Must(prctl(SetDumpable, 0, 0, 0, 0));
-        var output = Must(fcntl(1, DuplicateCloseOnExec, 3));
+        var output = Must(fcntl(1, DuplicateCloseOnExec, 3)); // Copies stdout to a descriptor from 3 up.
         using var nowhere = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         Must(dup2(nowhere, 1));
         Must(dup2(nowhere, 2));
@@ -35,7 +35,7 @@ internal static partial class KeyProcess
                 throw new RefusalException($"The variable {name} is not supported.", "Register the module's libraries with ldconfig.");
             }
 
-            Must(setenv(name, value, 1));
+            Must(setenv(name, value, overwrite: 1));
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed unsafe class NativeArguments : IDisposable
 
     public static byte[] Read(ulong address, ulong length) => new ReadOnlySpan<byte>((void*)address, checked((int)length)).ToArray();
 
+    /// <summary>Allocates zeroed memory, and returns its address.</summary>
     public ulong Room(int length)
     {
         _blocks.Add(((ulong)NativeMemory.AllocZeroed((nuint)Math.Max(length, 1)), length));
@@ -29,6 +30,7 @@ internal sealed unsafe class NativeArguments : IDisposable
     public ulong Template(ObjectAttributes template) =>
         Words([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, Bytes(pair.Value), (ulong)pair.Value.Length })]);
 
+    /// <summary>Returns the address of a CK_MECHANISM: type, pointer to the parameter, and its length.</summary>
     public ulong Mechanism(Pkcs11Mechanism call)
     {
         ulong[] fields = [.. call.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)];

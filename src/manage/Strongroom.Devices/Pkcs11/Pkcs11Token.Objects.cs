@@ -3,6 +3,7 @@ namespace Strongroom.Devices.Pkcs11;
 internal sealed partial class Pkcs11Token
 {
     private const int HandlesAtOnce = 256;
+    private const int ValueLenField = 2; // CK_ATTRIBUTE.ulValueLen
     private const ulong MaxValueLength = 16 << 20;
 
     public List<ulong> Find(ObjectAttributes template)
@@ -37,7 +38,8 @@ internal sealed partial class Pkcs11Token
                 var room = memory.Room(length);
                 var attribute = memory.Words((ulong)name, room, (ulong)length);
                 Call(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
-                values.Set(name, NativeArguments.Read(room, Math.Min(NativeArguments.Word(attribute, 2), (ulong)length)));
+                var written = NativeArguments.Word(attribute, ValueLenField);
+                values.Set(name, NativeArguments.Read(room, Math.Min(written, (ulong)length)));
             }
         }
 
@@ -56,10 +58,10 @@ internal sealed partial class Pkcs11Token
         }
 
         Check(Ck.Function.C_GetAttributeValue, result);
-        var length = NativeArguments.Word(attribute, 2);
+        var length = NativeArguments.Word(attribute, ValueLenField);
         return length switch
         {
-            ulong.MaxValue => null,
+            ulong.MaxValue => null, // CK_UNAVAILABLE_INFORMATION
             <= MaxValueLength => (int)length,
             _ => throw new Pkcs11Exception(Ck.Result.CKR_HOST_MEMORY, $"The attribute {name} is longer than {MaxValueLength >> 20} MiB"),
         };

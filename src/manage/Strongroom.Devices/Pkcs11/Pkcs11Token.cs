@@ -80,7 +80,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         var slots = memory.Room(MaxSlots * sizeof(ulong));
         var count = memory.Words(MaxSlots);
         var info = memory.Room(PresentToken.SizeOfInfo);
-        Call(Ck.Function.C_GetSlotList, 1, slots, count);
+        Call(Ck.Function.C_GetSlotList, 1, slots, count); // 1: only slots with a token
         List<PresentToken> tokens = [];
         for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
         {
@@ -143,7 +143,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         );
     }
 
-    // The first word of the list is its version.
+    // Calls a function of CK_FUNCTION_LIST, whose first word is the version and not a function.
     private Ck.Result Try(Ck.Function function, params ReadOnlySpan<ulong> arguments) =>
         (Ck.Result)Invoke(NativeArguments.Word(_functions, 1 + (int)function), arguments);
 

@@ -36,14 +36,9 @@ internal sealed record CollectedTrail(
         long maxChanges = long.MaxValue
     )
     {
-        var search = new TrailSearch(_ => true)
-        {
-            Terms =
-            [
-                [TrailTerms.Change, TrailTerms.Of(Sections.KmipExports.EventName)],
-            ],
-            Since = period.Since ?? DateTimeOffset.MinValue,
-        };
+        ulong[] changeOrExport = [TrailTerms.Change, TrailTerms.Of(Sections.KmipExports.EventName)];
+        var since = period.Since ?? DateTimeOffset.MinValue;
+        var search = new TrailSearch(_ => true) { Terms = [changeOrExport], Since = since };
         var lines = logs.Where(log => log.Verdict.Break is null).SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source));
         var changes = new List<JsonObject>();
         var exports = new KmipExports();
@@ -51,7 +46,7 @@ internal sealed record CollectedTrail(
         HashSet<UInt128> lineHashes = [];
         foreach (var line in lines)
         {
-            // The branches of a log begin with the same lines.
+            // The branches of a log begin with the same lines, so lineHashes skips the repeats.
             if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time) || !lineHashes.Add(HashOf(line)))
             {
                 continue;

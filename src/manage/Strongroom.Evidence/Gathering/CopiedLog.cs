@@ -7,7 +7,6 @@ using Strongroom.Files;
 namespace Strongroom.Evidence.Gathering;
 
 /// <summary>The audit log of one HSM in the evidence folder, with the result of its verification.</summary>
-/// <param name="IsRestoreTest">See <see cref="StoredLog.IsRestoreTest"/>.</param>
 /// <param name="KeySha256">SHA-256 of the HSM's identity key, in hexadecimal.</param>
 internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, VerificationReport Report, string KeySha256)
 {

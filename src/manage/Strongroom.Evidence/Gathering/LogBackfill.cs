@@ -22,8 +22,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     /// <returns>Whether the folder now begins with a segment from the archive.</returns>
     public async Task<bool> FillAsync(string hsm, string folder, uint? listedFrom, CancellationToken cancel)
     {
-        // If listedFrom is null, the comparison is false, so all copies count.
-        var copies = archive.Segments.Where(copy => copy.Hsm == hsm && !(copy.Number >= listedFrom)).ToLookup(copy => copy.Number);
+        var older = archive.Segments.Where(copy => listedFrom is null || copy.Number < listedFrom);
+        var copies = older.Where(copy => copy.Hsm == hsm).ToLookup(copy => copy.Number);
         if (copies.Count == 0 || !await AddCertificatesAsync(hsm, folder, cancel))
         {
             return false;
@@ -32,17 +32,18 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         var files = LogFiles.Segments(folder).Where(file => new FileInfo(file.Path).Length > 0).ToDictionary(file => file.Number);
         var oldest = files.Keys.Append(uint.MaxValue).Min();
         var bytes = files.Values.Sum(file => new FileInfo(file.Path).Length);
-        OpeningRecord? next = null;
+        OpeningRecord? next = null; // The loop goes backwards. This opens the oldest segment found so far.
         var newest = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max();
         for (var number = newest; number > 0; number--)
         {
-            if (number < oldest && next?.Time < since && bytes >= MaxBytes)
+            var coversPeriod = next?.Time < since;
+            if (number < oldest && coversPeriod && bytes >= MaxBytes)
             {
                 break;
             }
 
             var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], scan => Fits(scan, next), cancel);
-            if (opening is null && next?.Time < since)
+            if (opening is null && coversPeriod)
             {
                 break;
             }
@@ -87,7 +88,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     {
         using var file = File.OpenRead(draft);
         var isCompressed = file.ReadByte() != RecordLayout.Magic[0];
-        File.Delete(Path.Combine(folder, LogFiles.NameOf(number, !isCompressed)));
+        File.Delete(Path.Combine(folder, LogFiles.NameOf(number, !isCompressed))); // the segment's other form
         File.Move(draft, Path.Combine(folder, LogFiles.NameOf(number, isCompressed)), overwrite: true);
     }
 
@@ -112,7 +113,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         }
     }
 
-    // A verifier accepts no entry after a damaged record.
+    // A segment must lead to the next one, or be undamaged before a hole: verifiers accept no entry after damage.
     private static bool Fits(SegmentScan scan, OpeningRecord? next) =>
         next is null || scan.Chain == next.Before || (scan.Opening?.Segment + 1 < next.Segment && !scan.IsBroken);
 }

@@ -119,7 +119,6 @@ internal sealed class LogHistory
             }
 
             outline.Take(entry);
-
             if (!log.IsRestoreTest && isInPeriod && entry.Subject.Role == KmsServerRole)
             {
                 KmsServers.Add(entry.Subject.User);
@@ -155,14 +154,14 @@ internal sealed class LogHistory
     {
         var e = entry.Event;
         var key = topic == Topic.KeyCreation ? CreatedKey(e) : e.Key;
-        var isOfSession = (key & SessionBit) > 0;
-        if (topic == Topic.KeyCreation && e.Result == 0 && !isOfSession && key is not null)
+        var isSessionKey = (key & SessionBit) > 0;
+        if (topic == Topic.KeyCreation && e.Result == 0 && !isSessionKey && key is not null)
         {
             _creations.TryAdd(key.Value, entry);
         }
 
         // A session key that is a copy is listed, because it can be the first step of an export.
-        var isOnlyCounted = topic == Topic.KeyCreation && isOfSession && e.Operation != AuditOperation.CopyObject;
+        var isOnlyCounted = topic == Topic.KeyCreation && isSessionKey && e.Operation != AuditOperation.CopyObject;
         if (isOnlyCounted && isInPeriod && e.Result == 0)
         {
             SessionKeys++;
@@ -173,7 +172,7 @@ internal sealed class LogHistory
             Topic.Hsms or Topic.Users or Topic.Rules or Topic.Backups => true,
             Topic.FailedLogins => isInPeriod && e.Result != 0,
             Topic.KeyCreation => isInPeriod && e.Result == 0 && !isOnlyCounted,
-            Topic.KeyChange => isInPeriod && !isOfSession,
+            Topic.KeyChange => isInPeriod && !isSessionKey,
             _ => isInPeriod,
         };
         if (isKept)

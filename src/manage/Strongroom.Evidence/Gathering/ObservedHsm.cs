@@ -5,7 +5,6 @@ using Strongroom.Wire;
 namespace Strongroom.Evidence.Gathering;
 
 /// <summary>A present HSM of the cluster.</summary>
-/// <param name="Place">Its id, address and zone.</param>
 /// <param name="Info">Its own description. Null if it does not answer.</param>
 /// <param name="ClockAhead">Whole seconds by which its clock is ahead of this machine's clock. Negative if it is behind.</param>
 internal sealed record ObservedHsm(WireHsmPlace Place, GetClusterInfoReply? Info, long ClockAhead)

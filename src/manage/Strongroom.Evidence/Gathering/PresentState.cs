@@ -61,7 +61,10 @@ internal sealed record PresentState
             {
                 var keys = await KmsKeyList.ReadAsync(connection, cancel);
                 kmsKeys.AddRange(keys);
-                await ReadAccessAsync(connection, keys, access, cancel);
+                foreach (var key in keys)
+                {
+                    access[key.Name] = await TryReadAccessAsync(connection, key.Name, cancel);
+                }
             }
             catch (KmsClientException refused) when (refused.IsRefusal && region != kms.Region)
             {
@@ -99,30 +102,22 @@ internal sealed record PresentState
         }
         catch (KmsClientException refused) when (refused.IsRefusal)
         {
-            // The gap says so.
+            // The gap below reports this.
         }
 
         gaps.Add($"Only the KMS keys in {kms.Region} were checked, because the KMS did not list the account's regions. Upgrade all KMS servers.");
         return [kms.Region];
     }
 
-    private static async Task ReadAccessAsync(
-        KmsConnection kms,
-        IReadOnlyList<KeyFacts> keys,
-        Dictionary<string, JsonObject?> answers,
-        CancellationToken cancel
-    )
+    private static async Task<JsonObject?> TryReadAccessAsync(KmsConnection kms, string key, CancellationToken cancel)
     {
-        foreach (var key in keys)
+        try
         {
-            try
-            {
-                answers[key.Name] = await kms.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = key.Name }, cancel);
-            }
-            catch (KmsClientException refused) when (refused.IsRefusal)
-            {
-                answers[key.Name] = null;
-            }
+            return await kms.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = key }, cancel);
+        }
+        catch (KmsClientException refused) when (refused.IsRefusal)
+        {
+            return null; // The report says that this key's access was not read.
         }
     }
 

@@ -33,17 +33,17 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
 
     /// <summary>Returns the logs that the deployment has kept of the cluster's removed HSMs.</summary>
     public static IReadOnlyList<StoredLog> OfRemovedHsms(Layout layout, string cluster) =>
+        // Every HSM's folder has the same parent, so any id gives it.
         KeptIn(Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!, cluster, isRestoreTest: false);
 
     /// <summary>Returns the logs that <c>strongroom backup test</c> has kept.</summary>
     public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
 
-    public IEnumerable<string> ListFiles() =>
-        LogFiles
-            .Segments(Folder)
-            .Select(file => file.Path)
-            .Concat([Path.Combine(Folder, LogFiles.Certificates), Path.Combine(Folder, LogFiles.End)])
-            .Where(File.Exists);
+    public IEnumerable<string> ListFiles()
+    {
+        string[] others = [Path.Combine(Folder, LogFiles.Certificates), Path.Combine(Folder, LogFiles.End)];
+        return LogFiles.Segments(Folder).Select(file => file.Path).Concat(others).Where(File.Exists);
+    }
 
     /// <summary>Returns the logs of this cluster in the subfolders of a folder that need not exist.</summary>
     public static StoredLog[] KeptIn(string parent, string cluster, bool isRestoreTest)

@@ -9,15 +9,13 @@ internal static class BackupStatements
 {
     public static IEnumerable<EvidenceStatement> All(LogHistory history)
     {
-        AuditEntry[] backups = [.. history.InPeriod(Topic.Backups).Where(IsVerifiedBackup)];
-        AuditEntry[] restores =
-        [
-            .. history.InPeriod(Topic.Backups).Where(entry => entry.Event.Operation == AuditOperation.RestoreEnd),
-            .. history.RestoreTests,
-        ];
+        var inPeriod = history.InPeriod(Topic.Backups).ToArray();
+        var backups = Array.FindAll(inPeriod, IsVerifiedBackup);
+        var realRestores = inPeriod.Where(entry => entry.Event.Operation == AuditOperation.RestoreEnd);
+        AuditEntry[] restores = [.. realRestores, .. history.RestoreTests];
 
         // An HSM makes one backup at a time. A beginning is shown only if the backup has no end.
-        var finished = history
+        var finishedBeginnings = history
             .Ever(Topic.Backups)
             .GroupBy(entry => entry.Log.Hsm, (_, entries) => entries.OrderBy(entry => entry.Event.Sequence).ToArray())
             .SelectMany(entries => entries.Zip(entries.Skip(1)))
@@ -28,7 +26,7 @@ internal static class BackupStatements
         [
             CountOf("backups", "Backups that the HSMs wrote and then verified by reading them", backups),
             CountOf("restores", "Restores of a backup that an admin accepted, including tests", restores),
-            .. history.InPeriod(Topic.Backups).Where(entry => !finished.Contains(entry)).Select(Describe),
+            .. inPeriod.Where(entry => !finishedBeginnings.Contains(entry)).Select(Describe),
             .. history.RestoreTests.SelectMany(restore => OfTest(restore, history)),
         ];
     }

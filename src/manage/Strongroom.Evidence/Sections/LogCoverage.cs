@@ -80,7 +80,7 @@ internal sealed partial class LogCoverage(LogHistory history)
         return Missing(log.Hsm, GapCause.UnknownEnd, $"{ends}, {later}", signedAt, end?.Event.Time);
     }
 
-    // If no log shows the end of an HSM, the end is before the period, or in a part of a log that is a gap itself.
+    // Finds members without a log. If no log shows a member's end, it is before the period or inside another gap.
     private IEnumerable<LogGap> MissingLogs()
     {
         var admissions = EventsOf(AuditOperation.AdmitHsm).ToLookup(HsmNamedIn);
@@ -113,7 +113,7 @@ internal sealed partial class LogCoverage(LogHistory history)
             if (!earlier.Contains(HsmNamedIn(restore)) || !earlier.TrueForAll(explained.Contains))
             {
                 var text = $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing";
-                yield return Missing("", GapCause.Lost, text, null, restore.Event.Time);
+                yield return Missing(hsm: "", GapCause.Lost, text, since: null, restore.Event.Time);
             }
         }
     }
@@ -136,6 +136,7 @@ internal sealed partial class LogCoverage(LogHistory history)
             Until = until ?? DateTimeOffset.MaxValue,
         };
 
+    // A null start, of the range or of the period, means "since the beginning". Comparisons with it are false.
     private bool Overlaps(DateTimeOffset? from, DateTimeOffset to) => !(from >= _period.Until) && !(to < _period.Since);
 
     private static string HsmNamedIn(AuditEntry entry) => HsmName().Match(entry.Event.Detail).Value;

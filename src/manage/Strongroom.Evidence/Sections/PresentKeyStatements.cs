@@ -71,7 +71,7 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
     }
 
     private static IReadOnlyList<AuditEntry> OriginOf(LogHistory history, KeyFacts? key) =>
-        key?.Owner is null ? [] : history.OriginOf(Convert.ToUInt64(key.Id, 16));
+        key?.Owner is null ? [] : history.OriginOf(Convert.ToUInt64(key.Id, 16)); // KMS keys have no owner.
 
     private static string Name(KeyFacts key) => key.Owner is null ? $"The KMS key {key.Name}" : $"The {key.Kind} {key.Id} \"{key.Name}\" of {key.Owner}";
 

@@ -30,7 +30,7 @@ internal static partial class RootOfTrustStatements
         var entries = history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Rules)).OrderBy(entry => entry.Event.Sequence).ToLookup(entry => entry.Log.Hsm);
         foreach (var hsm in history.Logs.Where(log => !log.IsRestoreTest && history.FirstEntries.ContainsKey(log.Hsm)).Select(log => log.Hsm))
         {
-            var uses = Read(entries[hsm], history.FirstEntries[hsm].Event.Time, present.GetValueOrDefault(hsm), period.Until);
+            var uses = ReadTimeline(entries[hsm], history.FirstEntries[hsm].Event.Time, present.GetValueOrDefault(hsm), period.Until);
             var end = present.ContainsKey(hsm) ? period.Until : history.LastEntries[hsm].Event.Time;
             foreach (var (index, use) in uses.Index())
             {
@@ -78,7 +78,7 @@ internal static partial class RootOfTrustStatements
     }
 
     // Starts of earlier releases name no root of trust. Then the next change or the present state shows which one it was.
-    private static List<Use> Read(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? presentRoot, DateTimeOffset now)
+    private static List<Use> ReadTimeline(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? presentRoot, DateTimeOffset now)
     {
         var uses = new List<Use>();
         foreach (var entry in entries)
@@ -99,10 +99,10 @@ internal static partial class RootOfTrustStatements
 
         if (presentRoot is not null)
         {
-            Confirm(presentRoot, null);
+            Confirm(presentRoot, entry: null);
         }
 
-        return uses.Count > 0 ? uses : [new Use(null, began, null, IsConfirmed: false)];
+        return uses.Count > 0 ? uses : [new Use(Root: null, began, Entry: null, IsConfirmed: false)];
 
         void Confirm(string root, AuditEntry? entry)
         {
@@ -155,8 +155,7 @@ internal static partial class RootOfTrustStatements
     private static partial Regex Change();
 
     /// <param name="Root">The type, and the PCRs if they are known. Null if nothing is known.</param>
-    /// <param name="From">When the HSM got it.</param>
-    /// <param name="Entry">The entry that shows it.</param>
+    /// <param name="Entry">The entry that shows it. Null if no entry does.</param>
     /// <param name="IsConfirmed">Whether more than the entry of a change shows it.</param>
     private sealed record Use(string? Root, DateTimeOffset From, AuditEntry? Entry, bool IsConfirmed);
 }

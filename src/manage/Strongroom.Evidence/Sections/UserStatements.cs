@@ -32,11 +32,9 @@ internal static class UserStatements
             }
         }
 
-        tenures.AddRange(
-            created
-                .Keys.Union(existing.Keys)
-                .Select(user => new Tenure(user, created.GetValueOrDefault(user), null, existing.TryGetValue(user, out var now) ? now : null))
-        );
+        var rest = created.Keys.Union(existing.Keys);
+        WireUser? Present(TargetUser user) => existing.TryGetValue(user, out var now) ? now : null;
+        tenures.AddRange(rest.Select(user => new Tenure(user, created.GetValueOrDefault(user), null, Present(user))));
         bool IsOutsidePeriod(Tenure tenure) => tenure.Creation?.Event.Time >= history.Period.Until || tenure.Deletion?.Event.Time < history.Period.Since;
         return tenures
             .Where(tenure => !IsOutsidePeriod(tenure))

@@ -22,19 +22,19 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
 
     public int Version { get; private set; } = 14;
 
-    /// <summary>Chooses the newest version that the server speaks.</summary>
+    /// <summary>Chooses the newest version 1.x that the server speaks.</summary>
     public async Task NegotiateAsync()
     {
         using var buffers = new KmipBatch();
         try
         {
-            Version = 11;
+            Version = 11; // KMIP 1.1 is the first version with Discover Versions.
             var offered = (await CallAsync(buffers, Operation.DiscoverVersions)).All(ProtocolVersion);
             Version = offered.Select(Versions.Read).Where(version => version < 20).Max() ?? 11;
         }
         catch (AwsException)
         {
-            Version = 10; // It lacks this operation.
+            Version = 10; // KMIP 1.0 lacks this operation.
         }
     }
 
@@ -50,10 +50,10 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         );
         var response = await ExchangeAsync(secrets.Own(TtlvCodec.WriteSecret(request)), secrets);
         var answer = TtlvCodec.Read(response).Require(BatchItem, ItemType.Structure);
-        var reason = unchecked((Reason?)answer.Find(ResultReason, null)?.Number) ?? Reason.GeneralFailure;
+        var reason = unchecked((Reason?)answer.Find(ResultReason, type: null)?.Number) ?? Reason.GeneralFailure;
         if (answer.Require(ResultStatus, ItemType.Enumeration).Number != 0)
         {
-            var message = answer.Find(ResultMessage, null)?.Text ?? $"{reason}";
+            var message = answer.Find(ResultMessage, type: null)?.Text ?? $"{reason}";
             throw Refusals.Of(reason, $"{address.Server} refused {operation}: {message}");
         }
 
@@ -114,9 +114,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             ClientCertificateContext = CertificateContext.Create(_certificate, chain),
             CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(Path.Combine(address.Folder, "ca.crt")), offline: true),
         };
-        return _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(
-            new(server.IdnHost, server.Port < 0 ? KmipSetup.DefaultPort : server.Port),
-            limit
-        );
+        var port = server.Port < 0 ? KmipSetup.DefaultPort : server.Port;
+        return _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(new(server.IdnHost, port), limit);
     }
 }

@@ -64,7 +64,7 @@ public sealed class KmipMigration
         return (known, unknown);
     }
 
-    // Servers describe the same key with different optional fields.
+    // Returns only the byte strings, because servers describe the same key with different optional fields.
     private static IEnumerable<ReadOnlyMemory<byte>> BytesIn(Ttlv item) => item.Bytes.IsEmpty ? item.Items.SelectMany(BytesIn) : [item.Bytes];
 
     private static bool HasSameBytes(Ttlv original, Ttlv copy) =>
@@ -75,7 +75,7 @@ public sealed class KmipMigration
     {
         var ids = new List<string>();
         var distinctIds = new HashSet<string>();
-        var hasPages = _source.Version >= 13;
+        var hasPages = _source.Version >= 13; // Offset Items exists since KMIP 1.3.
         try
         {
             var offset = 0;
@@ -103,7 +103,8 @@ public sealed class KmipMigration
         }
     }
 
-    // Locate lists the newest object first, so the last one must arrive first. But of several objects with one name, the first must get the name.
+    // Returns the oldest object first, so that Locate (newest first) has the same order in the target. But the
+    // newest of several objects with one name goes ahead, because it must get the name.
     private async Task<List<string>> InOrderAsync(List<string> listed)
     {
         List<(string Id, string Name)> names = [];
@@ -176,11 +177,8 @@ public sealed class KmipMigration
         if (isNew)
         {
             var wrapping = ObjectContent.IsWrapped(content) ? Ttlv.Of(KeyWrapType, WrapType.AsRegistered) : null;
-            await _target.CallAsync(
-                secrets,
-                Operation.Import,
-                [id, wrapping, .. attributes.All.Select(attribute => attribute.Write(_target.Version)), content]
-            );
+            var written = attributes.All.Select(attribute => attribute.Write(_target.Version));
+            await _target.CallAsync(secrets, Operation.Import, [id, wrapping, .. written, content]);
         }
 
         var fetched = await _target.CallAsync(secrets, Operation.Get, id);

@@ -27,7 +27,7 @@ internal sealed class Counterparts
 
     public static bool IsEnding(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
 
-    /// <summary>The end of the description of a counterpart without the tag.</summary>
+    /// <summary>Returns the suffix for the description of a copy that has no room for the origin tag.</summary>
     public static string MarkOf(string originalArn) => $"{Mark}{originalArn}]";
 
     public static async Task<Counterparts> FindAsync(MigrationKms target, MigrationReport report)
@@ -91,7 +91,7 @@ internal sealed class Counterparts
 
     public bool IsWaiting(string id) => _waiting.Contains(id);
 
-    /// <summary>Returns how the target has withdrawn an earlier counterpart, or null. A new one would undo that.</summary>
+    /// <summary>Returns a sign that an earlier copy was withdrawn, or null. A new copy would undo that.</summary>
     /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
     public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds)
     {

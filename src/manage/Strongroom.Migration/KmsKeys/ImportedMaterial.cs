@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Imports the material of a key again, if its owner imported it into the source. No KMS gives out other material.</summary>
@@ -51,7 +53,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
     {
-        var place = copy is null ? "" : PlaceOf(copy);
+        var place = copy is null ? "" : DescribeArn(copy);
         if (!IsImported)
         {
             var nextStep = key.Field("KeyUsage") switch
@@ -102,26 +104,21 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
     private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
 
-    private string PlaceOf(JsonObject copy) => copy.Field("Arn") == key.Field("Arn") ? "same ARN; " : $"now {copy.Field("Arn")}; ";
+    private string DescribeArn(JsonObject copy) => copy.Field("Arn") == key.Field("Arn") ? "same ARN; " : $"now {copy.Field("Arn")}; ";
 
-    private string? WhyIncomparable(JsonObject? copy)
-    {
-        if (SpecOf(key) == Symmetric)
+    private string? WhyIncomparable(JsonObject? copy) =>
+        (SpecOf(key), key.Field("KeyState"), copy?.Field("KeyState")) switch
         {
-            return "each KMS has its own ciphertexts; re-encrypt its data";
-        }
-
-        if (key.Field("KeyState") != "Enabled")
-        {
-            return "the key is not enabled; to verify it, enable the key and its copy for one run";
-        }
-
-        return copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null;
-    }
+            (Symmetric, _, _) => "each KMS has its own ciphertexts; re-encrypt its data",
+            (_, not "Enabled", _) => "the key is not enabled; to verify it, enable the key and its copy for one run",
+            (_, _, "Disabled") => "the copy is not enabled",
+            _ => null,
+        };
 
     private async Task ImportAsync(string copyId)
     {
         var material = File.ReadAllBytes(FilePath);
+        using var clearedOnExit = new ClearedBytes(material);
         try
         {
             await target.ImportAsync(copyId, material, IsSecretKey, key.Pick("ValidTo"));
@@ -129,10 +126,6 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         catch (Exception error) when (error is CryptographicException or FormatException)
         {
             throw new RefusalException($"Cannot wrap {FilePath}: {error.Message}", "The file must contain only the key's bytes.", error);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(material);
         }
     }
 

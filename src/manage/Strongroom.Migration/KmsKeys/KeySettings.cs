@@ -17,7 +17,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         tag.Field("TagKey") is not (Counterparts.OriginTag or Counterparts.WaitingTag or MaterialTag)
         && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
 
-    /// <summary>Must run before grants and rotation are copied, because a disabled key accepts neither.</summary>
+    /// <summary>Enables the copy. Call this before copying grants and rotation: disabled keys refuse both.</summary>
     public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? ApplyAsync("state", CompareStateAsync) : Task.CompletedTask;
 
     public async Task CopyAsync(bool bypassesLockoutCheck)
@@ -72,12 +72,12 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         var actual = await ReadCopyAsync("Description");
         var mark = Counterparts.MarkOf(Arn);
         var wanted = key.Field("Description") + (actual.EndsWith(mark, StringComparison.Ordinal) ? mark : "");
-        return wanted == actual
-            ? null
-            : new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }));
+        var request = new JsonObject { ["Description"] = wanted };
+        Task<JsonObject> UpdateAsync() => target.CallAsync("UpdateKeyDescription", copyId, request);
+        return wanted == actual ? null : new("the descriptions differ", CanLoosen: false, UpdateAsync);
     }
 
-    // An original without material can't be used either.
+    // Enabling can loosen access; disabling can't. An original without material counts as disabled.
     private async Task<Change?> CompareStateAsync() =>
         (key.Field("KeyState"), await ReadCopyAsync("KeyState")) switch
         {
@@ -114,7 +114,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         var surplus = actual.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
         var missing = wanted.FindAll(tag => !actual.Exists(other => JsonNode.DeepEquals(tag, other)));
         var names = string.Join(", ", missing.Select(tag => tag.Field("TagKey")).Concat(surplus));
-        return surplus is [] && missing is [] ? null : new($"these tags differ: {names}", true, CopyTagsAsync);
+        return surplus is [] && missing is [] ? null : new($"these tags differ: {names}", CanLoosen: true, CopyTagsAsync);
 
         async Task CopyTagsAsync()
         {
@@ -123,7 +123,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
                 await target.UntagAsync(copyId, surplus);
             }
 
-            // The mark in the description no longer counts when there is room for the tag.
+            // A key with all 50 tags names its original in the description. With fewer, it needs the origin tag.
             if (actual.Count == Counterparts.MaxTags && wanted.Count < actual.Count)
             {
                 missing.Add(new() { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = Arn });

@@ -84,9 +84,8 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var isAwaited = earlierCopy is not null && counterparts.IsWaiting(earlierCopy.Field("KeyId"));
         var material = new ImportedMaterial(source, target, key, options.MaterialFolder, isAwaited);
         var likelyIds = attachments.TargetsOf(aliases).Append(key.Field("KeyId"));
-        var withdrawal = earlierCopy is null && !options.Loosens ? counterparts.WithdrawalOf(arn, likelyIds) : null;
         var obstacle = ObstacleOf(key, earlierCopy);
-        if (withdrawal is not null)
+        if (earlierCopy is null && !options.Loosens && counterparts.WithdrawalOf(arn, likelyIds) is { } withdrawal)
         {
             obstacle ??= Loosening.Refuse(withdrawal, "creates a new copy");
         }
@@ -136,17 +135,16 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var tags = (await source.TagsAsync(arn)).FindAll(KeySettings.IsCopied);
         string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
 
-        // Only Strongroom keeps ids. It does not count the migration's own tags. A copy without the second one gets its material only with --loosen.
+        // Only Strongroom keeps ids, and it does not count these tags. Elsewhere they must fit into the tag limit.
+        // A copy without the waiting tag gets its material only with --loosen.
         marks = options.KeepsIds ? marks : [.. marks.Take(Counterparts.MaxTags - tags.Count)];
         if (marks is [])
         {
             request["Description"] = key.Field("Description") + Counterparts.MarkOf(arn);
         }
 
-        request["Tags"] = new JsonArray([
-            .. tags.Select(tag => tag.DeepClone()),
-            .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
-        ]);
+        var ownTags = marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn });
+        request["Tags"] = new JsonArray([.. tags.Select(tag => tag.DeepClone()), .. ownTags]);
         return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null, options.Loosens);
     }
 }

@@ -75,7 +75,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         return metadata;
     }
 
-    /// <summary>Calls List<paramref name="member"/>, or <paramref name="operation"/>, until the last page.</summary>
+    /// <summary>Returns the items of all pages. The default operation is "List" and the member's name.</summary>
     public Task<List<JsonObject>> ListAsync(string member, string? key = null, string? operation = null) =>
         _connection.ListAsync(operation ?? $"List{member}", member, key is null ? [] : new() { ["KeyId"] = key }, cancel);
 
@@ -83,7 +83,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     public async Task<ILookup<string, string>> AliasesAsync() =>
         (await ListAsync("Aliases")).ToLookup(alias => alias.Field("AliasName"), alias => alias.TargetKeyId());
 
-    /// <summary>local-kms has no grants. Depending on its version, it refuses the call with one of two answers.</summary>
+    /// <summary>Lists a key's grants. local-kms has none, and its versions refuse the call in two ways.</summary>
     public async Task<List<JsonObject>> GrantsAsync(string key)
     {
         try

@@ -18,7 +18,7 @@ internal static class PolicyOrder
         }
     }
 
-    // The version decides whether variables are replaced.
+    // The versions must match, because they decide whether policy variables are replaced.
     private static bool IsWithin(JsonObject policy, JsonObject limit) =>
         policy.Field("Version") == limit.Field("Version")
         && Statements(policy, denies: false).All(allow => Statements(limit, denies: false).Any(wider => Covers(wider, allow)))
@@ -55,12 +55,12 @@ internal static class PolicyOrder
             _ => [node],
         };
 
-    /// <summary>Returns each value with the names that lead to it.</summary>
+    /// <summary>Flattens JSON into one text for each value: the member names and the value, joined by \0.</summary>
     private static HashSet<string> Leaves(JsonNode? node) =>
         node switch
         {
             JsonObject members => [.. members.SelectMany(member => Leaves(member.Value), (member, leaf) => $"{member.Key}\0{leaf}")],
-            JsonArray and [] => ["\0"],
+            JsonArray and [] => ["\0"], // An empty list must differ from a missing member.
             _ => [.. Items(node).Select(item => $"{item}")],
         };
 }

@@ -123,7 +123,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
 
         var id = copy?.Field("KeyId") ?? await _copies.CreateAsync(entry, key);
 
-        // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
+        // Keys that can't be compared are imported again instead: a KMS accepts that only for the same material.
         var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
         if (isMissing || !isComparable)
         {

@@ -19,18 +19,13 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private WireAttribute Label => new(Cka.Label, Encoding.UTF8.GetBytes(key.Label));
 
-    private WireAttribute Size
-    {
-        get
+    private WireAttribute Size =>
+        key switch
         {
-            if (key.SecretLength is { } length)
-            {
-                return Number(Cka.ValueLen, (ulong)length);
-            }
-
-            return key.Row!.RsaBits is { } bits ? Number(Cka.ModulusBits, (ulong)bits) : new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
-        }
-    }
+            { SecretLength: { } length } => Number(Cka.ValueLen, (ulong)length),
+            { Row.RsaBits: { } bits } => Number(Cka.ModulusBits, (ulong)bits),
+            _ => new(Cka.EcParams, key.Row!.Curve?.Oid ?? Ed25519),
+        };
 
     public async Task RunAsync(bool checkOnly)
     {
@@ -79,7 +74,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         return material is null ? await GenerateAsync(template) : await ImportAsync(material, template);
     }
 
-    // Given material is compared through a copy that ends with the session.
+    // Returns the existing key if it matches the seed. The seed's material is imported as a session key to compare it.
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
     {
         var fingerprint = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
@@ -101,7 +96,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private async Task<ulong> GenerateAsync(WireAttribute[] template)
     {
-        var mechanism = new WireMechanism(key.Kind.Generation, 0);
+        var mechanism = new WireMechanism(key.Kind.Generation, Shape: 0);
         WireAttribute[] size = key.Kind.Type == Ckk.Rsa ? [Size, new(Cka.PublicExponent, Exponent)] : [Size];
         return Class == Cko.SecretKey
             ? await session.GenerateKeyAsync(mechanism, [.. template, .. size], cancel)
@@ -127,16 +122,14 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         if (key.Certificate is not null && await session.FindAsync(names, cancel) is [])
         {
             using var certificate = X509Certificate2.CreateFromPem(key.Certificate);
-            await session.CreateObjectAsync(
-                [
-                    .. names,
-                    Number(Cka.CertificateType, X509),
-                    new(Cka.Subject, certificate.SubjectName.RawData),
-                    new(Cka.Issuer, certificate.IssuerName.RawData),
-                    new(Cka.Value, certificate.RawData),
-                ],
-                cancel
-            );
+            WireAttribute[] content =
+            [
+                Number(Cka.CertificateType, X509),
+                new(Cka.Subject, certificate.SubjectName.RawData),
+                new(Cka.Issuer, certificate.IssuerName.RawData),
+                new(Cka.Value, certificate.RawData),
+            ];
+            await session.CreateObjectAsync([.. names, .. content], cancel);
         }
     }
 

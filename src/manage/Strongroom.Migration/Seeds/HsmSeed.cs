@@ -43,7 +43,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
     )
     {
         var users = Users ?? [];
-        var pin = defaultPin.Split(':', 2);
+        var pin = defaultPin.Split(':', 2); // the default owner's name and password
         var step = "the login of admin";
         var keysByOwner = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
         var everyone = users.Append(new(pin[0], pin[^1])).DistinctBy(user => user.Name, Names).ToArray();

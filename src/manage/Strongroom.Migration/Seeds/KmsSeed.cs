@@ -25,7 +25,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         try
         {
             await SendAsync(locatedKeys, checkOnly: true);
-            accountsToUndo = [];
+            accountsToUndo = []; // The check has passed, so the new accounts stay.
             ChangeIf(roles is not [], WithRoles);
             await SendAsync(locatedKeys, checkOnly: false);
         }

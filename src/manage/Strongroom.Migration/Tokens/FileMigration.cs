@@ -61,18 +61,17 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
     }
 
-    private static ObjectAttributes UsesOf(FileKey key) =>
-        ObjectAttributes
-            .Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type)
-            .Allow(
-                key.Type switch
-                {
-                    Ckk.Rsa when !key.IsForPss => [Sign, Decrypt],
-                    Ckk.Ec => [Sign, Derive],
-                    Ckk.EcMontgomery => [Derive],
-                    _ => [Sign],
-                }
-            );
+    private static ObjectAttributes UsesOf(FileKey key)
+    {
+        Ck.Attribute[] uses = key.Type switch
+        {
+            Ckk.Rsa when !key.IsForPss => [Sign, Decrypt],
+            Ckk.Ec => [Sign, Derive],
+            Ckk.EcMontgomery => [Derive],
+            _ => [Sign],
+        };
+        return ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Allow(uses);
+    }
 
     private async Task<MoveResult> MoveAsync(string label, FileKey key)
     {
@@ -146,7 +145,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         return report.IsDryRun || TryGiveId(stored, id) ? (LabelOf(handle), id) : null;
     }
 
-    // `key import` sets no id, but Java finds a key's certificate only by it.
+    // Sets the id of a key and its public keys. `key import` sets none, but Java finds a certificate only by it.
     private bool TryGiveId(TokenObject key, byte[] id) =>
         token
             .Find(ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Set(Id, []).Copy(key.Attributes, Modulus, EcPoint))
@@ -189,7 +188,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         serial.WriteInteger(new System.Numerics.BigInteger(certificate.SerialNumberBytes.Span, isBigEndian: true));
         if (!report.IsDryRun)
         {
-            template.Set(CertificateType, 0UL).Set(Label, label).Set(SerialNumber, serial.Encode());
+            template.Set(CertificateType, 0UL).Set(Label, label).Set(SerialNumber, serial.Encode()); // 0: CKC_X_509
             token.Create(template.Set(Subject, certificate.SubjectName.RawData).Set(Issuer, certificate.IssuerName.RawData));
         }
 

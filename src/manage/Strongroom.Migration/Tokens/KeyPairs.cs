@@ -40,7 +40,8 @@ internal sealed class KeyPairs
             return null;
         }
 
-        // The strongest evidence comes first. If it leaves a doubt, the object stays.
+        // Prefer keys with the same public value, then with an unknown one, then with the same label.
+        // If a doubt remains, the object stays.
         var publicValue = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
         var candidates = _byName.GetValueOrDefault((name, nameHex, publicValue), keys);
         var likeliest = candidates.MaxBy(key => (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null));

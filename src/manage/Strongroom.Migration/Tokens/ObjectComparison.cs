@@ -8,16 +8,16 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
 {
     private readonly byte[] _challenge = Challenge.Create();
 
-    /// <summary>Returns the result and the way in which it was found. Returns null if the keys allow no operation that shows it.</summary>
+    /// <summary>Returns whether the objects are the same, and by which test. Null if the keys allow no test.</summary>
     public (bool IsSame, string By)? Run()
     {
-        if (!original.IsSecret || !AreEqual(KeyType) || Differs(Modulus))
+        if (!original.IsSecret || !AreEqual(KeyType) || IsKnownToDiffer(Modulus))
         {
             return (AreEqual(KeyType) && AreEqual(Value) && AreEqual(Modulus) && AreEqual(EcPoint), "its value");
         }
 
         // HMAC pads short keys with zeros, so it would not notice a longer copy. SoftHSM gives unwrapped keys the length 0.
-        if (Differs(ValueLength) && original.Attributes.Number(ValueLength) != 0 && copy.Attributes.Number(ValueLength) != 0)
+        if (IsKnownToDiffer(ValueLength) && original.Attributes.Number(ValueLength) != 0 && copy.Attributes.Number(ValueLength) != 0)
         {
             return (false, "its length");
         }
@@ -51,9 +51,9 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
             (key.KeyType == Ck.KeyType.Aes && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.AesCmac)),
             (key.Class == Ck.Class.SecretKey && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.Sha256Hmac)),
             (key.KeyType == Ck.KeyType.Rsa && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Sha256Rsa)),
-            (key.KeyType == Ck.KeyType.Rsa && Allows(Decrypt), "decryption", BothDecrypt),
-            (key.KeyType == Ck.KeyType.Ec && Allows(Sign), "a signature", BothSign),
-            (key.KeyType == Ck.KeyType.Ec && Allows(Derive), "key agreement", BothAgree),
+            (key.KeyType == Ck.KeyType.Rsa && Allows(Decrypt), "decryption", DecryptAlike),
+            (key.KeyType == Ck.KeyType.Ec && Allows(Sign), "a signature", SignForOnePoint),
+            (key.KeyType == Ck.KeyType.Ec && Allows(Derive), "key agreement", DeriveAlike),
             (key.KeyType == Ck.KeyType.Edwards && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Eddsa)),
             // Private keys are left out, because tokens encode them differently.
             (key.Class == Ck.Class.SecretKey && !TokenChannel.NeedsRsa(key), "wrapping", () => channel.Value.WrapsEqually(original.Handle, copy.Handle)),
@@ -65,13 +65,13 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
 
     private bool AreEqual(Ck.Attribute name) => original.Attributes[name].SequenceEqual(copy.Attributes[name]);
 
-    private bool Differs(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !AreEqual(name);
+    private bool IsKnownToDiffer(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !AreEqual(name);
 
     private bool Same(Func<TokenObject, byte[]> operation) => CryptographicOperations.FixedTimeEquals(operation(original), operation(copy));
 
     private bool SameSignature(Ck.Mechanism mechanism) => Same(key => key.Owner.Sign(mechanism, key.Handle, _challenge));
 
-    private bool BothDecrypt()
+    private bool DecryptAlike()
     {
         using var rsa = ImportKeyPair.ToRsa(original.Attributes);
         var ciphertext = rsa.Encrypt(_challenge, RSAEncryptionPadding.OaepSHA1);
@@ -81,7 +81,7 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     // Strongroom's private keys show their public point. Those of other tokens usually don't.
     private TokenObject WithPoint() => original.Attributes[EcPoint] is [] ? copy : original;
 
-    private bool BothSign()
+    private bool SignForOnePoint()
     {
         var pointKey = WithPoint();
 
@@ -97,7 +97,7 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     }
 
     // The peer is the key's own public point, so the readable result is a secret that no application uses.
-    private bool BothAgree()
+    private bool DeriveAlike()
     {
         var point = AsnDecoder.ReadOctetString(WithPoint().Attributes[EcPoint], AsnEncodingRules.DER, out _);
         return Same(key =>

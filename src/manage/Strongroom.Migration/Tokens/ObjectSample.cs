@@ -17,46 +17,25 @@ internal sealed record ObjectSample(string Method, string[] Results)
     public static ObjectSample Of(TokenObject item, byte[] challenge)
     {
         var key = item.Attributes;
-        var token = item.Owner;
+        var isSecretKey = key.Class == Ck.Class.SecretKey;
         var signs = key.Is(Sign) && !key.Is(AlwaysAuthenticate);
+        var hash = challenge[^28..]; // 224 bits, for ECDSA
+        byte[] DecodePoint() => AsnDecoder.ReadOctetString(key[EcPoint], AsnEncodingRules.DER, out _);
+        byte[] SignWith(Ck.Mechanism mechanism, byte[] data) => item.Owner.Sign(mechanism, item.Handle, data);
+        byte[] EncryptChallenge() => item.Owner.Encrypt(Ck.Mechanism.AesEcb, item.Handle, challenge);
         try
         {
-            if (!item.IsSecret)
+            return key.KeyType switch
             {
-                return From("value", [.. key[Value], .. key[Modulus], .. key[EcPoint]]);
-            }
-
-            if (key[Modulus] is not [])
-            {
-                return From("modulus", key[Modulus]);
-            }
-
-            if (key.KeyType == Ck.KeyType.Ec && key[EcPoint] is not [])
-            {
-                return From(Point, AsnDecoder.ReadOctetString(key[EcPoint], AsnEncodingRules.DER, out _));
-            }
-
-            if (key.KeyType == Ck.KeyType.Ec && signs)
-            {
-                return OfSignature(key[EcParameters], challenge[^28..], token.Sign(Ck.Mechanism.Ecdsa, item.Handle, challenge[^28..]));
-            }
-
-            if (key.KeyType == Ck.KeyType.Edwards && signs)
-            {
-                return From("signature", token.Sign(Ck.Mechanism.Eddsa, item.Handle, challenge));
-            }
-
-            if (key.KeyType == Ck.KeyType.Aes && key.Is(Encrypt))
-            {
-                return From("encryption", token.Encrypt(Ck.Mechanism.AesEcb, item.Handle, challenge));
-            }
-
-            if (key.Class == Ck.Class.SecretKey && signs)
-            {
-                return From("MAC", token.Sign(Ck.Mechanism.Sha256Hmac, item.Handle, challenge));
-            }
-
-            return None;
+                _ when !item.IsSecret => From("value", [.. key[Value], .. key[Modulus], .. key[EcPoint]]),
+                _ when key[Modulus] is not [] => From("modulus", key[Modulus]),
+                Ck.KeyType.Ec when key[EcPoint] is not [] => From(Point, DecodePoint()),
+                Ck.KeyType.Ec when signs => OfSignature(key[EcParameters], hash, SignWith(Ck.Mechanism.Ecdsa, hash)),
+                Ck.KeyType.Edwards when signs => From("signature", SignWith(Ck.Mechanism.Eddsa, challenge)),
+                Ck.KeyType.Aes when key.Is(Encrypt) => From("encryption", EncryptChallenge()),
+                _ when isSecretKey && signs => From("MAC", SignWith(Ck.Mechanism.Sha256Hmac, challenge)),
+                _ => None,
+            };
         }
         catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or AsnContentException or ArgumentException or ArithmeticException)
         {
@@ -74,6 +53,7 @@ internal sealed record ObjectSample(string Method, string[] Results)
             return None;
         }
 
+        // The point is (s * R - hash * G) / r. The signature has only the x of R (2: compressed), so R has two signs.
         var inverse = new BigInteger(1, signature, 0, half).ModInverse(curve.N);
         var ofNonce = curve
             .Curve.DecodePoint((byte[])[2, .. signature[..half]])

@@ -38,7 +38,7 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
         }
     }
 
-    /// <summary>Returns the copy, and how it was verified. That is null for a key that only looks like a copy.</summary>
+    /// <summary>Returns the copy, or null. <c>By</c> is the test that verified it; null if none could.</summary>
     public (TokenObject Copy, string? By)? TakeCopy(TokenObject item)
     {
         if (_verified.TryGetValue(item.Handle, out var verified))
@@ -50,7 +50,7 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
         return assumed is null ? null : (assumed, null);
     }
 
-    /// <summary>Whether the target has generated a key with the names and the type of this key, as an earlier run with --replace does.</summary>
+    /// <summary>Claims a generated key with the same names and type, as --replace leaves it. False if none.</summary>
     public bool TakeReplacement(TokenObject key) =>
         Namesakes(key).Exists(other => other.Attributes.KeyType == key.Attributes.KeyType && IsGenerated(other.Handle) && Claim(other.Handle));
 

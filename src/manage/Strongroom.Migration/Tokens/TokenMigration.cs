@@ -18,16 +18,16 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     public void Run(string[] labels)
     {
         var handles = labels is [] ? source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
-
-        // Secret and private keys come first, because public keys and certificates follow their private key.
         var objects = report.Track(handles, "Reading").Select(handle => TokenObject.Read(source, handle)).ToList();
         var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
         var obstacles = report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
+
+        // Secret and private keys come first, because public keys and certificates follow their private key.
         foreach (var item in report.Track(objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal)))
         {
-            var hasOwnName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
+            var hasUniqueName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
             TokenObject? copy = null;
-            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasOwnName, out copy))!.Value;
+            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasUniqueName, out copy))!.Value;
             report.Add(item.Kind, item.Name, result);
             if (item.Attributes.Class == Ck.Class.PrivateKey)
             {
@@ -60,7 +60,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
     }
 
-    /// <summary>Returns null if the object can go on to <see cref="Move"/>.</summary>
+    /// <summary>Looks for an earlier copy of the object. Returns why the object must stay, or null.</summary>
     private MoveResult? Compare(TokenObject item)
     {
         if (!item.HasKnownType)
@@ -73,7 +73,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     }
 
     /// <param name="copy">The copy, if it was verified or this run has created it.</param>
-    private MoveResult Move(TokenObject item, bool hasOwnName, out TokenObject? copy)
+    private MoveResult Move(TokenObject item, bool hasUniqueName, out TokenObject? copy)
     {
         copy = null;
 
@@ -106,7 +106,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
             );
         }
 
-        if (hasOwnName && Copies.Namesakes(item) is not [])
+        if (hasUniqueName && Copies.Namesakes(item) is not [])
         {
             return MoveResult.Failed($"{target.Label} has another object with this label and id; rename one of them");
         }

@@ -70,11 +70,11 @@ public sealed class KmsRotation(
     public async Task BeginAsync(CancellationToken cancel)
     {
         var kms = _files.Require();
-
         var openRequests = await ListRequestsAsync(cancel);
         byte[] nextKey;
         using (_files.TakeLock())
         {
+            // The identity of an earlier run stays if an open request already names its key.
             nextKey = _files.RenewNextIdentity(key =>
                 openRequests.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal))
             );
@@ -113,7 +113,7 @@ public sealed class KmsRotation(
     /// <param name="days">The interval; null: never.</param>
     public async Task ScheduleAsync(int? days, CancellationToken cancel)
     {
-        await ReadRotationAsync(cancel);
+        await ReadRotationAsync(cancel); // Refuses if an HSM is too old for rotations.
         await approve(new(ApprovedOperation.ScheduleKmsRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
             admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new((ulong)(days ?? 0)), cancel)
         );
@@ -128,7 +128,7 @@ public sealed class KmsRotation(
     private async Task RequireEnrolledAsync(CancellationToken cancel)
     {
         var kms = _files.Require();
-        await ReadRotationAsync(cancel);
+        await ReadRotationAsync(cancel); // Refuses if an HSM is too old for rotations.
         if (!(await admin.ListKmsServersAsync(cancel)).Any(server => server.Name == kms.Server))
         {
             throw new RefusalException(

@@ -73,7 +73,7 @@ internal sealed class TrailAnchoring(Layout layout)
 
     /// <returns>Null if no HSM can sign now.</returns>
     public Task<MarkSignature?> SignAsync(string folder, TrailMark mark, CancellationToken cancel) =>
-        AskAsync(
+        AskAnyHsmAsync(
             async (hsm, control, limit) =>
             {
                 Certificates.AddTo(folder, hsm);
@@ -87,7 +87,7 @@ internal sealed class TrailAnchoring(Layout layout)
 
     /// <returns>Null if no HSM can tell.</returns>
     public Task<WireTrailAnchor[]?> ListAsync(CancellationToken cancel) =>
-        AskAsync(
+        AskAnyHsmAsync(
             async (_, control, limit) =>
             {
                 var reply = await control.ListTrailsAsync(limit);
@@ -98,7 +98,7 @@ internal sealed class TrailAnchoring(Layout layout)
 
     /// <returns>Empty if no HSM can tell.</returns>
     public async Task<WireFormerHsm[]> ListDeparturesAsync(CancellationToken cancel) =>
-        await AskAsync<WireFormerHsm[]>(
+        await AskAnyHsmAsync<WireFormerHsm[]>(
             async (_, control, limit) =>
             {
                 var reply = await control.ListDeparturesAsync(limit);
@@ -123,7 +123,7 @@ internal sealed class TrailAnchoring(Layout layout)
         }
     }
 
-    private async Task<T?> AskAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
+    private async Task<T?> AskAnyHsmAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
         where T : class
     {
         List<string> causes = [];
@@ -150,7 +150,6 @@ internal sealed class TrailAnchoring(Layout layout)
         }
 
         Cause = causes is [] ? "this machine has no HSM" : string.Join("; ", causes);
-
         return null;
     }
 }

@@ -90,7 +90,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
 
     private XksRecord Change(Func<XksRecord?, XksRecord> change)
     {
-        // In release 0.1, this file also has the key stores. They must be records before it is replaced.
+        // In release 0.1, this file also has the key stores. The empty update saves them as records first.
         new EndpointFiles(layout).Records.Update(local => local);
         return FileOf(layout).Change(change);
     }

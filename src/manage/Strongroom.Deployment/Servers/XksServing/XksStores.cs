@@ -72,9 +72,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         return changed!;
     }
 
-    /// <summary>
-    /// Returns a key store with other keys or callers. A key store without credentials gets a new one.
-    /// </summary>
+    /// <summary>Returns the key store with other keys or callers. If it has no credential, it gets one.</summary>
     internal XksStore With(XksStore store, string[] keys, string[] principals)
     {
         if (keys.FirstOrDefault(key => !LabelPattern().IsMatch(key)) is { } foreign)

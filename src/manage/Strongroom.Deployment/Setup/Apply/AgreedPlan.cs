@@ -7,11 +7,10 @@ namespace Strongroom.Deployment.Setup.Apply;
 public sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadOnlyList<PlannedStep>>> read, Func<IReadOnlyList<PlannedStep>, bool> agree)
 {
     /// <param name="done">Called after each step.</param>
-    /// <param name="cancel">Cancels the plan, between steps or within a step.</param>
     /// <returns>Whether the deployment is now as wanted. False if the user did not agree.</returns>
     public async Task<bool> RunAsync(Action<PlannedStep> done, CancellationToken cancel)
     {
-        // An empty plan needs no agreement.
+        // The lock is free while the user decides, so the plan is read again after that. An empty one runs at once.
         string[] agreed = [];
         while (true)
         {

@@ -47,7 +47,7 @@ public sealed class DeploymentPlan(
             .. wanted.Regions.OrderBy(region => region.Key, StringComparer.Ordinal).SelectMany(region => Region(region.Key, region.Value)),
             .. wanted.Hosts.SelectMany(Host),
             .. wanted.Prices is null ? [] : Prices(wanted.Prices),
-            .. wanted.Cluster is null ? [] : Cluster(wanted.Cluster, blank),
+            .. wanted.Cluster is null ? [] : Cluster(wanted.Cluster, unjoined: blank),
         ];
 
     private IEnumerable<PlannedStep> Endpoint(WantedEndpoint wanted)
@@ -118,7 +118,7 @@ public sealed class DeploymentPlan(
         }
     }
 
-    private IEnumerable<PlannedStep> Cluster(WantedCluster wanted, HashSet<string> blank)
+    private IEnumerable<PlannedStep> Cluster(WantedCluster wanted, HashSet<string> unjoined)
     {
         if (wanted.Hsms is not { Length: >= 1 and <= ClusterLimits.MaxHsms })
         {
@@ -158,10 +158,12 @@ public sealed class DeploymentPlan(
         var unmatched = clusters.Hsms(cluster).ToList();
         var root = clusters.RootOfTrust(cluster);
         var missing = new List<WantedHsm>();
+
+        // HSMs with an address are matched first, because the others fit any HSM in their zone.
         foreach (var hsm in wanted.Hsms.OrderBy(hsm => hsm.Address is null))
         {
             var match = unmatched.Find(existing => existing.Zone == hsm.Zone && (hsm.Address is null || hsm.Address == existing.Address));
-            if (match is null || blank.Contains(match.Hsm))
+            if (match is null || unjoined.Contains(match.Hsm))
             {
                 missing.Add(hsm);
             }
@@ -170,7 +172,7 @@ public sealed class DeploymentPlan(
         }
 
         // A new HSM that has not joined the cluster yet continues to join if the file describes it. Otherwise it is deleted.
-        foreach (var hsm in unmatched.Where(hsm => blank.Contains(hsm.Hsm)))
+        foreach (var hsm in unmatched.Where(hsm => unjoined.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep($"delete {hsm.Hsm} in zone {hsm.Zone}, which never joined {cluster.Cluster}", cancel =>
                 new HsmMembership(layout, time).ForgetAsync(cluster, hsm.Hsm, cancel)
@@ -187,7 +189,7 @@ public sealed class DeploymentPlan(
             );
         }
 
-        foreach (var hsm in unmatched.Where(hsm => !blank.Contains(hsm.Hsm)))
+        foreach (var hsm in unmatched.Where(hsm => !unjoined.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep(
                 $"destroy the keys of {hsm.Hsm} in zone {hsm.Zone} and take it out of {cluster.Cluster}; the others keep everything",

@@ -11,7 +11,6 @@ internal static class RootRenewal
     /// valid under both certificates, and clients can change to the new one at any time.
     /// </summary>
     /// <param name="root">The CA's certificate with its private key, RSA or ECDSA.</param>
-    /// <param name="end">When the new certificate expires.</param>
     /// <exception cref="RefusalException">Another CA has signed the certificate.</exception>
     public static string Extend(X509Certificate2 root, DateTimeOffset end)
     {

@@ -66,7 +66,7 @@ public sealed class ProductionSetup(
     public override ProcedureStep[] LastSteps =>
         [
             Ensure("start the servers", cancel => new SupervisorControl(Layout, time).StartAsync(cancel), id: "start-servers"),
-            Change("register the admins' keys, and require approvals", RequireApprovalsAsync, id: "require-approvals").Unless(AreApprovalsRequiredAsync),
+            Change("register the admins' keys, and require approvals", RequireApprovalsAsync, id: "require-approvals").Unless(AreApprovalsSetUpAsync),
             Ensure("write the files for clients", WriteClientFilesAsync, id: "client-files"),
             // The first backup can't copy the KMS's records while the KMS creates them.
             Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel), id: "await-servers"),
@@ -206,7 +206,7 @@ public sealed class ProductionSetup(
 
     private void RequireEarlierAnswers(DeployedCluster cluster)
     {
-        // After the set-up, other commands change the HSM, and the saved answers stay as they are.
+        // Only an unfinished set-up is checked. After it, other commands change the HSM but not the saved answers.
         var first = _clusters.Hsms(cluster).FirstOrDefault();
         if (first is not null && new Journal(Layout).Find(Command, "") is null)
         {
@@ -239,7 +239,7 @@ public sealed class ProductionSetup(
         }
     }
 
-    // The steps for these answers only add what is missing.
+    // Returns the answers that would need something to be removed or changed. The set-up can only add what is missing.
     private IEnumerable<string> ListLaterConflicts(DeployedCluster cluster)
     {
         var addresses = Array.ConvertAll(_clusters.Hsms(cluster), hsm => hsm.Address);
@@ -322,8 +322,8 @@ public sealed class ProductionSetup(
         );
     }
 
-    // A run that has logged in may have created an admin who still needs a key.
-    private async Task<bool> AreApprovalsRequiredAsync(CancellationToken cancel)
+    // False also if this run has logged in, because it may then have created an admin who still needs a key.
+    private async Task<bool> AreApprovalsSetUpAsync(CancellationToken cancel)
     {
         await using var client = await _clusters.ConnectAsync(Cluster, cancel);
         var quorum = await client.GetQuorumSettingsAsync(cancel);

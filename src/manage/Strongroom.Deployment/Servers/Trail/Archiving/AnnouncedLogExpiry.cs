@@ -14,7 +14,6 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         ? TimeSpan.FromDays(keptDays)
         : throw new RefusalException($"Logs can be kept for 1 to 36500 days, not for {keptDays}.");
 
-    /// <param name="isDryRun">Whether only to report what would be deleted.</param>
     /// <returns>The number of logs with parts that are due, but that the credentials may not delete. Locked parts do not count.</returns>
     public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
     {
@@ -35,6 +34,7 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         }
     }
 
+    // Returns false if the credentials may not delete a file. An object lock does not count as a failure.
     private async Task<bool> TryExpireAsync(LogNotice[] notices, bool isDryRun, CancellationToken cancel)
     {
         var (cluster, name, lastPart) = notices[^1];
@@ -44,8 +44,8 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         var source = await ExpiringSource.ListAsync(logs, name, cancel);
         var announced = await source.FindExpiredAsync((part, _) => string.CompareOrdinal(part, lastPart) <= 0, cancel);
         var due = await source.FindExpiredAsync((part, end) => string.CompareOrdinal(part, lastPart) <= 0 && now - end >= _minAge, cancel);
-        var isEarly = due.Count < announced.Count;
-        if (isEarly)
+        var keepsYoungParts = due.Count < announced.Count;
+        if (keepsYoungParts)
         {
             progress.Warning(
                 $"Parts of the log {name} are announced as expired, but stay until they are {keptDays} days old. If the retention is shorter, set --keep-log-days. If not, a machine may be compromised."
@@ -60,7 +60,7 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
                 progress.Line($"The log {name} {(isDryRun ? "would be" : "is")} deleted up to {newest}.");
             }
 
-            foreach (var notice in notices.SkipLast(isEarly ? 1 : 0).Where(_ => !isDryRun))
+            foreach (var notice in notices.SkipLast(keepsYoungParts ? 1 : 0).Where(_ => !isDryRun))
             {
                 await notice.DeleteAsync(repository, cancel);
             }

@@ -57,7 +57,8 @@ internal sealed class EndedAuditLogs(Layout layout)
 
             foreach (var (hsm, folder) in KeptAuditLogs.ListFolders(layout, cluster.Cluster))
             {
-                if (_sent.GetValueOrDefault(folder)?.IsSameAs(repository) != true && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
+                var isSent = _sent.TryGetValue(folder, out var sentTo) && sentTo.IsSameAs(repository);
+                if (!isSent && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
                 {
                     await SendAsync(repository, hsm, folder, written => now - written >= ages.Audit, cancel);
                     _sent[folder] = repository;
@@ -74,7 +75,7 @@ internal sealed class EndedAuditLogs(Layout layout)
             return;
         }
 
-        // A new HSM can be given the id of a removed one. A new branch would hide the new HSM's log.
+        // Send only into the newest branch. A new branch could hide the log of a new HSM that has got the same id.
         var newest = LogBranch.Newest(hsm, await repository.ListSourcesAsync(cancel));
         if (await LogBranch.ChooseAsync(repository, hsm, files.Select(file => file.Item1), cancel) == newest)
         {

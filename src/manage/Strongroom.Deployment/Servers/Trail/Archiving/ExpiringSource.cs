@@ -37,9 +37,8 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         {
             if (!isOver(part, await FindEndAsync(part, cancel)))
             {
-                var isOnlyProof =
-                    expired is [var only] && _finished[only].Select(piece => piece.File).Concat(_growing[only]).All(name => name == MarksOf(only));
-                return isOnlyProof ? [] : expired;
+                // DeleteAsync keeps the marks of the newest expired part. If only they are left, nothing is due.
+                return expired is [var only] && FilesOf(only).All(name => name == MarksOf(only)) ? [] : expired;
             }
 
             expired.Add(part);
@@ -54,7 +53,11 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
     {
         for (var at = 0; at < expired.Count; at++)
         {
-            await DeleteAllButMarksAsync(expired[at], cancel);
+            foreach (var name in FilesOf(expired[at]).Except([MarksOf(expired[at])]))
+            {
+                await DeleteFileAsync(name, cancel);
+            }
+
             if (at > 0)
             {
                 await DeleteFileAsync(MarksOf(expired[at - 1]), cancel);
@@ -74,7 +77,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
 
     private static string MarksOf(string part) => $"{part}.marks";
 
-    // The writer's clock has named a part of the trail, and the repository's clock has dated it. Either can have been behind.
+    // Returns the later of the day in the part's name and the dates of its pieces, because either clock can be behind.
     private async Task<DateTimeOffset> FindEndAsync(string part, CancellationToken cancel)
     {
         List<LogPiece> partPieces = [.. _finished[part]];
@@ -91,13 +94,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         return partPieces.Select(piece => piece.Written).Append(TrailPart.Parse(MarksOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch).Max();
     }
 
-    private async Task DeleteAllButMarksAsync(string part, CancellationToken cancel)
-    {
-        foreach (var name in _growing[part].Union(_finished[part].Select(piece => piece.File)).Where(name => name != MarksOf(part)))
-        {
-            await DeleteFileAsync(name, cancel);
-        }
-    }
+    private IEnumerable<string> FilesOf(string part) => _growing[part].Union(_finished[part].Select(one => one.File));
 
     private async Task DeleteFileAsync(string name, CancellationToken cancel)
     {

@@ -51,10 +51,10 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         var parts = files.Where(file => LogPiece.HasAllRecords(file.Path)).Select(file => PartOf(file.Path)).ToArray();
         if (_unfinished is not null && parts is [var oldest, ..] && string.CompareOrdinal(oldest, _unfinished) > 0)
         {
-            Loss = (_lastSuccess, time.GetUtcNow());
+            Loss = (_lastSuccess, time.GetUtcNow()); // That part was deleted before it was completely sent.
         }
 
-        // A log can be put back while this process runs. Only a new shipper compares it with the repository.
+        // A log can be restored to an older state while this process runs. Only a new shipper notices that.
         var end = files.LastOrDefault(file => file.Final > 0);
         var wasPutBack = string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final);
         if (wasPutBack)
@@ -64,7 +64,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
         _end = end;
         var shipper = TakeShipper();
-        IsFailing = true;
+        IsFailing = true; // Stays true if an exception escapes.
         try
         {
             await shipper.RunAsync(files, written => time.GetUtcNow() - written >= limits.Age, cancel);
@@ -90,7 +90,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
     private static string PartOf(string path) => LogPiece.StemOf(Path.GetFileName(path));
 
-    // Only a run that succeeds puts its shipper back.
+    // Returns the last run's shipper if it is recent, or a new one. Only a run that succeeds puts its shipper back.
     private LogShipper TakeShipper()
     {
         var previous = _shipper;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
@@ -53,7 +52,7 @@ internal readonly record struct LogBranch(string Log, int Number)
 
     private static bool HasRecords(string file) => Path.GetExtension(file) is not (".crt" or ".index");
 
-    // Both logs are hash chains, so the last pieces of the newest part stand for the whole branch.
+    // Returns the last piece of each file of the newest part. Logs are hash chains, so these prove the whole branch.
     private async Task<LogPiece[]> ListEndsAsync(LogRepository repository, CancellationToken cancel)
     {
         var (pieces, growing) = await repository.ListFilesAsync(Source, cancel);
@@ -72,7 +71,8 @@ internal readonly record struct LogBranch(string Log, int Number)
         if ((onDisk.GetValueOrDefault(piece.File) ?? onDisk.GetValueOrDefault($"{piece.File}.gz")) is not { } path)
         {
             // The disk may have thinned or deleted this part while the repository was away.
-            return LogPiece.LaterForms(piece.File).Any(onDisk.ContainsKey) || onDisk.Keys.All(name => string.CompareOrdinal(name, piece.File) > 0);
+            var isOlderThanDisk = onDisk.Keys.All(name => string.CompareOrdinal(name, piece.File) > 0);
+            return isOlderThanDisk || LogPiece.LaterForms(piece.File).Any(onDisk.ContainsKey);
         }
 
         try
@@ -81,8 +81,7 @@ internal readonly record struct LogBranch(string Log, int Number)
             var local = await LocalLogs.ReadPieceAsync(path, decompresses: !onDisk.ContainsKey(piece.File), piece, cancel);
             return stored is not null && stored.AsSpan().SequenceEqual(local);
         }
-        catch (Exception damaged)
-            when (damaged.GetBaseException() is CryptographicException or InvalidDataException or NotSupportedException or OverflowException)
+        catch (Exception damaged) when (LogRepository.IsDamage(damaged.GetBaseException()))
         {
             return false; // A damaged copy must neither be continued, nor keep later records from the repository.
         }

@@ -36,6 +36,7 @@ internal sealed class LogExpiry(LogRepository repository, Func<DateTimeOffset, T
             }
             catch (DeletionRefusedException)
             {
+                // The notice lets AnnouncedLogExpiry delete these parts later, with other credentials.
                 await new LogNotice(repository.Cluster, name, expired[^1]).WriteAsync(repository.Record, cancel);
             }
         }

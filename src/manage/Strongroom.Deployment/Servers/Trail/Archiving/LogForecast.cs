@@ -8,7 +8,7 @@ internal static class LogForecast
     private const int WarningDays = 28;
     private const int MeasuredDays = 7;
 
-    /// <summary>For a log that does not reach a repository.</summary>
+    /// <summary>Predicts when the size limit deletes records of a log that does not reach a repository.</summary>
     /// <param name="parts">The local parts that have all their records, oldest first.</param>
     /// <returns>The days until the first record is deleted. Null if that is far away, or if the record is old enough by then.</returns>
     public static int? FindDaysUntilLoss(IReadOnlyList<(DateTimeOffset End, long Bytes, bool IsStored)> parts, LogLimits limits, DateTimeOffset now)
@@ -31,9 +31,10 @@ internal static class LogForecast
     public static double GrowthOf(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, TimeSpan? age, DateTimeOffset now)
     {
         // Files that are long overdue show that nobody deletes them.
-        var isExpiring = !files.Any(file => now - file.End > age + TimeSpan.FromDays(WarningDays));
-        var expiring = files.Where(file => isExpiring && now.AddDays(MeasuredDays) - file.End > age).Sum(file => file.Bytes);
-        return BytesPerDay(files, now) - (expiring / Math.Min(MeasuredDays, age?.TotalDays ?? MeasuredDays));
+        var isDeleting = !files.Any(file => now - file.End > age + TimeSpan.FromDays(WarningDays));
+        var expiringSoon = files.Where(file => isDeleting && now.AddDays(MeasuredDays) - file.End > age);
+        var daysMeasured = Math.Min(MeasuredDays, age?.TotalDays ?? MeasuredDays);
+        return BytesPerDay(files, now) - (expiringSoon.Sum(file => file.Bytes) / daysMeasured);
     }
 
     /// <returns>The days for which the space is enough. Null if no warning is due yet.</returns>

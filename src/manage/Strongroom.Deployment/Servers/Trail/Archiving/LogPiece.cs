@@ -32,7 +32,8 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     {
         foreach (var piece in pieces.OrderBy(piece => piece.Offset).ThenByDescending(piece => piece.Length))
         {
-            if (piece.Offset <= offset && (piece.Offset + piece.Length > offset || piece.Length + offset == 0))
+            var isEmptyFile = piece.Length + offset == 0;
+            if (piece.Offset <= offset && (piece.Offset + piece.Length > offset || isEmptyFile))
             {
                 offset = piece.Offset + piece.Length;
                 yield return piece;
@@ -59,6 +60,6 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     public static string[] LaterForms(string file) =>
         file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{StemOf(file)}.changes.gz"] : [$"{file}.gz"];
 
-    /// <summary>Returns the name of the part to which a file belongs.</summary>
+    /// <summary>Returns the name of the part to which a file belongs: its name up to the second dot.</summary>
     public static string StemOf(string file) => string.Join('.', file.Split('.').Take(2));
 }

@@ -58,7 +58,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         return new(former.Record, former.Key, cluster);
     }
 
-    /// <summary>Returns the date of the newest backup or notice. The repository's own clock has certainly reached it.</summary>
+    /// <summary>Returns a lower bound of the repository's clock: the date of its newest backup or notice.</summary>
     public async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancel)
     {
         using var repository = BackupRepositories.Open(record);
@@ -77,7 +77,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     public async Task<List<LogPiece>> ListPiecesAsync(string source, string growing, CancellationToken cancel) =>
         PiecesIn(await ListAsync($"{source}/{growing}", cancel)).FindAll(piece => piece.File == growing && piece.IsOfGrowingFile);
 
-    /// <param name="path">A source, or a source and a growing file.</param>
+    /// <param name="path">A log's folder name (source), or that name and a growing file's name.</param>
     public async Task AddFolderAsync(string[] path, bool isListed, CancellationToken cancel)
     {
         if (record.Bucket is null)
@@ -86,7 +86,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
 
         using var repository = Open(string.Join('/', path[..^1]));
-        if (!isListed)
+        if (!isListed) // Listings show a folder only through its empty marker file.
         {
             await repository.UploadAsync(path[^1] + FolderEnding, [], cancel);
         }
@@ -104,7 +104,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
     }
 
-    /// <summary>Unlists a source whose files are deleted.</summary>
+    /// <summary>Removes a log's folder and its marker file. Its other files must be deleted already.</summary>
     public async Task DeleteSourceAsync(string source, CancellationToken cancel)
     {
         using var repository = Open("");
@@ -133,7 +133,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
 
     public async Task<byte[]> GetAsync(string source, LogPiece piece, CancellationToken cancel)
     {
-        var stored = new byte[(2 * piece.Length) + 1024];
+        var stored = new byte[(2 * piece.Length) + 1024]; // An upper limit, with room for gzip's and GCM's overhead.
         var content = new byte[piece.Length];
         using var target = new MemoryStream(stored);
         using var repository = Open(FolderOf(source, piece));
@@ -191,7 +191,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
     }
 
-    private static bool IsDamage(Exception? failure) => failure is CryptographicException or NotSupportedException or OverflowException or InvalidDataException;
+    public static bool IsDamage(Exception? failure) => failure is CryptographicException or NotSupportedException or OverflowException or InvalidDataException;
 
     private static List<LogPiece> PiecesIn(IEnumerable<StoredFile> files) => [.. files.Select(LogPiece.Parse).OfType<LogPiece>()];
 

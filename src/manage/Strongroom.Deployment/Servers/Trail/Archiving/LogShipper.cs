@@ -31,7 +31,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     /// <summary>Gets the name of each finished file that the repository lacks, before it is sent.</summary>
     public Action<string> NoteMissing { get; init; } = _ => { };
 
-    /// <param name="files">In the order in which a reader needs them. A file that can grow has the length up to which it is final.</param>
+    /// <param name="files">In the order that readers need. Final: the bytes that won't change; null: all.</param>
     /// <param name="isExpired">Whether the repository may have deleted a file of this time because of its age.</param>
     public async Task RunAsync(IReadOnlyList<(string Path, long? Final)> files, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
@@ -40,7 +40,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             await ListAsync(files.Select(file => file.Path), cancel);
         }
 
-        foreach (var (path, final) in files.Where(file => IsWanted(file.Path, isExpired)))
+        foreach (var (path, final) in files.Where(file => NeedsSending(file.Path, isExpired)))
         {
             await (final is { } end ? SendGrowingAsync(path, end, cancel) : SendFinishedAsync(path, cancel));
         }
@@ -54,7 +54,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
         }
         catch (DeletionRefusedException)
         {
-            _canDelete = false;
+            _canDelete = false; // The pieces of the growing files then stay beside the finished files.
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
         _oldest = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Min(StringComparer.Ordinal) ?? "";
     }
 
-    private bool IsWanted(string path, Func<DateTimeOffset, bool> isExpired)
+    private bool NeedsSending(string path, Func<DateTimeOffset, bool> isExpired)
     {
         var name = Path.GetFileName(path);
         if (LogPiece.IsCertificate(name))
@@ -121,12 +121,9 @@ internal sealed class LogShipper(LogRepository repository, string log)
         }
 
         var part = LogPiece.StemOf(name);
-        if (name.Contains(".changes.", StringComparison.Ordinal) && FindWhole($"{part}.jsonl.gz") is not null)
-        {
-            return false;
-        }
-
-        if (_differing.Contains($"{part}.jsonl.gz") || FindWhole(name) is not null)
+        var fullForm = $"{part}.jsonl.gz";
+        var isRedundant = name.Contains(".changes.", StringComparison.Ordinal) && FindWhole(fullForm) is not null;
+        if (isRedundant || _differing.Contains(fullForm) || FindWhole(name) is not null)
         {
             return false;
         }
@@ -184,9 +181,10 @@ internal sealed class LogShipper(LogRepository repository, string log)
     private async Task SendGrowingAsync(string path, long final, CancellationToken cancel)
     {
         var name = Path.GetFileName(path);
-        if (final > 0 && _growing.GetValueOrDefault(name) is null)
+        var isSentLengthUnknown = _growing.GetValueOrDefault(name) is null;
+        if (final > 0 && isSentLengthUnknown)
         {
-            await repository.AddFolderAsync([_source, name], _growing.ContainsKey(name), cancel);
+            await repository.AddFolderAsync([_source, name], isListed: _growing.ContainsKey(name), cancel);
             _growing[name] = LogPiece.EndOf(await repository.ListPiecesAsync(_source, name, cancel)) ?? 0;
         }
 

@@ -48,7 +48,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         return Task.WhenAll(sends.Append(_ended.SendAllAsync(time.GetUtcNow(), cancel)));
     }
 
-    /// <summary>Whether the trail must free a part. After a start or an outage, it gets a little more space until a part is read back.</summary>
+    /// <summary>Whether the trail must free a part. Until a part is read back, it may use 5 % more.</summary>
     public bool IsTrailTooLarge(long bytes)
     {
         if (_retention.Find() is not { Bytes: var limit } || bytes <= limit)

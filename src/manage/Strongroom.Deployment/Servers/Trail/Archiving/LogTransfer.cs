@@ -45,7 +45,7 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
 
             foreach (var branch in branches)
             {
-                await present.AddFolderAsync([branch.Source], listed.Contains(branch.Source), cancel);
+                await present.AddFolderAsync([branch.Source], isListed: listed.Contains(branch.Source), cancel);
                 await CopySourceAsync(branch.Source, cancel);
             }
         }
@@ -68,7 +68,7 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         var unfinished = growing.Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null);
         foreach (var name in unfinished.Order(StringComparer.Ordinal))
         {
-            await present.AddFolderAsync([source, name], arrived.Growing.Contains(name), cancel);
+            await present.AddFolderAsync([source, name], isListed: arrived.Growing.Contains(name), cancel);
             await CopyPiecesAsync(source, await former.ListPiecesAsync(source, name, cancel), await present.ListPiecesAsync(source, name, cancel), cancel);
         }
     }
@@ -89,7 +89,7 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
             if (await former.TryGetAsync(source, piece, cancel) is { } content)
             {
                 await present.PutAsync(source, piece, content, cancel);
-                await present.GetAsync(source, piece, cancel);
+                await present.GetAsync(source, piece, cancel); // Throws unless the copy is readable.
             }
         }
     }

@@ -31,6 +31,7 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
         _forecasts = [.. forecasts.OfType<ReportedFinding>()];
     }
 
+    // Whether this machine has counted that much time since the date. Jumps[0] is the start of its count.
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
         passed is not null && passed.Counted - passed.Jumps[0].At >= MinMachineAge && passed.IsOver(date + age, age);
 
@@ -41,10 +42,8 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
             return null;
         }
 
-        return new(
-            FindingKind.RecordsAtRisk.Code,
-            repository.Record.Store,
-            $"at the present rate, the logs fill the backup repository {repository.Record.Store} {LogForecast.Describe(days)}"
-        );
+        var store = repository.Record.Store;
+        var text = $"at the present rate, the logs fill the backup repository {store} {LogForecast.Describe(days)}";
+        return new(FindingKind.RecordsAtRisk.Code, store, text);
     }
 }

@@ -77,11 +77,11 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         var parts = TrailPart.In(folder);
         if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsStillInLog(read, parts))
         {
-            // The log was cut or put back. Its new calls can be in any part of that day.
+            // The log was truncated or restored. Its new calls can be in any part of that day, so start there again.
             _read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed) ?? newest, 0);
         }
 
-        foreach (var message in parts.Where(IsAhead).SelectMany(ReadPart))
+        foreach (var message in parts.Where(HasUnreadLines).SelectMany(ReadPart))
         {
             yield return message;
         }
@@ -89,7 +89,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         if (MarkFile.FindSigned(folder) is { Signature.Head: var head } && head.Sequence != _lastHeadSequence)
         {
             _lastHeadSequence = head.Sequence;
-            yield return new(head.Time, Severity.Informational, machine, 0, "Head", head.ToJson());
+            yield return new(head.Time, Severity.Informational, machine, Reboot: 0, "Head", head.ToJson());
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
     {
         if (Array.Find(parts, part => part.Name == read.Part.Name) is not { } listed)
         {
-            return Compare(read.Part, parts[0]) < 0;
+            return Compare(read.Part, parts[0]) < 0; // A part before the oldest one has merely expired.
         }
 
         try
@@ -121,7 +121,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
     private static bool HasEnding(TrailPart part, Position read)
     {
-        var ending = new byte[(read.Ending.Length / 2) + 1];
+        var ending = new byte[(read.Ending.Length / 2) + 1]; // Ending is hexadecimal, and lacks the line feed.
         using var content = part.Open(Math.Max(0, read.Bytes - ending.Length));
         content.ReadExactly(ending);
         return ending[^1] == '\n' && EndingOf(ending.AsSpan(..^1)) == read.Ending;
@@ -129,7 +129,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
     private static string EndingOf(ReadOnlySpan<byte> line) => Convert.ToHexString(line[Math.Max(0, line.Length - EndingBytes)..]);
 
-    private bool IsAhead(TrailPart part)
+    private bool HasUnreadLines(TrailPart part)
     {
         if (_read is null)
         {
@@ -146,7 +146,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         using var content = opened;
         using var lines = TrailLines.Of(content).GetEnumerator();
         _read = OffsetIn(part) > 0 ? _read! : new(part, 0);
-        bool? hasLine;
+        bool? hasLine; // null: the rest of the part is damaged
         while ((hasLine = TryMoveNext(lines)) == true)
         {
             _read = _read with { Bytes = _read.Bytes + lines.Current.Length + 1, Ending = EndingOf(lines.Current.Span) };
@@ -176,7 +176,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         }
     }
 
-    // A part without its uses has other offsets.
+    // Returns where to continue reading. A part that was reduced to its changes has other offsets, so it starts at 0.
     private long OffsetIn(TrailPart part) => _read is { } read && read.Part.Name == part.Name && part.Form <= PartForm.Compressed ? read.Bytes : 0;
 
     private ForwardedMessage MessageOf(string line)
@@ -185,7 +185,8 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         {
             var call = LoggedCall.Parse(line);
             var id = string.Concat(call.Operation.Where(char.IsAsciiLetterOrDigit).Take(32)); // RFC 5424, MSGID
-            return new(call.Time, call.Error is "" ? Severity.Informational : Severity.Warning, machine, 0, id is "" ? "-" : id, line);
+            var severity = call.Error is "" ? Severity.Informational : Severity.Warning;
+            return new(call.Time, severity, machine, Reboot: 0, id is "" ? "-" : id, line);
         }
         catch (RefusalException)
         {
@@ -194,7 +195,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
     }
 
     private ForwardedMessage Notice(string operation, JsonObject members) =>
-        new(time.GetUtcNow(), Severity.Critical, machine, 0, operation, members.ToJsonString());
+        new(time.GetUtcNow(), Severity.Critical, machine, Reboot: 0, operation, members.ToJsonString());
 
     private sealed record Position(TrailPart Part, long Bytes, string Ending = "", bool IsFinished = false);
 }

@@ -31,7 +31,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private long _signatureCount;
 
     // Runs since the first mark that no HSM has signed. The servers send one mark at a time.
-    private PollTimer? _silence;
+    private PollTimer? _signingOutage;
 
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
@@ -71,12 +71,13 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>
     public void End() => _lastMark.TrySetResult();
 
+    // Returns null if no HSM signs. After a minute without a signature, it throws instead.
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
         var signature = await _anchoring.SignAsync(_folders.Present, mark, cancel);
         Interlocked.Add(ref _signatureCount, signature is null ? 0 : 1);
-        _silence = signature is null ? _silence ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
-        if (_silence is { IsOver: true })
+        _signingOutage = signature is null ? _signingOutage ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
+        if (_signingOutage is { IsOver: true })
         {
             throw new IOException(_anchoring.Cause);
         }
@@ -86,7 +87,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     private Task LinkAsync(CancellationToken stop) => _jobs.RepeatAsync("linking the trail", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
 
-    // The first test spares the HSM a call for each file.
+    // The local retention is tested first, because reading the approved one costs a call to the HSM.
     private bool IsExpired(DateTimeOffset written) => IsOver(written, _folders.Retention) && _retention.Find() is { } limits && IsOver(written, limits.Age);
 
     private bool IsOver(DateTimeOffset written, TimeSpan retention) =>
@@ -136,7 +137,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         var timer = new PollTimer(TimeSpan.Zero);
         await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
 
-        // The machine may stop for good.
+        // The machine may stop for good, so wait for the last mark and send once more. Each step gets four seconds.
         using var finalDeadline = new CancellationTokenSource(4 * Second);
         await _lastMark.Task.WaitAsync(finalDeadline.Token);
         finalDeadline.CancelAfter(4 * Second);
@@ -150,7 +151,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             var isNew = signatures != signaturesSent && !_jobs.Fails(Job);
             timer = isDue ? new PollTimer(ShipEvery) : timer;
             signaturesSent = signatures;
-            return isDue || isNew ? SendAsync(isDue, cancel) : Task.CompletedTask;
+            return isDue || isNew ? SendAsync(withAuditLogs: isDue, cancel) : Task.CompletedTask;
         }
 
         async Task SendAsync(bool withAuditLogs, CancellationToken cancel)
@@ -165,7 +166,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         }
     }
 
-    // Commands fetch too. This keeps them quick, and gives each log more copies.
+    // Caches the other machines' logs in advance. That keeps commands quick, and gives each log more copies.
     private Task FetchAsync(CancellationToken stop) =>
         Background.RepeatAfterPauseAsync(
             FetchEvery,

@@ -51,7 +51,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
         async Task StepAsync(bool isLast, CancellationToken cancel)
         {
-            // Creating the log would bring back a DIR that was just removed.
+            // Opening the log creates its folder, which would bring back a deployment's folder that was just removed.
             if (_folders.HasDeployment)
             {
                 marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)

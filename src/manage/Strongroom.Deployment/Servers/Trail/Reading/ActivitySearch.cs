@@ -54,11 +54,13 @@ public sealed class ActivitySearch(string account, string firstAccount)
     /// <summary>The index finds callers, keys and requests by their whole names. A search for another text reads all events.</summary>
     public TrailSearch ToSearch()
     {
+        var isWholeArn = Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']];
+        ulong[] termsOfArn = isWholeArn ? [TrailTerms.Of(Target)] : [];
         ulong[][] groups =
         [
             IsKnownUser || IsArn(User) ? [TrailTerms.Of(User)] : [],
             IsId(Request) ? [TrailTerms.Of(Request)] : [],
-            TermsOfTarget(),
+            Key?.Terms ?? termsOfArn,
             Show is "changes" ? [TrailTerms.Change] : [],
             Show is "refused" ? [TrailTerms.Failure] : [],
         ];
@@ -68,24 +70,13 @@ public sealed class ActivitySearch(string account, string firstAccount)
             Since = Since,
             Until = Until,
         };
-
-        ulong[] TermsOfTarget()
-        {
-            if (Key is { } key)
-            {
-                return key.Terms;
-            }
-
-            var isWholeArn = Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']];
-            return isWholeArn ? [TrailTerms.Of(Target)] : [];
-        }
     }
 
     public bool Takes(string line)
     {
         try
         {
-            // Writing the event reads all its texts, so a damaged text fails here and not in a page.
+            // \ud can begin an invalid surrogate. ToJsonString then throws here, and not later in a page.
             return Array.TrueForAll(RequiredTexts, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
                 && JsonNode.Parse(line) is JsonObject logged
                 && Takes(logged, line)
@@ -143,7 +134,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
             _ => true,
         };
 
-    // The ARN of bob must not find bobby.
+    // An ARN must match exactly, so that bob's does not find bobby. Other texts can match a part of an ARN.
     private bool HasUser(JsonObject logged)
     {
         var caller = TrueCaller.Of(logged);

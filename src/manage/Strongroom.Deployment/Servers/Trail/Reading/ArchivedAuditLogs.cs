@@ -93,7 +93,7 @@ public static class ArchivedAuditLogs
         }
     }
 
-    // A file can be stored in several lengths, and pieces can overlap.
+    // A file can be stored in several lengths, so this takes the longest version. Its pieces can overlap.
     private static async Task DownloadAsync(
         LogRepository store,
         LogBranch branch,

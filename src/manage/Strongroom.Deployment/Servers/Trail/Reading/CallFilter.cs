@@ -39,7 +39,7 @@ public sealed record CallFilter
         && (Request is null || Same(call.Request, Request))
         && (!OnlyFailures || call.Error.Length > 0);
 
-    /// <summary>Without a filter, no line is parsed. So --json also prints damaged lines.</summary>
+    /// <summary>An empty filter takes each line without parsing it. So --json also prints damaged lines.</summary>
     public bool Takes(string line) => this == new CallFilter() || Takes(LoggedCall.Parse(line));
 
     public TrailSearch ToSearch()
@@ -68,7 +68,7 @@ public sealed record CallFilter
     private static bool HasResult(LoggedCall call, string result) =>
         call.Error.Length == 0 ? Same(result, Success) : Same(result, call.Error) || Same(result + "Exception", call.Error);
 
-    // The caller chooses the name of a session, so a match needs more than that name.
+    // A session is ROLE/SESSION. Its short name is the role, because the caller can choose any session name.
     private bool IsUser(LoggedCall call)
     {
         var shortName = call.User.Split('/')[call.IsSession ? 0 : ^1];

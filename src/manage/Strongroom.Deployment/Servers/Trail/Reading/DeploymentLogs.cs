@@ -52,7 +52,6 @@ public sealed class DeploymentLogs
     /// <summary>Returns <see cref="HasOtherMachines"/> before any log is fetched.</summary>
     public static bool HasOtherMachinesIn(Layout layout) => new TrailAnchoring(layout).HasOtherMachines;
 
-    /// <summary>Finds the logs.</summary>
     /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
     public static Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, CancellationToken cancel) =>
         FetchAsync(layout, patience, TimeProvider.System, cancel);
@@ -109,11 +108,11 @@ public sealed class DeploymentLogs
         Logs.GroupBy(Listing.IdOf)
             .SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
 
-    /// <summary>Returns a search whose refusals that were only counted become gaps of <see cref="GapsIn"/>.</summary>
+    /// <summary>Returns the same search, but <see cref="GapsIn"/> then also reports unlogged refusals.</summary>
     public TrailSearch NotingCounted(TrailSearch search) => search.NotingCounted(_counted);
 
     /// <summary>Returns the gaps that concern a period, oldest first. Call it after the search, so that it includes the files that were unreadable.</summary>
-    /// <param name="retention">Null for the deployment's.</param>
+    /// <param name="retention">Null for the deployment's own retention.</param>
     public LogGap[] GapsIn(DateTimeOffset since, DateTimeOffset until, TimeSpan? retention = null)
     {
         var expired = ExpiredBefore(_time.GetUtcNow(), retention);
@@ -135,7 +134,7 @@ public sealed class DeploymentLogs
     {
         var trust = new TrailTrust(_anchoring.Certificates.ReadTrusted())
         {
-            Anchor = FindDueAnchor(log, since),
+            Anchor = FindAnchorToReach(log, since),
             ExpiredBefore = ExpiredBefore(now, retention),
             Since = since,
             EarlierEnds = log.EarlierEnds,
@@ -194,7 +193,7 @@ public sealed class DeploymentLogs
 
     private DateTimeOffset ExpiredBefore(DateTimeOffset now, TimeSpan? retention) => now - (retention ?? Retention) + ExpiryTolerance;
 
-    private (ulong, AuditDigest)? FindDueAnchor(TrailSource log, DateTimeOffset since)
+    private (ulong, AuditDigest)? FindAnchorToReach(TrailSource log, DateTimeOffset since)
     {
         var id = Listing.IdOf(log);
         if (_ends.AnchorOf(id) is not { } anchor || since.ToUnixTimeSeconds() > (long)anchor.Time)
@@ -202,7 +201,7 @@ public sealed class DeploymentLogs
             return null;
         }
 
-        // A copy that is behind is a gap, and not a break.
+        // This machine's log must reach its anchor. A copy of another log may be behind: that is a gap, not a break.
         var isDue = log == Logs[0] || (log == Listing.BranchesOf(id)[^1] && log.Outage is null && anchor.Sequence <= log.Newest?.Signature!.Head.Sequence);
         return isDue ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }

@@ -50,14 +50,9 @@ public sealed record KeySelection(string Name)
         }
 
         var alias = LoggedCall.ResourceOf(Name);
-        var changes = new TrailSearch(line => line.Contains(alias, StringComparison.Ordinal))
-        {
-            NeedsOnlyChanges = true,
-            Terms =
-            [
-                [.. AliasChanges.Select(TrailTerms.Of)],
-            ],
-        };
+        bool NamesAlias(string line) => line.Contains(alias, StringComparison.Ordinal);
+        ulong[] operations = [.. AliasChanges.Select(TrailTerms.Of)];
+        var changes = new TrailSearch(NamesAlias) { NeedsOnlyChanges = true, Terms = [operations] };
         return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (selection, call) => selection.After(call));
     }
 
@@ -98,11 +93,10 @@ public sealed record KeySelection(string Name)
             return false;
         }
 
-        if (LoggedCall.ResourceOf(wanted) == LoggedCall.ResourceOf(named) || LoggedCall.ResourceOf(wanted) == $"key/{named}")
-        {
-            return true;
-        }
-
-        return !IsAlias(wanted) && wanted.Length >= CallFilter.ShortId && LoggedCall.IdIn(named).StartsWith(wanted, StringComparison.OrdinalIgnoreCase);
+        var resource = LoggedCall.ResourceOf(wanted);
+        var isExact = resource == LoggedCall.ResourceOf(named) || resource == $"key/{named}";
+        var canBeIdPrefix = !IsAlias(wanted) && wanted.Length >= CallFilter.ShortId;
+        var id = LoggedCall.IdIn(named);
+        return isExact || (canBeIdPrefix && id.StartsWith(wanted, StringComparison.OrdinalIgnoreCase));
     }
 }

@@ -75,7 +75,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
             growingPieces[name] = await store.ListPiecesAsync(source, name, cancel);
         }
 
-        // The listing of a year is large, and the log of a former machine never changes.
+        // List again to notice a file that was replaced meanwhile. Listings are large, so do it only if the log grew.
         var hasGrown = growingPieces.Any(file => LogPiece.EndOf(file.Value) > copy.LengthOf(file.Key));
         var relisted = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
         var arrived = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);

@@ -19,24 +19,20 @@ internal sealed class ReadAhead(LogPiece[] row, Func<LogPiece, Task<byte[]?>> do
             return await download(piece);
         }
 
-        var step = at - (_lastIndex ?? at);
+        var step = at - (_lastIndex ?? at); // 1 or -1 while the reader walks through the pieces
         _lastIndex = at;
         if (!_fetched.ContainsKey(at))
         {
-            await FetchAsync(at, step);
+            _fetched = Enumerable
+                .Range(0, Math.Abs(step) == 1 ? MaxPieces : 1)
+                .Select(ahead => at + (ahead * step))
+                .Where(index => index >= 0 && index < row.Length)
+                .ToDictionary(index => index, index => download(row[index]));
+
+            // A failure matters only if the reader asks for that piece.
+            await Task.WhenAll(_fetched.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return await _fetched[at];
-    }
-
-    // A failure matters only if the reader asks for that piece.
-    private async Task FetchAsync(int first, int step)
-    {
-        _fetched = Enumerable
-            .Range(0, Math.Abs(step) == 1 ? MaxPieces : 1)
-            .Select(ahead => first + (ahead * step))
-            .Where(at => at >= 0 && at < row.Length)
-            .ToDictionary(at => at, at => download(row[at]));
-        await Task.WhenAll(_fetched.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

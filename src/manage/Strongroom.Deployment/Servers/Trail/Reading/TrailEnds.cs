@@ -46,7 +46,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             .OfType<LogGap>()
             .Concat(FindUnsigned());
 
-    // This machine writes a signature down only after the cluster has stored it.
+    // Whether the log has fewer marks than its anchor. The own log may lack one: the cluster stores a signature first.
     public bool IsBehind(WireTrailAnchor anchor) =>
         (NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0) + (anchor.Log == listing.Own ? 1UL : 0) < anchor.Sequence;
 
@@ -74,13 +74,13 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var since = end - TrailSource.MaxSigningDelay;
         if (listing.Outage is null && listing.FindFailure(id) is { } failure)
         {
-            return LogGap.Of(id, GapCause.Unreachable, CallsTo(machine), since, null, failure);
+            return LogGap.Of(id, GapCause.Unreachable, CallsTo(machine), since, until: null, failure);
         }
 
         if (anchor is { IsMember: true, Hsm: var hsm } && down.Contains(hsm))
         {
             var reason = $"its trail ends at {end:u}, and the machine does not serve. Run `strongroom status`";
-            return LogGap.Of(id, GapCause.UnknownEnd, CallsTo(machine), since, null, reason);
+            return LogGap.Of(id, GapCause.UnknownEnd, CallsTo(machine), since, until: null, reason);
         }
 
         var until = FindLatestCall(id, end);
@@ -101,7 +101,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     private LogGap GapBefore(WireTrailAnchor anchor, DateTimeOffset expiredBefore)
     {
         var head = NewestOf(anchor.Log)?.Signature!.Head;
-        var signed = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1);
+        var signed = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1); // rounded up to the next second
         var until = anchor.IsMember ? signed : FindLatestCall(anchor.Log, signed);
         var failure = FailureOf(anchor.Log);
         if ((until ?? signed) < expiredBefore)
@@ -130,7 +130,8 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         }
     }
 
-    // An idle machine signs nothing, so its last signature does not limit the time of its last call. Returns null if no limit is known.
+    // Returns the latest possible time of a former machine's calls, or null. An idle machine signs nothing, so its
+    // last signature is not that limit.
     private DateTimeOffset? FindLatestCall(string id, DateTimeOffset signed)
     {
         string?[] signers = [AnchorOf(id)?.Hsm, NewestOf(id)?.Signature!.Hsm];

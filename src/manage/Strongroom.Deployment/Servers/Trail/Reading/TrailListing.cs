@@ -6,21 +6,15 @@ using Strongroom.Trail;
 namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>The logs of calls that this machine and the repository have at one time.</summary>
-internal sealed class TrailListing
+internal sealed class TrailListing(TrailFolders folders, string? own)
 {
     private readonly Dictionary<string, ArchivedLog> _archives = [];
     private readonly Dictionary<string, string> _cacheFailures = [];
-    private readonly TrailFolders _folders;
+    private readonly TrailFolders _folders = folders;
     private string? _ownSource;
 
-    private TrailListing(TrailFolders folders, string? own)
-    {
-        _folders = folders;
-        Own = own;
-    }
-
     /// <summary>The id of this machine's log. Null before its first mark.</summary>
-    public string? Own { get; }
+    public string? Own { get; } = own;
 
     public bool HasRepository { get; private set; } = true;
 
@@ -109,23 +103,20 @@ internal sealed class TrailListing
     private TrailSource[] Combine()
     {
         var stored = _archives.Keys.Where(source => source != _ownSource).Select(source => Path.Combine(_folders.Copies, source));
-        var folders = _folders.ListLogs().Union(stored).ToArray();
+        var listed = _folders.ListLogs().Union(stored).ToArray();
         List<TrailSource> logs = [];
-        foreach (var folder in folders.OrderBy(folder => BranchOf(folder).Number))
+        foreach (var folder in listed.OrderBy(folder => BranchOf(folder).Number))
         {
             var sourceName = folder == _folders.Own ? _ownSource ?? "" : Path.GetFileName(folder);
             var archive = _archives.GetValueOrDefault(sourceName);
-            logs.Add(
-                new(folder, archive)
-                {
-                    Outage = archive is null ? Outage ?? Uncopied : Uncopied,
-                    EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)],
-                }
-            );
+            var outage = archive is null ? Outage ?? Uncopied : Uncopied;
+            var earlier = logs.Where(log => IdOf(log) == BranchOf(folder).Log);
+            logs.Add(new(folder, archive) { Outage = outage, EarlierBranches = [.. earlier] });
         }
 
-        return [.. logs.OrderBy(log => Array.IndexOf(folders, log.Folder))];
+        return [.. logs.OrderBy(log => Array.IndexOf(listed, log.Folder))];
     }
 
+    // This machine's own folder is always the newest branch of its log.
     private LogBranch BranchOf(string folder) => folder == _folders.Own ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
 }

@@ -10,7 +10,6 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     /// <summary>The caller with whole ARNs, which contain the accounts.</summary>
     public string FullName => Join(arn => arn);
 
-    /// <param name="call">An event of the trail.</param>
     public static TrueCaller Of(JsonNode call)
     {
         var identity = call["userIdentity"] as JsonObject;
@@ -18,7 +17,7 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     }
 
     /// <summary>Returns a name such as <c>otto of 111122223333 as admins/carol</c>.</summary>
-    /// <param name="account">The account that the reader assumes. Only other accounts are named.</param>
+    /// <param name="account">The reader's own account. Only other accounts are named.</param>
     public string NameFor(string account) => Join(arn => ShortName(arn, account));
 
     /// <summary>Whether the text is a short name of the caller, of the session, or of the user who assumed the role.</summary>

@@ -30,14 +30,14 @@ public sealed class ReaderAnswers
     /// <exception cref="AwsException">No HSM of this machine permits the question.</exception>
     public async Task<byte[]> AnswerAsync(SignedQuestion question, CancellationToken cancel)
     {
-        await PermitAsync(question, digest: [], cancel);
+        await PermitAsync(question, digest: [], cancel); // Checks the reader's login before any work.
         var answer = await _answers.RunAsync(question.Name, Encoding.UTF8.GetBytes(question.Input), cancel);
         if (answer.Length > ReaderQuestions.MaxAnswer)
         {
             throw new RefusalException($"The answer has more than {ReaderQuestions.MaxAnswer >> 20} MiB. Divide the period.");
         }
 
-        await PermitAsync(question, ReaderQuestions.DigestOf(question, answer), cancel);
+        await PermitAsync(question, ReaderQuestions.DigestOf(question, answer), cancel); // The HSM logs the digest.
         return answer;
     }
 
@@ -59,6 +59,7 @@ public sealed class ReaderAnswers
         throw new AwsException(Denied, cause);
     }
 
+    // Returns why the HSM refuses, or "" if it permits the reading.
     private async Task<string> AskAsync(HsmId hsm, PermitReadingRequest request, CancellationToken cancel)
     {
         try
