@@ -56,7 +56,7 @@ public static class HsmAddress
     /// <summary>Chooses an address from 127.16.0.0 to 127.250.255.255 that is not in <paramref name="taken"/> and whose two ports are free now.</summary>
     public static IPAddress Choose(IReadOnlySet<string> taken) => Choose(taken, Port, MetricsPort);
 
-    /// <summary>The same for another service, which has other ports.</summary>
+    /// <summary>Chooses a random loopback address that is not taken, and on which these ports are free.</summary>
     internal static IPAddress Choose(IReadOnlySet<string> taken, params int[] ports)
     {
         for (var i = 0; i < Tries; i++)

@@ -40,10 +40,8 @@ public sealed class ClusterControl(Layout layout)
 
     public HsmRecord[] Hsms(DeployedCluster cluster) => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
 
-    /// <summary>
-    /// The root of trust of a cluster's HSMs. A new HSM uses the same one, unless its creator chooses another. It is a file only if all HSMs use one,
-    /// because a key in a file next to the data would open what the others protect.
-    /// </summary>
+    /// <summary>The root of trust that a cluster's new HSM gets by default: a file only if all HSMs use one.</summary>
+    /// <remarks>A key in a file next to the data would open what the other HSMs protect.</remarks>
     /// <returns>One of <see cref="RootsOfTrust.All"/>.</returns>
     public string RootOfTrust(DeployedCluster cluster) =>
         Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
@@ -115,9 +113,7 @@ public sealed class ClusterControl(Layout layout)
         return await control.GetCertificatesAsync(cancel);
     }
 
-    /// <summary>
-    /// Initializes the cluster with the customer's CA. The HSM checks both certificates. If it accepts them, the CA is stored for the cluster's clients.
-    /// </summary>
+    /// <summary>Initializes the cluster. If the HSM accepts both certificates, the CA is stored for clients.</summary>
     /// <param name="cluster">An UNINITIALIZED cluster.</param>
     /// <param name="signedCert">The cluster's certificate in PEM, signed by the customer's CA.</param>
     /// <param name="trustAnchor">The certificates of this CA in PEM, at most 4. The issuing CA is the first.</param>
@@ -128,7 +124,6 @@ public sealed class ClusterControl(Layout layout)
         KeepTrust(cluster, trustAnchor);
     }
 
-    /// <summary>Sets the first admin's password with the activation code.</summary>
     public async Task ActivateAsync(DeployedCluster cluster, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
         await using var client = await ConnectAsync(cluster, cancel);
@@ -157,7 +152,6 @@ public sealed class ClusterControl(Layout layout)
     /// <summary>Returns a client for the cluster that is not connected yet. It accepts no other server than the cluster itself.</summary>
     public async Task<HsmClient> ConnectAsync(DeployedCluster cluster, CancellationToken cancel) => new(await ClientOptionsAsync(cluster, cancel));
 
-    /// <summary>The file with the customer's CA with which the cluster was initialized.</summary>
     public string TrustAnchorFile(DeployedCluster cluster) => new ClusterFolder(layout, cluster.Id).TrustAnchorFile;
 
     /// <summary>The path of the HSM's control socket, which is for the administrator of the host.</summary>
@@ -167,12 +161,11 @@ public sealed class ClusterControl(Layout layout)
     public void KeepTrust(DeployedCluster cluster, string trustAnchor) => new ClusterFolder(layout, cluster.Id).WriteTrustAnchor(trustAnchor);
 
     /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
-    /// <param name="except">The id of an HSM that must not be returned; null if there is none.</param>
     public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
     {
         HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
 
-        // Wait for busy HSMs only if no other HSM serves.
+        // The first round does not wait for busy HSMs. The second does, if Liveness is set. One HSM leaves no choice.
         ClusterControl[] rounds = Liveness is null ? [this] : [new(layout), this];
         foreach (var round in hsms.Length > 1 ? rounds : [])
         {
@@ -212,10 +205,8 @@ public sealed class ClusterControl(Layout layout)
         }
     }
 
-    /// <summary>
-    /// How clients connect to the cluster. They use the HSMs of this machine, or those of other machines if none here answers. They trust the CA that the HSMs
-    /// report now, because admins may have changed it since the last call.
-    /// </summary>
+    /// <summary>Returns options to reach this machine's HSMs, or other machines' if none here answers.</summary>
+    /// <remarks>They trust the CA that the HSMs report now, because admins may have changed it.</remarks>
     public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var (endPoints, key) = await ReachAsync(cluster, cancel);
@@ -236,12 +227,13 @@ public sealed class ClusterControl(Layout layout)
         var (certificates, endPoints) = await FindAsync(cluster, cancel);
         var folder = new ClusterFolder(layout, cluster.Id);
         var hasAnchorFile = folder.HasTrustAnchor; // not if the cluster's initialization was interrupted
-        if (certificates.ClusterCertificate.Length == 0 && hasAnchorFile)
+        var hasCertificate = certificates.ClusterCertificate.Length > 0;
+        if (!hasCertificate && hasAnchorFile)
         {
             throw new RefusalException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.", Problem.Unavailable);
         }
 
-        if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !hasAnchorFile))
+        if (!hasCertificate || (certificates.TrustAnchor.Length == 0 && !hasAnchorFile))
         {
             throw new RefusalException($"{cluster.Cluster} is not initialised yet: it has no certificate of yours.", Problem.NotInitialized, cluster.Cluster);
         }
@@ -255,12 +247,11 @@ public sealed class ClusterControl(Layout layout)
         return (endPoints, ClusterTrust.KeySha256(parsed));
     }
 
-    /// <summary>
-    /// Like <see cref="GetCertificatesAsync"/>, but if the cluster has HSMs on other machines, this also works while no HSM of this machine answers.
-    /// </summary>
+    /// <summary>Returns the certificates. With several machines, this works even if no local HSM answers.</summary>
     public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
         (await FindAsync(cluster, cancel)).Certificates;
 
+    // Asks this machine's HSMs. If they are late or fail, uses what their files say about other machines' HSMs.
     private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var localHsms = Hsms(cluster);

@@ -36,7 +36,6 @@ public sealed class HsmAddresses(Layout layout)
 
     /// <summary>Records the addresses at which HSMs serve now. Clients of this machine that start after this use the new addresses.</summary>
     /// <param name="serving">The addresses by HSM id. HSMs that strongroom.json does not list are ignored.</param>
-    /// <returns>The HSMs whose address has changed.</returns>
     public string[] Follow(IReadOnlyDictionary<string, string> serving)
     {
         var moved = DeploymentFile.Read(layout).Hsms.Where(HasMoved).ToArray();
@@ -92,7 +91,6 @@ public sealed class HsmAddresses(Layout layout)
         bool HasOtherSetting(HsmRecord hsm) => HsmSettings.ReadAddress(layout, hsm.Id) is { } address && address != hsm.Address;
     }
 
-    /// <summary>The IP address in the end point that an HSM reports. Null if there is none.</summary>
     internal static string? Parse(string endPoint) => IPEndPoint.TryParse(endPoint, out var parsed) ? parsed.Address.ToString() : null;
 
     private async Task<string?> AskAsync(HsmRecord hsm, CancellationToken cancel)

@@ -12,10 +12,9 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
 {
     public GetCertificatesReply Certificates => certificates;
 
-    /// <summary>The addresses at which applications reach the HSMs on other machines.</summary>
     public IEnumerable<IPEndPoint> EndPoints => elsewhere.Select(place => new IPEndPoint(IPAddress.Parse(place.Address), place.Port));
 
-    /// <summary>Reads these facts from the state directory of one of the HSMs.</summary>
+    /// <summary>Reads the cluster's certificate, its CA and its remote HSMs from a local HSM's files.</summary>
     /// <returns>Null if the cluster has no HSM on another machine, or if none of those HSMs is known.</returns>
     public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> here)
     {
@@ -27,14 +26,13 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
             var anchor = files.ReadTrustAnchor() ?? "";
             if (places.Length > 0 && certificate.Length > 0)
             {
-                return new(new GetCertificatesReply("", "", "", "", certificate, anchor), places);
+                return new(new("", "", "", "", ClusterCertificate: certificate, TrustAnchor: anchor), places);
             }
         }
 
         return null;
     }
 
-    /// <summary>The cluster's HSMs on other machines.</summary>
     public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
         here.Select(hsm => Elsewhere(layout.Hsm(hsm.Id), here)).FirstOrDefault(places => places.Length > 0) ?? [];
 

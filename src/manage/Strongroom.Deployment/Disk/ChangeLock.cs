@@ -42,7 +42,6 @@ public sealed class ChangeLock : IDisposable
 
     public void Dispose() => _held.Dispose();
 
-    /// <summary>Returns null if the file is locked.</summary>
     internal static FileStream? TryOpenExclusively(string path)
     {
         try

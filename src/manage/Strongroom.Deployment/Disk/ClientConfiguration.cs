@@ -50,7 +50,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     public void Write(Layout layout) =>
         ApplicationFile.Write(layout, PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
 
-    /// <summary>Like <see cref="Write"/>. But if the file has this cluster, changes only its keys, IP addresses and client certificate.</summary>
+    /// <summary>Updates this cluster's keys, IP addresses and client certificate, or else writes the file.</summary>
     internal void MergeInto(Layout layout, bool keepsHostNames)
     {
         var cluster = Clusters[0];
@@ -58,7 +58,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         var ca = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
         if (ca is not null && ca != cluster.CaFile && ca.EndsWith(caInRoot, StringComparison.Ordinal))
         {
-            new FolderMove(layout).FollowInJson(PathIn(layout), ca[..^caInRoot.Length]);
+            new FolderMove(layout).FollowInJson(PathIn(layout), formerRoot: ca[..^caInRoot.Length]); // DIR has moved
         }
 
         if (FindEntry(layout, cluster.ClusterId) is not JsonObject entry)
@@ -95,7 +95,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     /// <summary>Returns a cluster's entry in the file. Null if there is none, or if the file is damaged.</summary>
     internal static JsonNode? FindEntry(Layout layout, string cluster) => FindEntry(layout, "cluster_id", cluster);
 
-    /// <summary>The same for the first entry in which a member has this value.</summary>
+    /// <summary>Returns the first entry whose member has this value. Null if none or the file is damaged.</summary>
     internal static JsonNode? FindEntry(Layout layout, string member, string value)
     {
         try
@@ -109,10 +109,8 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         }
     }
 
-    /// <summary>
-    /// The client certificate that a configure tool has set for the cluster's clients on this machine. The deployment's own services present it too. Null if
-    /// there is none. While the files are not usable, this is the certificate that this process has read last.
-    /// </summary>
+    /// <summary>Returns the mTLS certificate that a configure tool has set, or null. Our services use it too.</summary>
+    /// <remarks>While the files are not usable, returns the certificate that this process has read last.</remarks>
     public static SslStreamCertificateContext? CertificateFor(Layout layout, string cluster)
     {
         try
@@ -145,7 +143,6 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     }
 
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
-    /// <param name="moved">The new addresses by the old ones.</param>
     public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)
     {
         if (!File.Exists(PathIn(layout)) || SavedJson.ReadNode(PathIn(layout)) is not JsonObject document || document["clusters"] is not JsonArray clusters)
@@ -171,7 +168,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     private static void WriteDocument(Layout layout, JsonNode document) =>
         ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
 
-    // The cluster reports only IP addresses, so every host name is an operator's. A list that has only names gets no addresses.
+    // Keeps the operator's host names, and adds the cluster's reported IP addresses, unless the list had only names.
     private static JsonArray MergeHsms(JsonArray? local, JsonArray reported)
     {
         JsonNode?[] hostNames = [.. (local ?? []).OfType<JsonObject>().Where(hsm => Uri.CheckHostName(hsm["address"]?.ToString()) == UriHostNameType.Dns)];

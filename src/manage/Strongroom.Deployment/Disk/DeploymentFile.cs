@@ -61,7 +61,6 @@ public static class DeploymentFile
         return changed;
     }
 
-    /// <summary>Changes the entry of a cluster, and adds it if it is new.</summary>
     internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change)
     {
         return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsSame);
@@ -91,7 +90,8 @@ public static class DeploymentFile
         }
     }
 
-    // The supervisor creates an HSM's log, and starts only the HSMs that this file lists. A reset in development mode deletes this file first.
+    // An hsm.log proves that strongroom.json has existed, because the supervisor starts only the HSMs that it lists.
+    // Development mode is left out, because its reset deletes strongroom.json first.
     private static bool HasRunHsms(Layout layout) =>
         !File.Exists(layout.DevelopmentFile)
         && Directory.Exists(layout.Hsms)

@@ -28,9 +28,10 @@ internal sealed partial class FolderMove(Layout layout)
         "console/console.json",
     ];
 
-    /// <summary>For a command that starts DIR. The programs may have moved too. While a supervisor runs, DIR has not moved, but may have a second path.</summary>
+    /// <summary>Corrects the paths of DIR and of the programs, for a command that starts DIR.</summary>
     public void FollowWithPrograms()
     {
+        // While a supervisor runs, DIR has not moved. It may only be reachable by a second path.
         if (PidFile.Holder(layout) is null)
         {
             Follow();
@@ -39,7 +40,7 @@ internal sealed partial class FolderMove(Layout layout)
         ShellEnvironment.WritePaths(layout);
     }
 
-    /// <summary>Changes nothing if DIR has not moved.</summary>
+    /// <summary>If DIR has moved, replaces its former path in all its files.</summary>
     public void Follow()
     {
         string[] hsms = IfPresent.ListFolders(layout.Hsms);
@@ -65,7 +66,7 @@ internal sealed partial class FolderMove(Layout layout)
         ShellEnvironment.WritePaths(layout);
     }
 
-    /// <summary>Corrects the texts of a JSON file, and keeps its comments. A missing or damaged file stays as it is, and its reader reports it.</summary>
+    /// <summary>Replaces DIR's former path in the strings of a JSON file, and keeps its comments.</summary>
     public void FollowInJson(string file, string formerRoot)
     {
         if (!File.Exists(file))
@@ -85,13 +86,13 @@ internal sealed partial class FolderMove(Layout layout)
                 {
                     result.AddRange(text.AsSpan()[copiedUpTo..((int)reader.TokenStartIndex + 1)]);
                     result.AddRange(JsonEncodedText.Encode(moved, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes);
-                    copiedUpTo = (int)reader.BytesConsumed - 1;
+                    copiedUpTo = (int)reader.BytesConsumed - 1; // both quotation marks are kept
                 }
             }
         }
         catch (JsonException)
         {
-            return;
+            return; // The file's reader reports the damage.
         }
 
         if (copiedUpTo > 0)
@@ -100,7 +101,7 @@ internal sealed partial class FolderMove(Layout layout)
         }
     }
 
-    // Returns null if the text names nothing in the old DIR.
+    // Returns a path or an etcd URL with DIR's new location. Returns null if it names nothing in the former DIR.
     private string? Relocate(string text, string formerRoot)
     {
         if (text.StartsWith("etcd://", StringComparison.Ordinal))
@@ -110,7 +111,7 @@ internal sealed partial class FolderMove(Layout layout)
             return moved == text ? null : moved;
         }
 
-        // If DIR was moved into its former place, a corrected path is inside both.
+        // If DIR was moved into a subfolder of its former place, a path that is already corrected is inside both.
         var isCorrected = IsIn(layout.Root, formerRoot) && IsIn(text, layout.Root);
         return IsIn(text, formerRoot) && !isCorrected ? layout.Root + text[formerRoot.Length..] : null;
     }
@@ -129,7 +130,8 @@ internal sealed partial class FolderMove(Layout layout)
         }
     }
 
-    // The store, or the certificate for etcd, is in DIR/clusters. A path belongs to a former DIR only if the present one has the same file.
+    // Derives DIR's former path from the HSM's store or etcd certificate, which is FORMER/clusters/FILE.
+    // Returns null unless FILE also exists in the present DIR/clusters.
     private string? FindFormerRoot(string hsm)
     {
         var store = ClusterStore.ClusterOf(hsm) is null ? "" : ClusterStore.StoreOf(hsm)!;
@@ -140,7 +142,8 @@ internal sealed partial class FolderMove(Layout layout)
 
     private static bool IsIn(string path, string folder) => (path + "/").StartsWith(folder + "/", StringComparison.Ordinal);
 
-    // Operators give applications access to some of these files, and the servers' user owns others.
+    // Keeps the owner and the ACL, which may admit applications. The servers' user owns the files in shared folders,
+    // so those are created again.
     private static void Replace(string file, byte[] content)
     {
         if (SharedFolder.IsShared(Path.GetDirectoryName(file)!))

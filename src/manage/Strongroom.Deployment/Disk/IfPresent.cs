@@ -9,7 +9,7 @@ internal static class IfPresent
 
     public static string? ReadText(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
 
-    /// <summary>Also returns null if the file can't be read.</summary>
+    /// <summary>Returns null if the file is missing or can't be read.</summary>
     public static string? ReadTextIfReadable(string file)
     {
         try

@@ -49,7 +49,6 @@ public static class InstalledPrograms
         }
     }
 
-    /// <summary>Returns the target of DIR/bin/strongroom if that program no longer exists; otherwise null.</summary>
     internal static string? FindLostTarget(Layout layout)
     {
         var program = new FileInfo(Path.Combine(layout.Programs, "strongroom")).LinkTarget;

@@ -3,7 +3,7 @@ namespace Strongroom.Deployment.Disk;
 /// <summary>The locks for this machine's parts of jobs. Each method returns null if another process has the lock.</summary>
 internal static class JobLock
 {
-    /// <summary>Decides who does the parts of one job: a command that waits for that job, or else the servers.</summary>
+    /// <summary>Claims a job for the command that waits for it, or for the servers. Null if it is claimed.</summary>
     public static IDisposable? TryClaim(Layout layout, string cluster, string job) => FileLock.TryTake(Path.Combine(layout.Root, $"job-{cluster}-{job}.lock"));
 
     /// <summary>Lets only one part run at a time. Nobody may keep it while waiting for another machine, or two jobs would block each other.</summary>

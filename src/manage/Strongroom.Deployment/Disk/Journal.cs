@@ -66,10 +66,8 @@ public sealed class Journal(Layout layout)
         }
     }
 
-    /// <summary>
-    /// Ends a procedure that has created nothing, and leaves no file. The caller must have the deployment's lock, so
-    /// that no other one begins.
-    /// </summary>
+    /// <summary>Ends a procedure that has created nothing. After the last one, also deletes the lock file.</summary>
+    /// <remarks>The caller must have the deployment's lock, so that no other procedure begins.</remarks>
     internal void Withdraw(string command, string cluster)
     {
         End(command, cluster);
@@ -79,7 +77,7 @@ public sealed class Journal(Layout layout)
         }
     }
 
-    /// <summary>Ends the procedures of a cluster that is deleted. A set-up belongs to the deployment's first cluster.</summary>
+    /// <summary>Ends a deleted cluster's procedures. A set-up (cluster "") belongs to the first cluster.</summary>
     internal void EndAllOf(string cluster)
     {
         var isFirst = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == cluster;
@@ -90,13 +88,11 @@ public sealed class Journal(Layout layout)
     }
 }
 
-/// <summary>The content of journal.json.</summary>
 internal sealed record JournalRecord(int Format, JournalEntry[] Procedures)
 {
     public const int CurrentFormat = 1;
 }
 
-/// <summary>Reads and writes journal.json.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     RespectNullableAnnotations = true,

@@ -3,7 +3,6 @@ namespace Strongroom.Deployment.Disk;
 /// <summary>The paths of all files of a deployment. DIR stands for the deployment's directory. All paths are absolute.</summary>
 public sealed class Layout
 {
-    /// <summary>Resolves <paramref name="directory"/>, but creates nothing.</summary>
     public Layout(string directory) => Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
 
     private Layout(Layout parent, string folder) => Root = Path.Combine(parent.Root, folder);
@@ -101,7 +100,6 @@ public sealed class Layout
 
     public string Regions => Path.Combine(Root, "regions");
 
-    /// <summary>The API's backups in one region.</summary>
     public string RegionBackups(string region) => Path.Combine(Regions, region, "backups");
 
     public string RootKey(HsmId hsm) => Path.Combine(Hsm(hsm), "root.key");

@@ -21,7 +21,7 @@ public sealed class LentFiles(Layout layout)
         return File.Exists(copy) ? copy : file;
     }
 
-    /// <summary>Returns the path of the copy, or that of the file if the servers have no user of their own.</summary>
+    /// <summary>Returns the path of a new copy, or that of the file if the servers share the owner's user.</summary>
     public string Lend(string file)
     {
         if (!Directory.Exists(Folder))
@@ -31,7 +31,7 @@ public sealed class LentFiles(Layout layout)
 
         using var heldLock = TakeLock();
         var copy = CopyIn(Folder, file);
-        PrivateFile.Write(copy + SourceEnding, file);
+        PrivateFile.Write(copy + SourceEnding, file); // Refresh copies it if the servers get a user later.
         if (!layout.HasServersUser)
         {
             return file;
@@ -41,7 +41,7 @@ public sealed class LentFiles(Layout layout)
         return copy;
     }
 
-    /// <summary>Call this before the servers' settings can have a path that the owner has not chosen. Only the first call has an effect.</summary>
+    /// <summary>Creates DIR/lent, once. Call it before the servers can put paths into their settings.</summary>
     /// <param name="findTrusted">Returns the files that the settings name until then.</param>
     internal void Begin(Func<IEnumerable<string>> findTrusted)
     {
@@ -77,7 +77,8 @@ public sealed class LentFiles(Layout layout)
         }
     }
 
-    /// <summary>Deletes the copies of all other files, except those that were lent since a time. A command lends a file before the settings name it.</summary>
+    /// <summary>Deletes the copies of unused files.</summary>
+    /// <param name="lentSince">Later loans stay, because a command lends a file before the settings name it.</param>
     internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
     {
         using var heldLock = TakeLock();
@@ -104,7 +105,6 @@ public sealed class LentFiles(Layout layout)
         }
     }
 
-    /// <summary>Deletes the copy of a file, if there is one.</summary>
     internal void TakeBack(string file)
     {
         using var heldLock = TakeLock();
@@ -125,7 +125,7 @@ public sealed class LentFiles(Layout layout)
         }
     }
 
-    // Without a copy, the servers try the file itself, and report why they can't read it.
+    // Returns null if the file can't be read. The servers then get no copy, try the file itself, and report the error.
     private static byte[]? Read(string file)
     {
         try

@@ -13,7 +13,7 @@ internal sealed class ParsedFile<T>(JsonTypeInfo<T> type)
 
     private volatile Cached? _cached;
 
-    /// <inheritdoc cref="SavedJson.Read"/>
+    /// <summary>Parses the file, or returns the cached content if date, size and mode are unchanged.</summary>
     public T? Read(FileInfo file)
     {
         var stamp = (file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode);
@@ -23,7 +23,7 @@ internal sealed class ParsedFile<T>(JsonTypeInfo<T> type)
             return cachedContent;
         }
 
-        // A link's date does not change with its target.
+        // A quick second write can have the same date, and a link's date does not change with its target.
         var isSettled = Stopwatch.GetElapsedTime(cached.Since) > SettlesWithin && file.LinkTarget is null;
         var content = SavedJson.Read(file.FullName, type);
         _cached = cached with { Content = isSettled ? content : null };

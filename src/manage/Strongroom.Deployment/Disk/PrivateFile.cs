@@ -14,7 +14,6 @@ public static class PrivateFile
     /// <summary>Replaces <paramref name="path"/> by a file that contains <paramref name="text"/> in UTF-8. The file is durable when this returns.</summary>
     public static void Write(string path, string text, UnixFileMode mode = OwnerOnly) => DurableFile.Replace(path, Encoding.UTF8.GetBytes(text), mode);
 
-    /// <summary>Like <see cref="Write"/>, but leaves a file that already has this text.</summary>
     internal static void WriteIfChanged(string path, string text)
     {
         if (IfPresent.ReadText(path) != text)
@@ -23,7 +22,6 @@ public static class PrivateFile
         }
     }
 
-    /// <summary>Like <see cref="Write"/>, for a value in JSON with a final line break.</summary>
     internal static void WriteJson<T>(string path, T value, JsonTypeInfo<T> type) => Write(path, JsonSerializer.Serialize(value, type) + "\n");
 
     /// <summary>Opens a file for large content. Unlike <see cref="Write"/>, this is neither atomic nor durable.</summary>

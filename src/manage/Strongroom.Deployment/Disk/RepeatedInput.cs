@@ -7,7 +7,7 @@ public static class RepeatedInput
 {
     private static readonly AsyncLocal<ConcurrentDictionary<(string Kind, string File), object>?> Kept = new();
 
-    /// <summary>Keeps all input until the calling async method returns.</summary>
+    /// <summary>Caches each file that is read from now on, until the calling async method returns.</summary>
     public static void Keep() => Kept.Value ??= new();
 
     /// <param name="kind">Distinguishes readers of the same file.</param>

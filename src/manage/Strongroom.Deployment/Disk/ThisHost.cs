@@ -12,7 +12,6 @@ internal static class ThisHost
 
     public static double ReadUptimeSeconds() => double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);
 
-    /// <summary>Returns the resource limits of this process, as the lines of /proc/PID/limits.</summary>
     public static string[] ReadLimits() => File.ReadAllLines("/proc/self/limits");
 
     /// <summary>Whether the program is in one of the folders of <paramref name="searchPath"/>, which has the form of PATH.</summary>

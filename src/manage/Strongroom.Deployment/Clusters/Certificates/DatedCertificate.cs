@@ -22,11 +22,9 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
 
     public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice || IsInvalid(now);
 
-    /// <summary>Says how to renew it.</summary>
     public string Renewal(Layout layout, DateTimeOffset now) =>
         IsInvalid(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
 
-    /// <summary>Says when it expires and what fails then.</summary>
     public string Describe(DateTimeOffset now)
     {
         if (Expires is not { } end)
@@ -47,7 +45,6 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
         return $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
     }
 
-    /// <summary>Says in one short sentence what is wrong with it.</summary>
     public string Summarize(DateTimeOffset now) => $"The {Kind.Name} certificate of {Of} {DescribeValidity(now)}.";
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

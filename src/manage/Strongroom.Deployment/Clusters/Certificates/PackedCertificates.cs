@@ -12,7 +12,6 @@ internal static class PackedCertificates
 
     public static bool IsPacked(string text) => text.StartsWith(Beginning, StringComparison.Ordinal);
 
-    /// <param name="certificates">Each in PEM.</param>
     public static string Pack(IEnumerable<string> certificates)
     {
         using var packed = new MemoryStream();

@@ -13,7 +13,6 @@ namespace Strongroom.Deployment.Clusters.KeyRotation;
 /// The procedure of <c>strongroom cluster rotate-key</c>: replaces the key under which a cluster encrypts its records. The HSMs finish an interrupted rotation
 /// by themselves. A repeated command begins another one, because the newest key may have leaked since.
 /// </summary>
-/// <param name="admin">A client that is logged in as an admin of the cluster.</param>
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
 public sealed class ClusterKeyRotation(
     Layout layout,
@@ -72,7 +71,7 @@ public sealed class ClusterKeyRotation(
     /// <param name="days">The interval; null: never.</param>
     public async Task ScheduleAsync(int? days, CancellationToken cancel)
     {
-        await ReadAsync(cancel);
+        await ReadAsync(cancel); // refuses an HSM that is too old, before admins are asked
         await approve(new(ApprovedOperation.ScheduleClusterRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
             admin.CallAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(new((ulong)(days ?? 0)), cancel)
         );
@@ -124,6 +123,7 @@ public sealed class ClusterKeyRotation(
         }
     }
 
+    // Waits a limited time until the HSMs have confirmed the new key. KeptUntil is 0 until then.
     private async Task AwaitHsmsAsync(CancellationToken cancel)
     {
         var status = await ReadAsync(cancel);

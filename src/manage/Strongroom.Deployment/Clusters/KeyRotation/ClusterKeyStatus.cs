@@ -20,7 +20,7 @@ public static class ClusterKeyStatus
 
             if (rotation.OldKeys > 0 && AwaitedBy(hsm) is "")
             {
-                ReportOldKeys(hsm.Cluster, "", rotation.KeptUntil, progress);
+                ReportOldKeys(hsm.Cluster, lacking: "", rotation.KeptUntil, progress);
             }
 
             ReportNext(hsm.Cluster, rotation.Next, progress);
@@ -30,6 +30,8 @@ public static class ClusterKeyStatus
     /// <summary>Lists the HSMs for which an HSM keeps old cluster keys.</summary>
     internal static string AwaitedBy(HsmStatus hsm) => hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
 
+    /// <param name="lacking">The HSMs that have not confirmed the newest key. Empty if all have.</param>
+    /// <param name="keptUntil">In seconds since 1970. 0 if it is not known yet.</param>
     internal static void ReportOldKeys(string cluster, string lacking, ulong keptUntil, IProgress<ProgressReport> progress)
     {
         if (lacking.Length > 0)

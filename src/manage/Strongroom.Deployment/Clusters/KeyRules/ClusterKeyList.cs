@@ -29,7 +29,6 @@ public static class ClusterKeyList
     public static string Reference(ulong handle) => $"0x{handle:x16}";
 
     /// <summary>Returns the keys of all users. <see cref="KeyFacts.MaterialSince"/> is null: the audit logs have the time, also for copies of keys.</summary>
-    /// <param name="admin">A client that is logged in as an admin.</param>
     public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(HsmClient admin, string cluster, CancellationToken cancel)
     {
         // PKCS#11 gives an admin no read-only session.
@@ -88,7 +87,7 @@ public static class ClusterKeyList
         do
         {
             var lastHandle = found.Count == 0 ? 0 : found[^1].Handle;
-            page = await session.SearchAsync(query, lastHandle, 0, Page, count: false, types, cancel);
+            page = await session.SearchAsync(query, after: lastHandle, skip: 0, Page, count: false, types, cancel);
             found.AddRange(page.Keys);
         } while (page.More);
         return found;

@@ -14,7 +14,8 @@ public static class KmsKeyList
         foreach (var listed in await kms.ListAsync("ListKeys", "Keys", [], cancel))
         {
             var arn = (string)listed["KeyArn"]!;
-            var key = new KeyFacts(arn.Split(':')[4], (string)listed["KeyId"]!, arn);
+            var account = arn.Split(':')[4];
+            var key = new KeyFacts(account, (string)listed["KeyId"]!, arn);
             try
             {
                 var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
@@ -33,7 +34,6 @@ public static class KmsKeyList
         return keys;
     }
 
-    /// <param name="metadata">The KeyMetadata of DescribeKey.</param>
     /// <param name="rotated">The last rotation in seconds since 1970. Null if there was none.</param>
     public static KeyFacts FactsOf(JsonNode metadata, double? rotated) =>
         new((string)metadata["AWSAccountId"]!, (string)metadata["KeyId"]!, (string)metadata["Arn"]!)

@@ -23,18 +23,14 @@ public static class RuleCheck
         }
 
         (string Name, ulong Approvals)[] services = [("user", quorum.User), ("quorum", quorum.Quorum), ("cluster", quorum.Cluster)];
-        var weakServices = services.Where(service => rule.SecondApprover && service.Approvals < TwoApprovers);
-        var ofQuorum = weakServices.Select(service => new RuleFinding(
-            cluster,
-            null,
-            KeyRule.SecondApproverName,
-            true,
-            $"the quorum service {service.Name} needs only one admin"
-        ));
+        var ofQuorum =
+            from service in services
+            where rule.SecondApprover && service.Approvals < TwoApprovers
+            let reason = $"the quorum service {service.Name} needs only one admin"
+            select new RuleFinding(cluster, Key: null, KeyRule.SecondApproverName, IsViolation: true, reason);
         return [.. ofQuorum, .. keys.SelectMany(key => OfKey(rule, key, now))];
     }
 
-    /// <summary>Checks KMS keys against the rules of their accounts.</summary>
     public static IReadOnlyList<RuleFinding> OfAccounts(KeyRuleFile rules, IEnumerable<KeyFacts> keys, DateTimeOffset now) =>
         [.. keys.SelectMany(key => rules.OfAccount(key.Scope) is { } rule ? OfKey(rule, key, now) : [])];
 
@@ -64,7 +60,8 @@ public static class RuleCheck
 
         if (rule.NonExtractable && key.IsExtractable == true)
         {
-            var reason = key.Owner is null ? "its material was imported, so a copy can exist elsewhere" : "it is extractable";
+            var isKmsKey = key.Owner is null;
+            var reason = isKmsKey ? "its material was imported, so a copy can exist elsewhere" : "it is extractable";
             yield return Violation(KeyRule.NonExtractableName, reason);
         }
 
@@ -73,7 +70,7 @@ public static class RuleCheck
             yield return Violation(KeyRule.SecondApproverName, "its owner can manage it without approvals");
         }
 
-        RuleFinding Violation(string name, string reason) => new(key.Scope, key, name, true, reason);
+        RuleFinding Violation(string name, string reason) => new(key.Scope, key, name, IsViolation: true, reason);
 
         RuleFinding Unknown(string name, string reason) => new(key.Scope, key, name, false, key.Refusal ?? reason);
     }

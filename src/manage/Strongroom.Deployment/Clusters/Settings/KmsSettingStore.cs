@@ -12,6 +12,7 @@ internal sealed class KmsSettingStore(Layout layout) : ISettingStore
 
     public MergeFiles Files => MergeFiles.OfKms(layout, _records);
 
+    /// <summary>Returns null at revision 0, that is, until the KMS has imported this machine's records.</summary>
     public (RecordSet Records, DateTimeOffset Changed)? Read() => _records.Local.Revision > 0 ? (_records.Read(), SettingFile.LastChangeOf(_records)) : null;
 
     // Until the import, each machine has its own settings.

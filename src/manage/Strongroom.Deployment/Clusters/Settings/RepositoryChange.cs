@@ -57,7 +57,7 @@ public sealed class RepositoryChange(Layout layout)
         _files.RequestCheck(region);
     }
 
-    // A machine that has not done its part would later set the job's repository again.
+    // A machine that has not done its part of an open `backup move` would later overwrite this change.
     private void RefuseDuringMove()
     {
         if (new SharedSettings(layout).FindMainCluster()?.Read()?.Records is { } records && ClusterRecords.HasOpenJob(records, JobNames.Repository))
@@ -69,7 +69,8 @@ public sealed class RepositoryChange(Layout layout)
         }
     }
 
-    // A single machine otherwise uses the new repository at once, and commits it later. During a restore, the admins' acceptance covers that.
+    // Refuses a change that needs approvals while no HSM answers. A single machine would otherwise use the new
+    // repository at once, and commit it later. During a restore, the admins' acceptance covers that.
     private void RequireAnsweringHsm()
     {
         var main = _files.Stored.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;

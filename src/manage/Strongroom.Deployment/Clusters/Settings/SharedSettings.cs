@@ -51,13 +51,12 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
     public void Inherit(SharedSetting setting) => IgnoreFailure(() => OfKms.Inherit(_ => [setting]));
 
-    /// <summary>Like <see cref="Inherit"/>, for all stores for backups.</summary>
+    /// <summary>Gives each region that has no backup repository here the one from the main cluster.</summary>
     public void InheritRepositories() =>
         IgnoreFailure(() => OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records)));
 
     /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
     /// <param name="withKms">Whether the KMS serves.</param>
-    /// <returns>The settings that were written, and why others could not be updated.</returns>
     public (SharedSetting[] Written, string[] Failures) Update(bool withKms) => Update(withKms, onlyCommits: false);
 
     /// <summary>Commits this machine's edits now, so that a backup has them. A failure must not prevent the backup, and <see cref="Check"/> reports it.</summary>
@@ -125,7 +124,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     private ClusterRecords Records(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
 
-    // The main cluster is first. It is the one that other machines share, or else the KMS's, or else the oldest.
+    // Sorts the main cluster first: the one that other machines share, or else the KMS's, or else the oldest.
     private IEnumerable<ClusterRecords> ListClusters()
     {
         var clusters = DeploymentFile.Read(layout).Clusters.Select(cluster => Records(cluster.Cluster)).Where(records => records.IsHere).ToArray();
@@ -133,6 +132,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         return clusters.OrderBy(records => clusters.Length > 1 && !records.HasOtherMachines).ThenBy(records => records.Cluster != ofKms);
     }
 
+    // Returns a merge for each cluster whose id is included. The main cluster comes first.
     private IEnumerable<SettingMerge> OfClusters(Func<string, bool> includes) =>
         ListClusters()
             .Select((records, index) => (Records: records, IsMain: index == 0))
@@ -153,7 +153,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         }
         catch (RefusalException)
         {
-            return null; // The state of the KMS names the file.
+            return null; // kms.json is damaged. The KMS's status reports that.
         }
     }
 }

@@ -11,7 +11,7 @@ public static class KeyInheritance
 {
     private const int MaxNamed = 10;
 
-    /// <summary>Returns why the new owner's programs could get the wrong key afterwards. Returns null if they can't, or if the HSM is too old to tell.</summary>
+    /// <summary>Describes the user's objects whose label or id the new owner's objects have too, or null.</summary>
     /// <exception cref="HsmRefusedException">One of the users does not exist.</exception>
     public static async Task<string?> FindConflictAsync(HsmClient admin, string name, string newOwner, CancellationToken cancel)
     {
@@ -24,7 +24,7 @@ public static class KeyInheritance
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
-            return null;
+            return null; // The HSM is too old to tell.
         }
     }
 

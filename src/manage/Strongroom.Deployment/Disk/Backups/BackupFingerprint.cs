@@ -8,7 +8,6 @@ public static class BackupFingerprint
     // The start of a backup contains its cluster, its time and its random key.
     private const int IdentifyingBytes = 4096;
 
-    /// <summary>Returns a hash in hexadecimal digits.</summary>
     public static string Of(string backup)
     {
         var start = new byte[IdentifyingBytes];

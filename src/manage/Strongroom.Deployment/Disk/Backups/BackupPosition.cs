@@ -41,7 +41,6 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     {
         var file = FileFor(layout, backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
-
         Write(file);
     }
 

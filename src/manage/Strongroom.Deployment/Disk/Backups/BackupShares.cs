@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>The set of shares that opens a backup. Only the HSM verifies it.</summary>
-/// <param name="Threshold">How many shares are needed.</param>
 public sealed record BackupShares(string Set, int Threshold)
 {
     private const int MaxBytes = 1 << 20;

@@ -27,7 +27,6 @@ internal sealed class DownloadFolder(string folder)
 
     public string FileOf(string backup) => Path.Combine(folder, backup + RegionUpload.Ending);
 
-    /// <summary>Copies a backup's file into the folder, and returns the copy's path.</summary>
     public string CopyBackup(string file)
     {
         var copy = FileOf(Path.GetFileNameWithoutExtension(file));
@@ -37,14 +36,12 @@ internal sealed class DownloadFolder(string folder)
 
     public async Task<string[]> ReadSkippedAsync(CancellationToken cancel) => File.Exists(SkippedFile) ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
 
-    /// <summary>Lists a backup as unusable, and deletes its file.</summary>
     public async Task SkipAsync(string backup, CancellationToken cancel)
     {
         await File.AppendAllLinesAsync(SkippedFile, [backup], cancel);
         File.Delete(FileOf(backup));
     }
 
-    /// <summary>Returns the path of the root key; null if there is none.</summary>
     public string? FindRootKey() => File.Exists(RootKeyFile) ? RootKeyFile : null;
 
     /// <summary>Writes the key in plaintext, clears the array, and returns the file's path.</summary>
@@ -88,7 +85,6 @@ internal sealed class DownloadFolder(string folder)
         }
 
         ShredRootKey();
-
         Array.ForEach([.. Directory.GetFiles(folder).Except([SkippedFile])], File.Delete);
         if (!File.Exists(SkippedFile))
         {

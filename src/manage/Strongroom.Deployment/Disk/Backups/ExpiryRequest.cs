@@ -29,6 +29,7 @@ internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTi
         DiskSync.Directory(layout.RegionBackups(region));
     }
 
+    // Parses "1 ASKED DUE last|replaced", where 1 is the format. Returns null if the file is gone or damaged.
     private static ExpiryRequest? Read(string file)
     {
         try

@@ -7,7 +7,6 @@ public sealed record FailedBackupTest(DateTimeOffset Began, string Cause)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
-    /// <summary>Returns a cluster's failed tests, oldest first.</summary>
     public static IEnumerable<FailedBackupTest> ReadAll(Layout layout, string cluster)
     {
         var files = IfPresent.ListFiles(layout.TestedBackups, $"{cluster}.*.failed");

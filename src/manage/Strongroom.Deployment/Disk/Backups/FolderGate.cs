@@ -15,6 +15,7 @@ internal sealed class FolderGate(Action touch)
 
     public static FolderGate Of(string folder) => Gates.GetOrAdd(Path.TrimEndingDirectorySeparator(folder), path => new(() => Touch(path)));
 
+    /// <summary>Waits until the folder answers. Callers share one probe, which can block its thread.</summary>
     public Task PassAsync(CancellationToken cancel)
     {
         lock (_lock)
@@ -24,7 +25,7 @@ internal sealed class FolderGate(Action touch)
         }
     }
 
-    // NFS asks its server whenever a folder is opened, but not for each stat.
+    // Opens the folder to see whether its mount answers. A stat is not enough, because NFS may answer it from a cache.
     private static void Touch(string folder)
     {
         try

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Backups.Repositories;
 namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>A repository in a folder, for example on a disk that other machines have mounted too.</summary>
-/// <param name="isMarked">See <see cref="RegionRecord.IsMarked"/>.</param>
 internal sealed class FolderRepository(string folder, bool isMarked = false) : IBackupRepository
 {
     private const string MarkName = ".strongroom-store";
@@ -23,7 +22,7 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
         DiskSync.Directory(folder);
     }
 
-    /// <summary>Leaves a sign that other machines can look for, and deletes the earlier ones.</summary>
+    /// <summary>Creates a marker folder that other machines can look for, and deletes the earlier markers.</summary>
     public void LeaveSign(string id)
     {
         if (!Directory.Exists(folder) || HasSign(id))
@@ -113,6 +112,7 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
 
     public void Dispose() { }
 
+    // Returns the folder. Throws if it looks like an empty mount point, so that nothing is written to the local disk.
     private string RequireMounted()
     {
         if (isMarked && !Directory.Exists(Path.Combine(folder, MarkName)) && !Directory.EnumerateFiles(folder, "backup-*.json").Any())

@@ -14,7 +14,7 @@ internal sealed record FormerLogFiles(string Folder)
 
     public static FormerLogFiles[] In(Layout layout, string region) => [.. ListAll(layout, region).Where(files => File.Exists(files.RecordFile))];
 
-    /// <summary>Call this before a region gets the next repository or key. It does nothing if the logs stay readable.</summary>
+    /// <summary>Saves the access to a region's logs before its repository or key changes, if they need it.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
     {
         var isRenamed = former.Record.Bucket is null && !FolderRepository.Exists(former.Record) && Directory.Exists(Path.Combine(next.Record.Store, "logs"));

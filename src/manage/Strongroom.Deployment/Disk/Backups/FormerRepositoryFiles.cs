@@ -35,7 +35,7 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
     /// <summary>Lets only one process copy. Both commands and the servers do that.</summary>
     public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
 
-    /// <summary>Replaces one of the <see cref="Pending"/> files by the list of its repository's originals.</summary>
+    /// <summary>Records that a former repository is copied, and which original backups it still has.</summary>
     public void NoteCopied(string pending, RegionRecord former, string[] originals)
     {
         var list = FileOf(Copied, former);

@@ -7,7 +7,6 @@ internal sealed class ManualBackupFolder(Layout layout)
 {
     public string[] List() => IfPresent.ListFiles(layout.Backups, "*.backup");
 
-    /// <summary>Creates the folder, and returns the path for a new backup.</summary>
     /// <param name="isTemporary">Whether the caller deletes the file again. It then gets a name that no other backup has.</param>
     public string NewBackup(string cluster, DateTimeOffset now, bool isTemporary)
     {

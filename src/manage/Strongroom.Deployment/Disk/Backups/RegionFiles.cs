@@ -18,10 +18,8 @@ public sealed class RegionFiles(Layout layout)
     /// <summary>The regions that have a repository outside DIR.</summary>
     public IReadOnlyList<string> Stored => [.. ListRegions().Where(region => File.Exists(RecordFile(region))).Order(StringComparer.Ordinal)];
 
-    /// <summary>
-    /// The path for a new backup in a region's folder, where the CloudHSM API finds it. The root keys that open the backup are copied now, so that they are
-    /// kept even if the HSMs are deleted.
-    /// </summary>
+    /// <summary>Returns the path for a new backup in a region's folder, where the CloudHSM API finds it.</summary>
+    /// <remarks>Also copies the root keys that open the backup, so that they outlive the HSMs.</remarks>
     /// <param name="hsms">The cluster's HSMs. One of them writes the backup.</param>
     public static string NewBackup(Layout layout, string region, IEnumerable<HsmRecord> hsms)
     {
@@ -34,11 +32,8 @@ public sealed class RegionFiles(Layout layout)
     /// <summary>The region in which a deployment's repository is set if the operator names none.</summary>
     public string HomeRegion => new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
 
-    /// <summary>
-    /// Returns the region whose repository gets a region's new backups: the region itself if it has a repository, or
-    /// else the deployment's repository. That is the repository of the <see cref="HomeRegion"/>, or else the first one.
-    /// Returns null if the deployment has no repository.
-    /// </summary>
+    /// <summary>Returns the region whose repository gets this region's new backups. Null if none has one.</summary>
+    /// <remarks>The order of preference is: this region, the <see cref="HomeRegion"/>, the first region.</remarks>
     public string? TargetOf(string region)
     {
         if (File.Exists(RecordFile(region)))
@@ -47,21 +42,15 @@ public sealed class RegionFiles(Layout layout)
         }
 
         var stored = Stored;
-        if (stored.Count > 1 && stored.Contains(HomeRegion))
-        {
-            return HomeRegion;
-        }
-
-        return stored.Count == 0 ? null : stored[0];
+        var firstOrNull = stored.Count == 0 ? null : stored[0];
+        return stored.Count > 1 && stored.Contains(HomeRegion) ? HomeRegion : firstOrNull;
     }
 
     /// <summary>Returns the region whose repository has a backup, or will get it. Returns null if it stays in DIR.</summary>
     public string? RepositoryOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
 
-    /// <summary>
-    /// Returns the regions whose repositories have backups of an HSM. If its root of trust was a file, the manifest of each
-    /// backup contains that key.
-    /// </summary>
+    /// <summary>Returns the regions whose repositories have backups of an HSM.</summary>
+    /// <remarks>If its root of trust was a file, the manifest of each backup contains that key.</remarks>
     internal string[] FindRegionsWith(string hsm) =>
         [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(RepositoryOf).OfType<string>().Distinct()];
 
@@ -86,14 +75,13 @@ public sealed class RegionFiles(Layout layout)
         }
     }
 
-    /// <summary>The region that gets a cluster's automatic backups.</summary>
+    /// <summary>The region of a cluster's automatic backups. It is the home region if no account owns it.</summary>
     public string RegionOf(DeployedCluster cluster)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         return new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
     }
 
-    /// <summary>Returns the ids of the clusters whose automatic backups go to a region's repository.</summary>
     internal IEnumerable<string> ListClustersOf(string region) =>
         DeploymentFile.Read(layout).Clusters.Where(cluster => TargetOf(RegionOf(cluster)) == region).Select(cluster => cluster.Cluster);
 
@@ -133,10 +121,9 @@ public sealed class RegionFiles(Layout layout)
         return record;
     }
 
-    /// <summary>Whether a backup's file is in DIR, although the deployment has a repository.</summary>
+    /// <summary>Whether a backup's file is still in DIR, and waits to be moved to its repository.</summary>
     internal bool IsWaiting(BackupEntry backup) => HasFileOf(backup) && RepositoryOf(backup) is not null;
 
-    /// <summary>The place of a backup in DIR.</summary>
     internal string FileOf(BackupEntry backup) => FileOf(backup.Region, backup.Backup);
 
     internal byte[] ReadKey(string region) => Convert.FromHexString(File.ReadAllText(KeyFile(region)).Trim());
@@ -181,7 +168,6 @@ public sealed class RegionFiles(Layout layout)
 
     internal bool HasFileOf(string region, string backup) => File.Exists(FileOf(region, backup));
 
-    /// <summary>Creates the folder for a backup, and returns the backup's path.</summary>
     internal string PrepareFileOf(BackupEntry backup)
     {
         Directory.CreateDirectory(layout.RegionBackups(backup.Region), PrivateFile.OwnerOnlyDirectory);
@@ -193,7 +179,7 @@ public sealed class RegionFiles(Layout layout)
 
     internal static void Publish(string file) => DurableFile.Rename(DraftOf(file), file);
 
-    /// <summary>Call <see cref="PrepareFileOf"/> first.</summary>
+    /// <summary>Copies a file atomically to a backup's place. Call <see cref="PrepareFileOf"/> first.</summary>
     internal async Task WriteCopyAsync(string source, BackupEntry copy, CancellationToken cancel)
     {
         var draft = FileOf(copy) + Copying;
@@ -223,7 +209,6 @@ public sealed class RegionFiles(Layout layout)
         }
     }
 
-    /// <summary>Returns the ids of a cluster's backups in a region's folder.</summary>
     internal string[] ListBackups(string region, string cluster) =>
         [
             .. from file in IfPresent.ListFiles(layout.RegionBackups(region), "*" + RegionUpload.Ending)
@@ -232,7 +217,6 @@ public sealed class RegionFiles(Layout layout)
             select id,
         ];
 
-    /// <summary>Returns the backups in the folders of all regions, except those with known ids.</summary>
     internal FoundBackup[] FindBackups(IReadOnlySet<string> known) =>
         [
             .. from region in ListRegions()

@@ -19,6 +19,7 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
     /// <summary>The folder into which an HSM restores these files if it restores no KMS.</summary>
     public string Arrival { get; } = Path.Combine(layout.Clusters, cluster.Cluster);
 
+    /// <summary>Returns each repository's key and record for a backup. The cluster's own region is first.</summary>
     internal IEnumerable<WireBackupFile> Find()
     {
         var ownRegion = _regions.Stored.Count == 0 ? null : _regions.RegionOf(cluster);
@@ -64,6 +65,5 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
         Discard();
     }
 
-    /// <summary>Deletes the restored files.</summary>
     public void Discard() => IfPresent.DeleteFolder(Path.Combine(Arrival, Folder));
 }

@@ -43,7 +43,7 @@ internal sealed class RestoredKmsFolder(Layout layout)
         }
     }
 
-    /// <summary>Creates a folder that is never moved. So <see cref="HasArrived"/> stays true for a repeated run, until <see cref="Delete"/>.</summary>
+    /// <summary>Adds a subfolder that stays, so that <see cref="HasArrived"/> is still true after the move.</summary>
     public void BeginMove() => Directory.CreateDirectory(layout.RestoredKms.Client);
 
     /// <summary>Puts the endpoint's CA into use, unless an earlier run has done that.</summary>

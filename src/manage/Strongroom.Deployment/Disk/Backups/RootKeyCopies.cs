@@ -10,9 +10,7 @@ public sealed class RootKeyCopies(Layout layout)
 {
     public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
 
-    /// <summary>
-    /// Copies the keys of HSMs that may write a backup. This must be done before they write it, because they may be deleted at any time after that.
-    /// </summary>
+    /// <summary>Copies the HSMs' keys. Call it before they write a backup, as they may be deleted afterwards.</summary>
     public void Keep(IEnumerable<HsmRecord> hsms)
     {
         foreach (var hsm in hsms.Select(hsm => hsm.Id).Where(hsm => File.Exists(layout.RootKey(hsm)) && !File.Exists(FileOf(hsm.Value))))
@@ -22,10 +20,8 @@ public sealed class RootKeyCopies(Layout layout)
         }
     }
 
-    /// <summary>
-    /// Copies the keys of HSMs that are to be deleted, if a region has backups of them. This is needed for backups that a person or a command of an earlier
-    /// release has copied there.
-    /// </summary>
+    /// <summary>Before HSMs are deleted, copies the keys of those that have backups in a region.</summary>
+    /// <remarks>This is needed for backups that a person or an earlier release has copied there.</remarks>
     public void KeepUsed(IEnumerable<HsmRecord> hsms) => KeepUsedIn(layout.Regions, hsms);
 
     /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
@@ -48,12 +44,10 @@ public sealed class RootKeyCopies(Layout layout)
         }
     }
 
-    /// <returns>Null if there is no copy for this HSM.</returns>
     internal async Task<byte[]?> ReadAsync(string hsm, CancellationToken cancel) =>
         File.Exists(FileOf(hsm)) ? await File.ReadAllBytesAsync(FileOf(hsm), cancel) : null;
 
-    // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
-    // of the keys, so then no key is deleted.
+    // Shreds the copies that no HSM, kept backup or backup file needs. A backup without its key would be lost.
     internal void DeleteUnused(IEnumerable<BackupEntry> kept)
     {
         if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))
@@ -64,7 +58,7 @@ public sealed class RootKeyCopies(Layout layout)
         var backups = new[] { layout.Regions, layout.Backups }.Where(Directory.Exists).SelectMany(ReadBackupsBelow).ToArray();
         if (backups.Contains(null))
         {
-            return;
+            return; // A file that can't be read may need any of the keys.
         }
 
         var used = backups

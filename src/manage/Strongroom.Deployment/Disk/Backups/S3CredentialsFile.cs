@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <summary>An operator's file with an access key, in the format of the AWS CLI.</summary>
 internal static class S3CredentialsFile
 {
-    // The file is read each time the repository is opened, so new credentials need no command. The parser's messages can quote a secret.
+    // The file is read each time the repository is opened, so new credentials need no command.
     public static AWSCredentials Read(string file)
     {
         try
@@ -16,7 +16,7 @@ internal static class S3CredentialsFile
                 File.Exists(file)
                 && new SharedCredentialsFile(file).TryGetProfile("default", out var profile)
                 && profile.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } key
-                && $"{key.AccessKey}{key.Token}".All(letter => letter is > ' ' and <= '~')
+                && $"{key.AccessKey}{key.Token}".All(letter => letter is > ' ' and <= '~') // printable ASCII
             )
             {
                 return key.Token is { Length: > 0 } token
@@ -26,7 +26,7 @@ internal static class S3CredentialsFile
         }
         catch (Exception malformed) when (malformed is InvalidDataException or ArgumentException or InvalidOperationException or AmazonClientException)
         {
-            // The message below says what the file needs.
+            // The parser's message can quote a secret, so only the message below is shown.
         }
 
         throw new IOException(

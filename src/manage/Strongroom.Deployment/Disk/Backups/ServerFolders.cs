@@ -25,7 +25,6 @@ internal sealed class ServerFolders(Layout layout)
 
     public DateTime AnchorWritten => File.GetLastWriteTimeUtc(_kms.Anchor);
 
-    /// <summary>Whether the machine's copy of the KMS's records is too large for a backup.</summary>
     public static bool IsTooLarge(string copy) => new FileInfo(copy).Length > MaxCopyLength;
 
     /// <summary>Returns the names of the folders that exist, in the order of a restore.</summary>
@@ -33,24 +32,26 @@ internal sealed class ServerFolders(Layout layout)
 
     public string[] FilesOf(ServerPart part) => IfPresent.ListFiles(Path.Combine(layout.Root, part.Folder));
 
-    /// <summary>The dates of the files whose changes a restore needs. The copy of the records counts only while it has changes that the KMS lacks.</summary>
+    /// <summary>Returns when each file that a restore needs was last written.</summary>
     public IEnumerable<DateTime> ReadDatesOfSettings() =>
         from file in ServerPart.All.SelectMany(part => part.KeptIn(layout))
         let name = Path.GetFileName(file)
-        where !TracesOfUse.Contains(name) && (name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] })
+        where !TracesOfUse.Contains(name)
+        // The copy of the records counts only while it has changes that the KMS lacks.
+        where name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] }
         select File.GetLastWriteTimeUtc(file);
 
     public IEnumerable<WireBackupFile> FindForBackup(Func<string, bool> isNeedless) =>
         ServerPart
             .All.SelectMany(part => part.KeptIn(layout))
             .Where(file => !isNeedless(file))
-            .Prepend(new SetAsideRecords(_kms.Folder, null).PendingFile)
+            .Prepend(new SetAsideRecords(_kms.Folder, records: null).PendingFile)
             .Prepend(_kms.Anchor)
             .Prepend(_endpoint.Authority)
             .Where(File.Exists)
             .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
 
-    /// <summary>Whether the KMS has created a file that a restore needs since these files were listed.</summary>
+    /// <summary>Whether the list lacks a file that the KMS has created since, and that a restore needs.</summary>
     public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(late => listed.All(file => file.Path != late));
 
     /// <summary>Moves these folders and the copy of the KMS's anchor into a new folder, and returns its path.</summary>

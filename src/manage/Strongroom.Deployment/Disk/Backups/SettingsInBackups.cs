@@ -35,7 +35,7 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
         return true;
     }
 
-    /// <summary>Returns no file if nobody has chosen a setting.</summary>
+    /// <summary>Saves the HSMs' settings for a backup. Returns that file, or none if all are defaults.</summary>
     internal WireBackupFile[] Find()
     {
         try

@@ -12,7 +12,6 @@ internal sealed class TrialHsmFolder(Layout layout)
     /// <summary>Returns null if a test is running.</summary>
     public IDisposable? TryLock() => ChangeLock.TryOpenExclusively(Root + ".lock");
 
-    /// <summary>Whether the folder exists although no test is running.</summary>
     public bool IsLeftBehind()
     {
         using var heldLock = Exists ? TryLock() : null;
@@ -21,7 +20,6 @@ internal sealed class TrialHsmFolder(Layout layout)
 
     public void Create() => Directory.CreateDirectory(Root, PrivateFile.OwnerOnlyDirectory);
 
-    /// <returns>The file's path.</returns>
     public string SaveTrustAnchor(string pem)
     {
         var file = Path.Combine(Root, "customerCA.crt");
@@ -29,7 +27,6 @@ internal sealed class TrialHsmFolder(Layout layout)
         return file;
     }
 
-    /// <summary>Moves the HSM's audit log out of the folder, and returns its new path.</summary>
     public string KeepAuditLog(HsmId hsm)
     {
         var kept = Path.Combine(layout.TestedBackups, hsm.Value);

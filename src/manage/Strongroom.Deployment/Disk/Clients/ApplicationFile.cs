@@ -8,7 +8,7 @@ internal static class ApplicationFile
     // All threads of a process use the same draft for a file. In quick tests, a command and the servers write these files from one process.
     private static readonly Lock Writing = new();
 
-    /// <param name="mode">The mode of a new file, and of every file in a deployment.</param>
+    /// <summary>On a client, an existing file keeps its owner, mode and ACL. Other files get the given mode.</summary>
     public static void Write(Layout layout, string path, string text, UnixFileMode mode = PrivateFile.OwnerOnly)
     {
         using var heldLock = Writing.EnterScope();

@@ -41,6 +41,7 @@ internal static class BundleFiles
 
     public static void Write(string file, Bundle bundle) => PrivateFile.Write(file, ToText(bundle));
 
+    /// <summary>Writes <c>present</c> into the file, but only if the file still contains <c>given</c>.</summary>
     public static void Update(string file, Bundle given, Bundle present)
     {
         var named = new FileInfo(Path.GetFullPath(file));
@@ -53,7 +54,7 @@ internal static class BundleFiles
         }
     }
 
-    /// <summary>Without this lock, two commands could set different passwords, and the file could get the earlier one.</summary>
+    /// <summary>Locks a bundle's draft, so that the file can't get a password that another command replaces.</summary>
     /// <exception cref="RefusalException">Another command has written the file meanwhile, or still has the lock after 30 seconds.</exception>
     public static IDisposable LockDraft(string file)
     {

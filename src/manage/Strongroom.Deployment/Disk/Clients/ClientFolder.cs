@@ -28,7 +28,7 @@ internal sealed class ClientFolder(Layout layout)
 
     public string? FindAuthority() => IfPresent.ReadText(Authority);
 
-    /// <summary>Whether a file has a newer CA than <see cref="Authority"/>. An operator may have added it there already, beside the former one.</summary>
+    /// <summary>Whether a file's CA is newer than <see cref="Authority"/>, and nobody has added it there yet.</summary>
     public bool Lacks(string authorityFile) =>
         File.GetLastWriteTimeUtc(authorityFile) > File.GetLastWriteTimeUtc(Authority)
         && FindAuthority()?.Contains(File.ReadAllText(authorityFile).Trim(), StringComparison.Ordinal) == false;
@@ -38,7 +38,8 @@ internal sealed class ClientFolder(Layout layout)
     /// <summary>The token label of the cluster that `connect` has set up. Null in a deployment.</summary>
     public string? FindLabel() => IsInDeployment ? null : ClientConfiguration.FindEntry(layout, "learned_file", Learned)?["label"]?.ToString();
 
-    /// <summary>Stores the configured facts as the learned ones. A program under seccomp would create the file with its own umask.</summary>
+    /// <summary>Resets learned.json to the configured keys and addresses.</summary>
+    /// <remarks>If it were only deleted, a program under seccomp would create it with its own umask.</remarks>
     public void ResetLearned(string cluster)
     {
         var entry = ClientConfiguration.FindEntry(layout, cluster)!.AsObject();

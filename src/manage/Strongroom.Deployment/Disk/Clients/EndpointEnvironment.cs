@@ -63,7 +63,7 @@ public static class EndpointEnvironment
         using var heldLock = FileLock.Take(files.Environment + ".lock");
         if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
         {
-            // An issued access key is checked, so it would fail beside a fixture's dummy session token.
+            // Development uses a dummy key. A real one is verified, so it would fail with a test's dummy session token.
             Write(layout, endpoint.Url, endpoint.Region, ("test", "test"), ChosenServices(DevelopmentRecord.Read(layout)));
             return;
         }
@@ -71,7 +71,7 @@ public static class EndpointEnvironment
         Write(layout, endpoint.Url, endpoint.Region, AdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
     }
 
-    /// <summary>Writes these files for any endpoint and access key.</summary>
+    /// <summary>Writes the AWS variables and DIR/bin/aws. Redirects all services if <c>only</c> is null.</summary>
     internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, string[]? only = null)
     {
         var files = new EndpointFiles(layout);
@@ -107,7 +107,7 @@ public static class EndpointEnvironment
             "export AWS_CA_BUNDLE=\"$STRONGROOM_DIR/client/endpoint-ca.crt\"",
         ];
 
-    /// <summary>The same variables for a program that Strongroom starts itself.</summary>
+    /// <summary>Returns the AWS variables for a program that Strongroom starts itself.</summary>
     /// <exception cref="RefusalException">There is no endpoint, or its administrator has no access key.</exception>
     public static IReadOnlyDictionary<string, string> Variables(Layout layout)
     {
@@ -162,6 +162,7 @@ public static class EndpointEnvironment
             _ => null,
         };
 
+    // Returns the script for DIR/bin/aws that redirects only these services. CLOUDHSM_V2 is the command cloudhsmv2.
     private static string WrapperFor(string[] services)
     {
         var commands = string.Join(" | ", services).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();

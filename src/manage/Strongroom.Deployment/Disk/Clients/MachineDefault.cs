@@ -16,9 +16,7 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
 
     private IEnumerable<string> Files => Clients.Select(client => Path.Combine(folder, $"cloudhsm-{client}.cfg"));
 
-    /// <summary>
-    /// Makes the configuration in DIR/client the default of all clients. It replaces links, but no files.
-    /// </summary>
+    /// <summary>Makes DIR/client's configuration the default of all clients. Replaces links, but not files.</summary>
     /// <returns>The other configuration that was the default until now, or null.</returns>
     public string? Set(Layout layout)
     {

@@ -41,7 +41,6 @@ public static class ShellEnvironment
         """;
 
     /// <summary>Writes DIR/env.</summary>
-    /// <param name="tokenLabel">The label of the cluster's PKCS#11 token.</param>
     /// <param name="pin"><c>user:password</c> of the crypto user as which applications log in. If null, the user of the file must set it.</param>
     /// <param name="endpoint">On a client: the lines for AWS's clients, so that access to this file is enough for an application.</param>
     public static void Write(Layout layout, string tokenLabel, string? pin, string[]? endpoint = null)
@@ -53,10 +52,8 @@ public static class ShellEnvironment
         ApplicationEnvironment.Write(layout);
     }
 
-    /// <summary>
-    /// Makes DIR/env source the variables for AWS clients. If the deployment has no cluster, DIR/env contains only this and the lines that set the deployment
-    /// and PATH.
-    /// </summary>
+    /// <summary>Makes DIR/env source the variables for AWS clients.</summary>
+    /// <remarks>Without a cluster, the file's only other lines set the deployment and PATH.</remarks>
     internal static void IncludeEndpoint(Layout layout)
     {
         string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
@@ -68,7 +65,7 @@ public static class ShellEnvironment
         ApplicationEnvironment.Write(layout);
     }
 
-    /// <summary>Makes DIR/env stop sourcing a file that the servers' user will be able to write.</summary>
+    /// <summary>Makes DIR/env source the AWS variables from a file that the servers' user can't write.</summary>
     internal static void LeaveSharedFolder(Layout layout)
     {
         var lines = IfPresent.ReadLines(layout.EnvironmentFile);
@@ -81,14 +78,11 @@ public static class ShellEnvironment
     /// <summary>Returns the DIR for which DIR/env was written. Null without DIR/env.</summary>
     internal static string? FindRoot(Layout layout) => FindValue(IfPresent.ReadLines(layout.EnvironmentFile), DirectoryLine);
 
-    /// <summary>Returns the unquoted rest of the first line with this start, or null.</summary>
     internal static string? FindValue(string[] lines, string start) =>
         Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal)) is { } found ? Unquote(found[start.Length..]) : null;
 
-    /// <summary>
-    /// Writes the present paths of DIR and of the programs into DIR/env and DIR/client/env. It also adds the lines that files of earlier releases lack.
-    /// Everything else in the files stays. Without DIR/env, it does nothing.
-    /// </summary>
+    /// <summary>Updates the paths of DIR and the programs in DIR/env and DIR/client/env, if DIR/env exists.</summary>
+    /// <remarks>Also adds the lines that files of earlier releases lack. Everything else stays.</remarks>
     internal static void WritePaths(Layout layout)
     {
         if (FindRoot(layout) is null)

@@ -10,7 +10,6 @@ public static class ApprovalKeyFile
     private const int MaxSize = 65536;
     private static readonly PbeParameters KeyProtection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
 
-    /// <summary>Creates a key on the curve P-256.</summary>
     /// <param name="passphrase">Encrypts the key (PKCS #8, PBKDF2).</param>
     public static void Create(string path, ReadOnlySpan<byte> passphrase)
     {

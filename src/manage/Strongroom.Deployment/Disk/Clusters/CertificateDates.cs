@@ -20,10 +20,10 @@ public static class CertificateDates
     /// <summary>Returns from when all certificates of a chain are valid.</summary>
     public static DateTimeOffset? StartOfChain(string file) => Read(file).Max(validity => validity.Start);
 
-    /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
+    /// <summary>Returns when the last CA of a list expires. The list can contain old CAs that nobody uses.</summary>
     public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max(validity => validity.End);
 
-    /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
+    /// <summary>Returns when the last CA in a PEM text expires.</summary>
     public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(validity => validity.End);
 
     private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");

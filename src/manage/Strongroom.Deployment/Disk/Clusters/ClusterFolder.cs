@@ -14,7 +14,6 @@ internal sealed class ClusterFolder(Layout layout, ClusterId cluster)
         DiskSync.DirectoryOf(folder);
     }
 
-    /// <summary>Deletes a SQLite database with its journals.</summary>
     public static void DeleteDatabase(string database) =>
         Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(database)!, Path.GetFileName(database) + "*"), File.Delete);
 
@@ -25,8 +24,6 @@ internal sealed class ClusterFolder(Layout layout, ClusterId cluster)
     public void WriteTrustAnchor(string pem) => PrivateFile.Write(TrustAnchorFile, pem, PrivateFile.Everyone);
 
     /// <summary>Returns the existing folders of the cluster's HSMs, and then this folder.</summary>
-    /// <param name="own">The cluster's HSMs in strongroom.json.</param>
-    /// <param name="others">The HSMs of other clusters.</param>
     public IEnumerable<string> ListWithHsmFolders(HsmRecord[] own, HsmRecord[] others)
     {
         // After an interrupted deletion, strongroom.json no longer lists the HSMs. They are found by their settings, which still name the store.

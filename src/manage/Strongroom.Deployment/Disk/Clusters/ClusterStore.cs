@@ -34,7 +34,6 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     /// <summary>The location that hsm.json contains for an etcd that <c>up</c> does not run, with the current members. Null if there is no such etcd.</summary>
     public string? ForeignEtcd => ForeignSource is { } foreign ? WithCurrentMembers(foreign.Hsm, foreign.Store) : null;
 
-    /// <summary>The members and certificate files of <see cref="ForeignEtcd"/>.</summary>
     public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
 
     /// <summary>Whether an HSM's records are in an etcd, so that its cluster may have HSMs on other machines.</summary>

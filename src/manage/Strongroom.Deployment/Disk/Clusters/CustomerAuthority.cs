@@ -15,8 +15,6 @@ public sealed class CustomerAuthority(string folder)
 
     public bool Exists => File.Exists(CertificateFile) && File.Exists(KeyFile);
 
-    /// <summary>Creates the CA if there is none.</summary>
-    /// <param name="now">The start of the validity.</param>
     /// <param name="passphrase">Encrypts the CA's key (PKCS #8, PBKDF2). If it is empty, the key is not encrypted. Use that only for development.</param>
     public void CreateMissing(DateTimeOffset now, string name, ReadOnlySpan<byte> passphrase = default)
     {
@@ -38,10 +36,8 @@ public sealed class CustomerAuthority(string folder)
         PrivateFile.Write(CertificateFile, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
     }
 
-    /// <summary>Signs a cluster's certificate signing request.</summary>
     /// <param name="requestPem">The request (PKCS #10). Only its name and key are used.</param>
     /// <param name="passphrase">The passphrase of the CA's key; empty if the key is not encrypted.</param>
-    /// <param name="now">The start of the validity.</param>
     /// <returns>The certificate in PEM.</returns>
     /// <exception cref="RefusalException">The CA's key can't be opened.</exception>
     public string SignCluster(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)

@@ -54,7 +54,7 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
         File.Delete(StrangersFile);
     }
 
-    /// <summary>Returns a backup in the repository that unknown HSMs have made, followed by those HSMs. Empty if there is none.</summary>
+    /// <summary>Returns [backup, HSM, HSM, …] for a stored backup that unknown HSMs have made, or else [].</summary>
     public string[] ReadStrangers() => IfPresent.ReadText(StrangersFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     public void WriteStrangers(string[] words) => PrivateFile.Write(StrangersFile, string.Join(' ', words));

@@ -28,8 +28,10 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         from member in InheritedSettings.Members
         select new HsmSetting(layout, hsm, member);
 
+    /// <summary>A restart is needed if the HSM started earlier. Its socket has the date of its start.</summary>
     public override string? RestartFor(DateTime written) => File.Exists(_socket) && File.GetLastWriteTimeUtc(_socket) < written ? Restart : null;
 
+    /// <summary>In the audit settings, leaves out the defaults, and replaces each CA's path by its PEM text.</summary>
     public override JsonNode? Read()
     {
         var value = SavedJson.ReadNode(FileName)?[member];
@@ -43,6 +45,7 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         return chosen.Count > 0 ? chosen : null;
     }
 
+    /// <summary>In the audit settings, stores each CA's PEM text in a file, and writes that file's path.</summary>
     public override void Write(JsonNode? value)
     {
         if (member == InheritedSettings.Audit)

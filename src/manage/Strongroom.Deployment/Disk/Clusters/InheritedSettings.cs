@@ -18,7 +18,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     private static readonly JsonNode Defaults = JsonNode.Parse("""{"mode": "kernel", "capacityMiB": 8192, "segmentMiB": 32, "forward": []}""")!;
 
     /// <summary>Reads the settings of the cluster's HSMs on this machine. If they differ, each member comes from the first HSM in which somebody has set it.</summary>
-    /// <param name="except">The id of the new HSM.</param>
+    /// <param name="except">The id of the new HSM, which is left out. Empty to read all HSMs.</param>
     /// <exception cref="RefusalException">The settings of an HSM can't be read.</exception>
     public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)
     {
@@ -36,7 +36,6 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         return new(all.ToJsonString(), AuthorityFiles(all).Distinct().Where(File.Exists).ToDictionary(file => file, SavedText.ReadPemFile));
     }
 
-    /// <summary>Returns the files with the CAs of the receivers that a hsm.json names.</summary>
     public static IEnumerable<string> AuthorityFiles(JsonNode? settings) => Receivers(settings).Select(receiver => (string?)receiver["ca"]).OfType<string>();
 
     /// <summary>Writes the settings into the hsm.json of an HSM that has not joined yet. Members that somebody has already set there are kept.</summary>
@@ -80,6 +79,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         return added.Length > 0;
     }
 
+    // Whether somebody has set a member of hsm.json. "audit" is the only object, and counts if a part is not a default.
     private static bool IsChosen(JsonNode? member) => member is JsonObject audit ? audit.Any(IsChosen) : member is not null;
 
     private static IEnumerable<JsonObject> Receivers(JsonNode? settings) =>

@@ -17,7 +17,6 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
 
     public static string PathIn(Layout layout) => Path.Combine(layout.Root, "key-rules.json");
 
-    /// <summary>Reads the deployment's own file. Returns <see cref="None"/> if it has none.</summary>
     public static KeyRuleFile Read(Layout layout) => File.Exists(PathIn(layout)) ? Read(PathIn(layout)) : None;
 
     /// <exception cref="RefusalException">The file is not valid. An unknown name is an error, because a misspelled rule would hide violations.</exception>

@@ -47,7 +47,8 @@ public sealed class KmipCertificateDates(Layout layout)
             .. from client in clients
             from certificate in client.Certificates
             let isReplaced = certificate != client.Certificates[^1]
-            where !isReplaced || certificate.NotAfter >= now || !HasUsedValidOneSince(client, certificate.LastUsed.GetValueOrDefault())
+            let isReplacedAndExpired = isReplaced && certificate.NotAfter < now
+            where !(isReplacedAndExpired && HasUsedValidOneSince(client, certificate.LastUsed.GetValueOrDefault()))
             select new Row(client.Name, certificate.Fingerprint, certificate.NotAfter, isReplaced),
         ];
         var isOutdated = File.Exists(_file) ? _written?.SequenceEqual(rows) != true : rows.Length > 0;

@@ -26,7 +26,7 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
         return new(layout, folder, folder);
     }
 
-    /// <summary>A restore moves the common values aside together with the machine's copy of the records.</summary>
+    /// <summary>The common values are beside the copy of the KMS's records, so a restore moves both aside.</summary>
     public static MergeFiles OfKms(Layout layout, DeploymentRecords records) => new(layout, records.Folder, layout.Root);
 
     /// <summary>Whether the settings of a restored cluster, or of a restored KMS, are not in use yet.</summary>
@@ -59,7 +59,7 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
         WriteCommon(common);
     }
 
-    /// <summary>Returns the refusal that names the request for a value. Returns null if that value does not wait for admins.</summary>
+    /// <summary>Returns the message about the pending approval of this value, or null if there is none.</summary>
     public string? FindRequest(SharedSetting setting, string? json) =>
         ReadCommon().GetValueOrDefault(RefusalKeyOf(setting)) is { } refused && refused.Hash == SharedValue.HashOf(json) ? refused.Request : null;
 
@@ -68,7 +68,7 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
         if (FindRequest(setting, json) != request)
         {
             var common = ReadCommon();
-            common[RefusalKeyOf(setting)] = new(SharedValue.HashOf(json), 0, null) { Request = request };
+            common[RefusalKeyOf(setting)] = new(SharedValue.HashOf(json), 0, Written: null) { Request = request };
             WriteCommon(common);
         }
     }

@@ -28,7 +28,6 @@ public sealed class NewAdminFiles
 
     public string Encrypted => $"{Name}.admin";
 
-    /// <summary>Returns the content of a file that <see cref="Write"/> has written.</summary>
     public static byte[] Read(string path)
     {
         var text = Directory.Exists(path) ? "" : SavedText.ReadPemFile(path);

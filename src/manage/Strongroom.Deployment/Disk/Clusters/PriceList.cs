@@ -5,7 +5,6 @@ namespace Strongroom.Deployment.Disk.Clusters;
 
 /// <summary>The prices for <c>strongroom usage show</c>. Anything without a price is free.</summary>
 /// <param name="Currency">For example USD.</param>
-/// <param name="HsmHour">The price of one HSM for one hour.</param>
 /// <param name="MillionOperations">The price of a million operations with keys.</param>
 /// <param name="BackupGibMonth">The price of one GiB of backups for 730 hours.</param>
 public sealed record PriceList(string Currency, decimal HsmHour, decimal MillionOperations, decimal BackupGibMonth)
@@ -38,7 +37,6 @@ public sealed record PriceList(string Currency, decimal HsmHour, decimal Million
         }
     }
 
-    /// <summary>Reads the deployment's own price list. Null if it has none.</summary>
     public static PriceList? ReadOwn(Layout layout) => File.Exists(FileOf(layout)) ? Read(FileOf(layout)) : null;
 
     internal void Write(Layout layout) => PrivateFile.WriteJson(FileOf(layout), this, PriceJson.Default.PriceList);

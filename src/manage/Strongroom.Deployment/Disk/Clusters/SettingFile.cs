@@ -17,7 +17,8 @@ internal static class SettingFile
         var text = SavedText.ToUtf8(File.ReadAllBytes(file));
         var json = value?.ToJsonString() ?? "null";
         var (start, end) = FindValue(text, name);
-        var inserted = start < end ? json : $"\n  \"{name}\": {json},";
+        var isPresent = start < end;
+        var inserted = isPresent ? json : $"\n  \"{name}\": {json},";
         PrivateFile.Write(file, Encoding.UTF8.GetString(text.AsSpan(0, start)) + inserted + Encoding.UTF8.GetString(text.AsSpan(end)));
     }
 
@@ -42,10 +43,7 @@ internal static class SettingFile
         }
         finally
         {
-            foreach (var certificate in certificates)
-            {
-                certificate.Dispose();
-            }
+            certificates.ToList().ForEach(certificate => certificate.Dispose());
         }
     }
 
@@ -62,7 +60,6 @@ internal static class SettingFile
         return copy;
     }
 
-    /// <summary>When the setting's file was last written, UTC.</summary>
     public static DateTime LastChangeOf(SharedSetting setting) => File.GetLastWriteTimeUtc(setting.FileName);
 
     /// <summary>When this machine's copy of the KMS's records was last written, UTC.</summary>

@@ -60,26 +60,25 @@ public static class UsageFile
             }
 
             var index = months.FindIndex(entry => entry.Month == month && entry.Cluster == cluster.Cluster);
-            var soFar = index < 0 ? new UsageMonth(month, cluster.Cluster, cluster.Account, 0, 0, 0) : months[index];
-            var updated = soFar with
+            if (index < 0)
+            {
+                index = months.Count;
+                months.Add(new(month, cluster.Cluster, cluster.Account, HsmHours: 0, Operations: 0, BackupGibHours: 0));
+            }
+
+            var soFar = months[index];
+            months[index] = soFar with
             {
                 HsmHours = soFar.HsmHours + (hours * cluster.Hsms.Count),
                 Operations = soFar.Operations + newOperations,
                 BackupGibHours = soFar.BackupGibHours + (hours * cluster.BackupBytes / BytesOfGib),
             };
-            if (index < 0)
-            {
-                months.Add(updated);
-            }
-            else
-            {
-                months[index] = updated;
-            }
         }
 
         return new UsageRecord(UsageRecord.CurrentFormat, now with { Operations = operations }, [.. months]);
     }
 
+    // Within one boot, uses the uptime. Across a reboot only the clock is left, which people can set, so it is capped.
     private static double SecondsBetween(UsageMark before, UsageMark now) =>
         before.Boot == now.Boot ? Math.Max(0, now.Uptime - before.Uptime) : Math.Clamp((now.Time - before.Time).TotalSeconds, 0, MaxDowntime.TotalSeconds);
 }

@@ -5,7 +5,6 @@ internal sealed class ErasureReceiptFile(string path)
 {
     public bool Exists => File.Exists(path);
 
-    /// <summary>The file in which an HSM of this machine stores its receipt.</summary>
     public static string PathOf(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "erased.receipt");
 
     public Task<byte[]> ReadAsync(CancellationToken cancel) => File.ReadAllBytesAsync(path, cancel);

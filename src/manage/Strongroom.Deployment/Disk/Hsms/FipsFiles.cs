@@ -22,7 +22,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
             .. Certificate is { } number ? ["--fips-certificate", number.ToString(CultureInfo.InvariantCulture)] : (string[])[],
         ];
 
-    /// <summary>Returns null if the HSM has none. If its file can't be read, the HSM itself reports that.</summary>
+    /// <summary>Returns an HSM's provider. Null if none, or if hsm.json is damaged. The HSM reports that.</summary>
     public static FipsFiles? Of(Layout layout, HsmId hsm)
     {
         try
@@ -49,7 +49,6 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         }
     }
 
-    /// <summary>Makes this the provider that <see cref="OfMachine"/> returns.</summary>
     internal void SaveForMachine(Layout layout) => PrivateFile.Write(MachineFile(layout), ToJson() + "\n");
 
     internal static string MachineFile(Layout layout) => Path.Combine(layout.Root, "fips.json");
@@ -68,7 +67,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         return json;
     }
 
-    /// <summary>A repeated command continues with the HSM that it has created. That HSM must have the module that the command names now.</summary>
+    /// <summary>Refuses an HSM from an earlier run that lacks the FIPS options which the command has now.</summary>
     /// <param name="options">Those of <c>strongroom-hsm create</c>.</param>
     /// <param name="remedy">Null if the HSM can get another module.</param>
     internal static HsmRecord Require(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
@@ -77,8 +76,8 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         var wanted = options
             .Zip(options.Skip(1), (name, value) => (Name: name, Value: WithFullPath(name, value)))
             .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal));
-        var existingPairs = existing.Zip(existing.Skip(1));
-        if (!wanted.Except(existingPairs).Any())
+        var existingPairs = existing.Zip(existing.Skip(1)); // each word with the next: (option, value)
+        if (wanted.All(option => existingPairs.Contains(option)))
         {
             return hsm;
         }

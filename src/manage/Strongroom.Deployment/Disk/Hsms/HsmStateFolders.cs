@@ -3,7 +3,6 @@ namespace Strongroom.Deployment.Disk.Hsms;
 /// <summary>DIR/hsms, which has a state directory for each HSM, and for each draft of one. The HSMs write the content themselves.</summary>
 public sealed class HsmStateFolders(Layout layout)
 {
-    /// <summary>Returns the state directories that have an hsm.json.</summary>
     public IEnumerable<string> ListConfigured() => IfPresent.ListFolders(layout.Hsms).Where(folder => File.Exists(Path.Combine(folder, "hsm.json")));
 
     public string[] List() => Directory.GetDirectories(layout.Hsms);
@@ -41,7 +40,7 @@ public sealed class HsmStateFolders(Layout layout)
 
     public static void MarkFinished(string folder) => File.Delete(MarkIn(folder));
 
-    /// <summary>A draft that has no mark yet is recognized by its name.</summary>
+    /// <summary>Whether a folder is an unfinished HSM's: it has the mark, or the name hsm-ID.RANDOM.</summary>
     public static bool IsDraft(string folder)
     {
         var name = Path.GetFileName(folder).Split('.');

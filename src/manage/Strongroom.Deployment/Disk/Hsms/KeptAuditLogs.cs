@@ -52,7 +52,6 @@ internal static class KeptAuditLogs
         return folders;
     }
 
-    /// <summary>Whether the newest segment has its closing record.</summary>
     public static bool IsClosed(string folder) => SegmentsIn(folder) is [.., var last] && SegmentScan.Of(LogFiles.Open(last)).IsClosed;
 
     // An HSM creates the file of its next segment in advance, and deletes it when it stops.

@@ -27,10 +27,8 @@ public static class RootOfTrustFiles
         )
             ?.ToValueTuple();
 
-    /// <summary>
-    /// Returns the PCRs to which an HSM's key is bound, and for each whether the machine has measured anything into it. Returns null if the HSM
-    /// uses no TPM.
-    /// </summary>
+    /// <summary>Returns the PCRs that bind an HSM's key, and whether each is measured. Null without a TPM.</summary>
+    /// <remarks>A PCR without a measurement has the same value in all bytes.</remarks>
     public static IReadOnlyDictionary<string, bool>? PcrsOf(string stateDirectory) =>
         ReadAs(stateDirectory, file =>
             file["tpm"]?["pcrs"]?.AsObject().ToDictionary(pcr => pcr.Key, pcr => Convert.FromBase64String((string?)pcr.Value ?? "").Distinct().Count() > 1)
@@ -55,7 +53,7 @@ public static class RootOfTrustFiles
     /// <summary>Returns the copy of an HSM's root.key that opens the backups of the CloudHSM API, or null if there is none.</summary>
     public static string? FindRootKeyCopy(Layout layout, string hsm) => File.Exists(layout.RootKeyCopy(hsm)) ? layout.RootKeyCopy(hsm) : null;
 
-    /// <summary>The number grows with each change of the root of trust that also replaces the cluster key.</summary>
+    /// <summary>The count grows when a change of the root of trust also replaces the cluster key.</summary>
     internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
 
     /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
@@ -72,7 +70,6 @@ public static class RootOfTrustFiles
 
     internal static string? VariablesFileOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["variablesFile"]);
 
-    /// <summary>Returns the path of a share-set.json, which users can also name by its folder.</summary>
     public static string SetFileAt(string path) => Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path;
 
     /// <summary>Returns the id in a share-set.json, or null if it can't be read. The path can also name its folder.</summary>

@@ -42,7 +42,6 @@ internal static class EtcdCertificates
 
     public static X509Certificate2 LoadClient(EtcdAccess access) => X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
 
-    /// <summary>Returns the first of a client's three files that does not exist; null if all exist.</summary>
     public static string? FindMissing(string ca, string certificate, string key) => Array.Find([ca, certificate, key], file => !File.Exists(file));
 
     private static void Sign(X509Certificate2 authority, string folder, string name, IPAddress address)

@@ -23,7 +23,6 @@ internal sealed class JoinFiles(Layout layout, ClusterId cluster)
 
     public void Write(JoinAnswer admitted) => PrivateFile.Write(AdmissionFile, JsonSerializer.Serialize(admitted, JoinJson.Default.JoinAnswer));
 
-    /// <returns>The file's path.</returns>
     public string WriteShareSet(string text)
     {
         var file = Path.Combine(_folder, "share-set.json");

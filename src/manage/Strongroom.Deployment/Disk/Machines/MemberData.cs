@@ -33,7 +33,7 @@ internal sealed class MemberData(MemberFiles files, string store)
 
     private string SuspendedFile => Path.Combine(_folder, "member", "suspended");
 
-    /// <summary>The member must not run. An earlier copy stays.</summary>
+    /// <summary>Copies the database, unless a copy exists or the disk is too full. The member must not run.</summary>
     public async Task CopyAtStartAsync(CancellationToken cancel)
     {
         if (HasCopyAtStart || !HasDatabase)
@@ -60,7 +60,7 @@ internal sealed class MemberData(MemberFiles files, string store)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
-            // The copy is a precaution. A disk without room for it must not cost the member's vote.
+            // The copy is only a precaution. The member must start and vote even without it.
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class MemberData(MemberFiles files, string store)
         }
 
         var aside = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"old-data-{now:yyyyMMdd'T'HHmmss'Z'}"));
-        files.NoteLearner(false);
+        files.NoteLearner(isLearner: false);
         if (SharedFolder.IsShared(_folder))
         {
             // This mode turns the ACL off, so etcd's user loses the folder.

@@ -40,9 +40,8 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
 
     public string DataOf(string store) => Path.Combine(Folder, $"data-{store}");
 
-    /// <summary>
-    /// Only a learner may start without data. A voter would forget what it has acknowledged, and could elect a leader that lacks those writes.
-    /// </summary>
+    /// <summary>Whether the member has etcd's log, or is a learner, which may start without data.</summary>
+    /// <remarks>A voter would forget its acknowledged writes, and could elect a leader that lacks them.</remarks>
     public bool CanStart(string store) => File.Exists(LearnerFile) || IfPresent.ListFiles(Path.Combine(DataOf(store), "member", "wal"), "*.wal") is not [];
 
     public void NoteLearner(bool isLearner)
@@ -97,6 +96,8 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")], critical: false));
+
+        // The certificate is pinned, and must not expire while a machine is sealed.
         using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch.AddDays(1), DateTimeOffset.UnixEpoch.AddYears(7000));
         return (key.ExportPkcs8PrivateKeyPem() + "\n", certificate.ExportCertificatePem() + "\n");
     }
@@ -132,10 +133,10 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
 
     internal X509Certificate2 LoadIdentity() => X509Certificate2.CreateFromPemFile(Certificate, Key);
 
-    /// <summary>Deletes the data of all etcds but <paramref name="except"/>, which can be null.</summary>
+    /// <summary>Deletes the data of all etcds except the one with this id. Null deletes all.</summary>
     internal void DeleteData(string? except)
     {
-        NoteLearner(false);
+        NoteLearner(isLearner: false);
         foreach (var folder in ListData().Where(folder => except is null || folder != DataOf(except)))
         {
             Directory.Delete(folder, recursive: true);

@@ -19,6 +19,7 @@ internal sealed class NextIdentity(MemberFiles files)
 
     private string MarkFile => Path.Combine(files.Folder, "next-identity.used");
 
+    /// <summary>Writes a line with the old and the new address, then the new certificate, then its key.</summary>
     public void Create(ManagedMember member, IPAddress address)
     {
         var (key, certificate) = MemberFiles.Generate(member.Name, address, IPAddress.Parse(member.Address));
@@ -27,7 +28,7 @@ internal sealed class NextIdentity(MemberFiles files)
 
     public void BeginUse() => PrivateFile.Write(MarkFile, "");
 
-    /// <summary>The member must not run.</summary>
+    /// <summary>Replaces the member's key and certificate by the next ones. The member must not run.</summary>
     public void Install()
     {
         PrivateFile.Write(files.Key, KeyBeginning + ReadText()!.Split(KeyBeginning)[1]);

@@ -6,7 +6,6 @@ namespace Strongroom.Deployment.Disk.Machines;
 /// <summary>The files that a recovery from one machine needs and writes.</summary>
 internal static class RecoveryFiles
 {
-    /// <summary>The folder into which the member's database is exported.</summary>
     public static string ExportFolder(MachineList list) => Path.Combine(list.Files.Folder, "recovered");
 
     public static bool HasMemberDatabase(MachineList list) => File.Exists(list.Data.Database);

@@ -12,10 +12,8 @@ internal sealed class SyncProbe(string folder)
     private Task<TimeSpan?>? _running;
     private long _began;
 
-    /// <summary>
-    /// Returns the time of the write that the last call has begun, and begins the next. If that write still hangs, it returns the time so far. It returns
-    /// null at first, and if the write has failed.
-    /// </summary>
+    /// <summary>Returns how long the previous call's write took, and begins the next write.</summary>
+    /// <returns>The time so far if that write still hangs. Null on the first call, or if the write failed.</returns>
     public TimeSpan? Next()
     {
         if (_running is { IsCompleted: false })

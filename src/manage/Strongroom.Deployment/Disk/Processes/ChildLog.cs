@@ -12,13 +12,11 @@ internal sealed class ChildLog(string path)
     // Where the output of the current process begins. Two threads use this field, but never at the same time.
     private long _start;
 
-    /// <summary>Must be called before a new process starts.</summary>
+    /// <summary>Notes where the output of the next process begins. Call this before that process starts.</summary>
     public void Begin() => _start = new FileInfo(path) is { Exists: true, Length: var length } ? length : 0;
 
-    /// <summary>
-    /// The last line that the current process has written, at most 512 characters. It probably says why the process ended. Indented lines are ignored, because
-    /// they belong to a stack trace.
-    /// </summary>
+    /// <summary>Returns the current process's last line (at most 512 characters), which may say why it ended.</summary>
+    /// <remarks>Indented lines are ignored, because they belong to a stack trace.</remarks>
     public string LastLine()
     {
         try
@@ -37,10 +35,8 @@ internal sealed class ChildLog(string path)
         }
     }
 
-    /// <summary>
-    /// Copies a full file to <c>….1</c> and empties it. The program continues to write and does not notice this. Lines that it writes between the two steps are
-    /// lost.
-    /// </summary>
+    /// <summary>Copies a full log to <c>….1</c>, and empties it while the program continues to write.</summary>
+    /// <remarks>Lines that the program writes between the two steps are lost.</remarks>
     public void Rotate()
     {
         var draft = path + ".1.new";

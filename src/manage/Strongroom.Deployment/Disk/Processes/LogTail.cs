@@ -23,13 +23,11 @@ public static class LogTail
         return text.Length == 0 ? [] : all[^Math.Min(lines, all.Length)..];
     }
 
-    /// <summary>
-    /// Passes on each line that is appended to <paramref name="path"/> from now on, until this is cancelled. Continues after the file was rotated.
-    /// </summary>
+    /// <summary>Passes on each line that is appended from now on, also after a rotation, until cancelled.</summary>
     public static Task FollowAsync(string path, Action<string> line, TimeProvider time, CancellationToken cancel) =>
         FollowAsync(() => path, line, time, cancel);
 
-    /// <summary>The same for a log whose newest file changes.</summary>
+    /// <summary>Passes on each new line until cancelled. Switches to the file that <c>newest</c> returns.</summary>
     public static async Task FollowAsync(Func<string> newest, Action<string> line, TimeProvider time, CancellationToken cancel)
     {
         var path = newest();
@@ -49,7 +47,7 @@ public static class LogTail
             if (File.Exists(path))
             {
                 using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-                position = stream.Length < position ? 0 : position;
+                position = stream.Length < position ? 0 : position; // A rotation empties the file.
                 stream.Seek(position, SeekOrigin.Begin);
                 var buffer = new byte[64 * 1024];
                 length = await stream.ReadAsync(buffer, CancellationToken.None);

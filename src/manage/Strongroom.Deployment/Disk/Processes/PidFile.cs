@@ -43,10 +43,8 @@ internal sealed class PidFile : IDisposable
         return new PidFile(held, layout);
     }
 
-    /// <summary>
-    /// The process that supervises DIR now. Use this only in messages for people, because it may be the id of an earlier supervisor while a new one starts.
-    /// Null if there is no supervisor.
-    /// </summary>
+    /// <summary>Returns the id of the process that supervises DIR now. Null if there is none.</summary>
+    /// <remarks>Use the id only in messages: while a new supervisor starts, it may be the earlier one's.</remarks>
     public static int? Holder(Layout layout)
     {
         if (!File.Exists(LockFile(layout)))

@@ -20,7 +20,6 @@ internal static class ProcFiles
 
     public static IEnumerable<string> ReadOwnControlGroups() => File.ReadLines("/proc/self/cgroup");
 
-    /// <summary>Returns the path of the process's program.</summary>
     public static string? FindProgram(int pid) => new FileInfo($"/proc/{pid}/exe").LinkTarget;
 
     /// <summary>Whether the process was started with an absolute path, at which there is no file any more.</summary>

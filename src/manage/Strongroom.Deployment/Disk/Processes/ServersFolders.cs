@@ -21,9 +21,10 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
 
     public uint User => user;
 
-    /// <summary>Call this before the servers start. The first call moves a deployment that had only one user.</summary>
+    /// <summary>Shares the folders before the servers start. The first call migrates a one-user deployment.</summary>
     public void Prepare()
     {
+        // The paths in the settings are trusted only until the servers have their own user, who can change them.
         Func<string?[]>[] readers = [ListKmsFiles, ListXksFiles, ofConsole];
         _lent.Begin(() => layout.HasServersUser ? [] : readers.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0));
         TakeBackEtcdKeys();
@@ -53,21 +54,21 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             Share(folder, canWrite: true);
         }
 
-        // The log has many files, and only the servers add some.
+        // The trail is shared only once, because it has many files and only the servers add some.
         if (!SharedFolder.IsShared(_trail.Present))
         {
             Share(CreateIfMissing(_trail.Present), canWrite: true);
         }
     }
 
-    /// <summary>Takes back the files that no settings name any more. The servers can keep a file this way, but can't get one.</summary>
+    /// <summary>Deletes the lent copies that no settings name. Settings can keep a copy, but not add one.</summary>
     public void EndLoans()
     {
         TakeBackEtcdKeys();
         try
         {
             var named = ListKmsFiles().Concat(ListXksFiles()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile));
-            _lent.KeepOnly([.. named.OfType<string>()], DateTime.UtcNow.AddMinutes(-5));
+            _lent.KeepOnly([.. named.OfType<string>()], lentSince: DateTime.UtcNow.AddMinutes(-5));
         }
         catch (Exception invalid) when (invalid is RefusalException or IdentityException)
         {
@@ -83,7 +84,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         foreach (var entry in folders.SelectMany(Walk).Prepend(new DirectoryInfo(layout.Root)))
         {
             var target = entry.FullName == layout.Root ? null : entry.LinkTarget;
-            if (target is not null && (entry.FullName != trailLink || target != "../trail"))
+            var isTrailLink = entry.FullName == trailLink && target == "../trail";
+            if (target is not null && !isTrailLink)
             {
                 return $"{entry.FullName} is a link. Replace it by a copy or a bind mount";
             }
@@ -100,10 +102,9 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             entry is DirectoryInfo { LinkTarget: null, Exists: true } folder ? folder.GetFileSystemInfos().SelectMany(Walk).Prepend(entry) : [entry];
     }
 
-    /// <summary>Whether an endpoint or an XKS proxy is set up.</summary>
     internal static bool HasServers(Layout layout) => new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
 
-    // The endpoint is served as soon as it can be read, so its folder comes after the KMS's.
+    // In the order of sharing. The endpoint serves as soon as its folder is shared, so the KMS's comes first.
     private static string[] ListSharedFolders(Layout layout) =>
         [
             new TrailFolders(layout).Present,
@@ -148,14 +149,15 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
     }
 
-    // The files of release 0.1 include some that the servers can't read, so the owner turns them into records first. If that fails, the status says why.
+    // Converts the endpoint's files of release 0.1 into records, because the servers can't read some of them.
+    // Returns whether the endpoint's folder may be shared. If the conversion fails, the status says why.
     private bool TryPrepareRecords()
     {
         try
         {
             if (!SharedFolder.IsShared(_endpoint.Folder) && _endpoint.Records.Local is { Version: 0 } local && local.Committed.Folders.Any())
             {
-                _endpoint.Records.Update(earlier => earlier);
+                _endpoint.Records.Update(earlier => earlier); // any write converts them
             }
 
             return true;

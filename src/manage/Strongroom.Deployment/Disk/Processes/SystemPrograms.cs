@@ -8,10 +8,8 @@ internal static class SystemPrograms
     /// <summary>The folders in which programs are searched. Only tests change it, to replace etcd.</summary>
     public static string SearchPath { get; set; } = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /// <summary>Returns the path of a program, or null if it is not installed.</summary>
     public static string? Find(string name) => SearchPath.Split(':').Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
 
-    /// <summary>Returns the path of util-linux's setpriv, or null.</summary>
     public static string? FindSetpriv() => File.Exists("/usr/bin/setpriv") ? "/usr/bin/setpriv" : null;
 
     // The .NET host searches only the registered folders. If the runtime is in another folder, for example in a home directory, DOTNET_ROOT must name it.

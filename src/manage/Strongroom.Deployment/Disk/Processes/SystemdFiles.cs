@@ -11,18 +11,16 @@ internal static class SystemdFiles
     // See sd_booted(3).
     public static bool IsBooted => Directory.Exists("/run/systemd/system");
 
-    /// <summary>False also if systemd does not run.</summary>
+    /// <summary>Whether systemd runs and has a file for this unit.</summary>
     public static bool IsInstalled(string unit) => IsBooted && UnitFolders.Any(folder => File.Exists(Path.Combine(folder, unit)));
 
-    /// <summary>False also if systemd does not run.</summary>
+    /// <summary>Whether systemd runs and this unit is enabled.</summary>
     public static bool IsEnabled(string unit) =>
         IsBooted && Directory.Exists(OwnUnits) && Directory.EnumerateDirectories(OwnUnits, "*.wants").Any(wants => File.Exists(Path.Combine(wants, unit)));
 
-    /// <summary>Returns the text of all units whose names match.</summary>
     public static string ReadUnits(string pattern) =>
         string.Concat(UnitFolders.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, pattern).Order()).Select(ReadText));
 
-    /// <summary>Returns the credential's path, or null if the folder does not have it.</summary>
     public static string? FindCredential(string folder, string name)
     {
         var file = Path.Combine(folder, name);
@@ -49,6 +47,5 @@ internal static class SystemdFiles
     /// <summary>Returns null if the file is missing, or if this user can't read it.</summary>
     public static string? ReadText(string file) => IfPresent.ReadTextIfReadable(file);
 
-    /// <summary>Whether standard output is the socket with this inode.</summary>
     public static bool IsOutput(string inode) => new FileInfo("/proc/self/fd/1").LinkTarget == $"socket:[{inode}]";
 }

@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Disk.Processes;
 
 /// <summary>An operator's changes of a service of the packages.</summary>
-/// <param name="etc">The system's folder /etc.</param>
 internal sealed class UnitOverrides(string service, string etc = "/etc")
 {
     private readonly string _units = Path.Combine(etc, "systemd", "system");
@@ -12,7 +11,6 @@ internal sealed class UnitOverrides(string service, string etc = "/etc")
     /// <summary>The units that are files of their own, so that an update does not change them.</summary>
     public string[] Copies => [.. IfPresent.ListFiles(_units, "strongroom*.service").Where(file => new FileInfo(file).LinkTarget is null)];
 
-    /// <summary>Returns the settings in the service's drop-ins.</summary>
     public (string File, string Name, string Value)[] ReadDropIns()
     {
         var folder = Path.Combine(_units, $"{service}.service.d");

@@ -9,6 +9,7 @@ internal sealed class AuditReceiptFile(Layout layout, HsmRecord hsm)
 
     private string Receipt => Path.Combine(_folder, StoredReceipt.FileName);
 
+    /// <summary>Tells the HSM which segments of its audit log the repository has.</summary>
     /// <param name="isReadBack">Whether the segment with this path was read back from the present repository.</param>
     public void Write(Func<string, bool> isReadBack) => PrivateFile.WriteIfChanged(Receipt, StoredReceipt.Describe(_folder, isReadBack));
 

@@ -54,7 +54,6 @@ public sealed class CommandEvents(Layout layout)
         DiskSync.File(file.SafeFileHandle, file.Name);
     }
 
-    /// <summary>Returns the events of commands that have ended, oldest first.</summary>
     public IEnumerable<(string File, JsonObject Event)> Read()
     {
         foreach (var file in IfPresent.ListFiles(_folder, "*" + Ending).Order(StringComparer.Ordinal))
@@ -66,7 +65,7 @@ public sealed class CommandEvents(Layout layout)
         }
     }
 
-    /// <summary>For the servers. After a crash, the log can have an event twice, with the same id.</summary>
+    /// <summary>Moves the events of ended commands into the log. A crash can log one twice, with the same id.</summary>
     /// <param name="since">When the servers last looked. The commands have ended after that, whatever their own clocks say.</param>
     public void MoveTo(CallLog log, DateTimeOffset since, DateTimeOffset now)
     {
@@ -87,6 +86,7 @@ public sealed class CommandEvents(Layout layout)
         return logged;
     }
 
+    // Returns the event in the last complete line. For a damaged file, returns an event with an unknown outcome.
     private static JsonObject? ReadEnded(string file)
     {
         try

@@ -60,7 +60,6 @@ public sealed class EndpointFiles(Layout layout)
 
     internal bool HasRsaCertificate => File.Exists(RsaCertificate);
 
-    /// <summary>Whether the endpoint's certificate is one that an operator has installed.</summary>
     internal bool HasInstalledCertificate => File.Exists(InstalledAuthority);
 
     internal bool HasCustomerAuthority => File.Exists(CustomerKey);
@@ -100,7 +99,6 @@ public sealed class EndpointFiles(Layout layout)
         }
     }
 
-    /// <summary>The refusal for an operation that needs an endpoint.</summary>
     public static RefusalException Missing(Layout layout) =>
         new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
 
@@ -142,8 +140,8 @@ public sealed class EndpointFiles(Layout layout)
         PrivateFile.Write(Certificate, own.Chain, PrivateFile.Everyone);
     }
 
-    /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
-    /// <returns>Null if there is none, or if the servers' user can write the records. It could otherwise make the owner put this key there.</returns>
+    /// <summary>Returns certificate and key of the CA in DIR/customer, which quickstart's clients trust.</summary>
+    /// <returns>Null if none exists, or if the servers' user could get the key through the shared records.</returns>
     internal string? ReadCustomerAuthority() => SharedFolder.IsShared(Folder) ? null : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), CustomerKey);
 
     /// <summary>Returns a CA's certificate and its key as one text. Null if a file is missing.</summary>

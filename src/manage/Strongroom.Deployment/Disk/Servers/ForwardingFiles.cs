@@ -9,7 +9,6 @@ internal sealed class ForwardingFiles(string folder, string name)
 {
     private readonly string _position = Path.Combine(folder, $"forwarded-{name}");
 
-    /// <summary>Returns the receivers of an HSM's audit log that also want the calls.</summary>
     public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: true);
 
     public static List<ForwardSettings> ReadAll(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: false);
@@ -43,7 +42,8 @@ internal sealed class ForwardingFiles(string folder, string name)
         return receivers;
     }
 
-    /// <summary>Returns the name of a part, how many of its bytes the receiver has, and their ending. Without a valid file, the name is empty.</summary>
+    /// <summary>Returns the trail part that the receiver has reached. The name is empty without a valid file.</summary>
+    /// <remarks>Bytes counts what was sent. Ending is the end of the last line that was sent, in hex.</remarks>
     public (string Part, long Bytes, string Ending) ReadPosition()
     {
         var words = IfPresent.ReadText(_position)?.Split(' ') ?? [];

@@ -37,7 +37,6 @@ internal sealed class KmipClientFolder(string path)
 
     private string PendingFile => Path.Combine(Root, ".unregistered");
 
-    /// <summary>Reads the first certificate of a file in PEM or DER.</summary>
     internal static X509Certificate2 Read(string file)
     {
         try
@@ -52,6 +51,7 @@ internal sealed class KmipClientFolder(string path)
         }
     }
 
+    /// <summary>Returns when a certificate was generated here. Its validity starts one day earlier.</summary>
     internal static DateTime CreationOf(X509Certificate2 generated) => generated.NotBefore.ToUniversalTime().AddDays(1);
 
     internal IDisposable Lock()

@@ -130,7 +130,6 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return FileLock.Take(Path.Combine(Folder, "identity.lock"));
     }
 
-    /// <summary>Whether this server's identity is one of the enrolled ones.</summary>
     public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
     {
         var publicKey = PublicKeyIn(IdentityFile);
@@ -149,15 +148,15 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <param name="isRequested">Whether an open request names this public key. Then the identity of the earlier run stays.</param>
     internal byte[] RenewNextIdentity(Predicate<byte[]> isRequested)
     {
-        // The key of an interrupted run may have been copied since.
-        if (!IsKept())
+        // An interrupted run's key is not reused, because somebody may have copied it since.
+        if (!IsStillRequested())
         {
             File.Delete(NextIdentityFile);
         }
 
         return PrepareNextIdentity();
 
-        bool IsKept()
+        bool IsStillRequested()
         {
             try
             {
@@ -170,6 +169,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         }
     }
 
+    /// <summary>Switches to the identity with this public key, and returns its key. Null if it is unknown.</summary>
     public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
     {
         using var heldLock = TakeLock();
@@ -224,6 +224,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     internal static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
 
+    /// <summary>Switches to the next identity. The first one is saved, because it encrypts the anchor.</summary>
     internal async Task UseNextIdentityAsync(CancellationToken cancel)
     {
         if (!File.Exists(FirstIdentityFile))

@@ -9,14 +9,15 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <summary>Lists and reads the files of this machine's logs, while their writers can append to them or delete them.</summary>
 internal static class LocalLogs
 {
-    /// <summary>Lists a trail in the order in which a reader needs its files. A file that can grow has the length up to which it is final.</summary>
+    /// <summary>Lists a trail's files in reading order, each with its length that is final so far.</summary>
+    /// <remarks>The length is null for a file that can't grow.</remarks>
     public static List<(string, long?)> ListCallFiles(string folder)
     {
         List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
         var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
         foreach (var part in marked)
         {
-            // This length is read first, so that it includes no mark of lines that are not sent.
+            // The marks are measured before the content, so that no mark covers lines that are not sent.
             var marksLength = MarkFile.FinalLength(part);
             files.AddRange(ListContent(part));
             files.Add((part.Marks, part == marked[^1] ? marksLength : null));
@@ -36,18 +37,16 @@ internal static class LocalLogs
         return [(Path.Combine(folder, LogFiles.Certificates), null), .. segments];
     }
 
-    /// <summary>Returns the log's id from the first mark of a part. Null if it has no mark.</summary>
+    /// <summary>Returns the log's id from a part's first mark, which begins with {"log":"ID". Null if none.</summary>
     public static string? ReadLogId(TrailPart part) =>
         File.Exists(part.Marks) && File.ReadLines(part.Marks).FirstOrDefault()?.Split('"') is [_, "log", _, var id, ..] ? id : null;
 
-    /// <summary>Returns the number of bytes that a listed file has now.</summary>
     public static long CountWritten(string path) => new FileInfo(path).Length;
 
-    /// <summary>Returns a time after all records of a listed file.</summary>
+    /// <summary>Returns a time after a file's records: the end of a trail part's day, or else its last write.</summary>
     public static DateTimeOffset EndOf(string path) =>
         TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks")?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
 
-    /// <summary>Returns the member "audit" of hsm.json.</summary>
     public static JsonNode? ReadAuditSettings(Layout layout, HsmRecord hsm) => SavedJson.ReadNode(layout.HsmSettings(hsm.Id))?["audit"];
 
     /// <summary>Opens a listed file without locking out its writer.</summary>

@@ -37,7 +37,7 @@ internal sealed class LogCopy(string folder)
     /// <summary>Returns the name of the newest part whose retention has ended. Empty if there is none.</summary>
     public string FindLastExpired() => TrailPart.In(folder).TakeWhile(part => part.Form == PartForm.Gone).LastOrDefault()?.Name ?? "";
 
-    /// <summary>Returns the names of the parts that have their uses of keys here.</summary>
+    /// <summary>Returns the names of the parts that still have all lines, including the uses of keys.</summary>
     public IEnumerable<string> ListUnthinnedParts() => TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Select(part => part.Name);
 
     /// <summary>Deletes the oldest parts of a trail while the copy is too large. A part goes only after it was read back from the repository.</summary>
@@ -92,7 +92,7 @@ internal sealed class LogCopy(string folder)
         DiskSync.File(file.SafeFileHandle, path);
     }
 
-    /// <summary>Deletes each file that its compressed form replaces. If that form does not match the marks, deletes that form instead.</summary>
+    /// <summary>Deletes each file that also exists as .gz. If the .gz fails verification, deletes it instead.</summary>
     public void DeleteEarlierForms()
     {
         foreach (var file in Directory.GetFiles(folder).Where(file => File.Exists($"{file}.gz")))
@@ -106,11 +106,13 @@ internal sealed class LogCopy(string folder)
     private static string[] FilesOf(TrailPart part) =>
         [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(form => new[] { form.Index, form.File })];
 
+    // Whether the repository has a complete, verified copy of a part.
     private static bool IsArchived(ITrailArchive archive, TrailPart part)
     {
         var stored = part with { Folder = archive.Location, Archive = archive, Form = PartForm.Compressed };
 
-        // Version 0.9.0 thinned parts in the repository too. A copy beside the thinned form can be the last one with the uses.
+        // Version 0.9.0 also thinned parts in the repository, which removed the uses of keys. A thinned copy there is
+        // enough only if this machine has no full form, which could be the last one with those uses.
         var hasUses = File.Exists((part with { Form = PartForm.Plain }).File) || File.Exists((part with { Form = PartForm.Compressed }).File);
         if (!IsFinished(stored.File) && part.Form == PartForm.Changes && !hasUses)
         {

@@ -9,6 +9,7 @@ internal static class ServerInputs
 {
     public static async Task<string> ReadKeyPolicyAsync(string file, CancellationToken cancel) => await SavedText.ReadFileAsync(file, cancel);
 
+    /// <summary>Refuses unusable TLS files for the XKS proxy. The CA for client certificates is optional.</summary>
     public static void CheckProxyCertificates(string certificate, string key, string? authority)
     {
         try

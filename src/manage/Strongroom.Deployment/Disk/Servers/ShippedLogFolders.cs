@@ -17,6 +17,5 @@ internal sealed class ShippedLogFolders(string repository, string cluster)
         }
     }
 
-    /// <summary>Deletes the folder for the pieces of a growing file.</summary>
     public void DeleteGrowing(string source, string growing) => IfPresent.DeleteFolder(Path.Combine(repository, "logs", cluster, source, growing));
 }

@@ -10,7 +10,6 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <param name="hsms">This machine's HSMs that sign the log.</param>
 internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
 {
-    /// <summary>Copies an HSM's certificate and the owner's root into a log's folder, unless they are there.</summary>
     public void AddTo(string folder, HsmRecord hsm)
     {
         var copy = Path.Combine(folder, $"{hsm.Hsm}.crt");
@@ -41,7 +40,8 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
         return trusted;
     }
 
-    // Returns PEM. Machines that have joined find the root only in the others' logs, which the servers can write. So it must be the issuer of an HSM's certificate.
+    // Returns the owner's root in PEM, or null. A machine that has joined finds it only in the other machines' logs.
+    // The servers can write those, so ReadIssuer checks it.
     private string? FindRoot()
     {
         var folders = new TrailFolders(layout);
@@ -50,6 +50,7 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
         return places.Select(folder => ReadIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))).FirstOrDefault(root => root is not null);
     }
 
+    // Returns the root in PEM if it has issued an HSM's certificate, or if there is no HSM. Otherwise null.
     private string? ReadIssuer(string file)
     {
         try

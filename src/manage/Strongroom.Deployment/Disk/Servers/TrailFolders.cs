@@ -43,7 +43,7 @@ public sealed class TrailFolders(Layout layout)
         return [Own, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
     }
 
-    /// <summary>For the servers: takes over the log of an earlier release, and returns <see cref="Own"/>.</summary>
+    /// <summary>Moves an older release's log to DIR/trail, or links to it if that fails. Returns DIR/trail.</summary>
     public string Prepare()
     {
         if (!Path.Exists(Present) && Directory.Exists(_ofKms))
@@ -68,7 +68,7 @@ public sealed class TrailFolders(Layout layout)
         return Present;
     }
 
-    /// <summary>Creates the link in the KMS's folder, as soon as there is a KMS.</summary>
+    /// <summary>Links DIR/kms/trail to DIR/trail, for programs that read the log at its former place.</summary>
     public void Link()
     {
         if (File.Exists(layout.KmsFile) && Directory.Exists(Present) && !Path.Exists(_ofKms))

@@ -33,10 +33,8 @@ public sealed class Applications(Layout layout)
         string? Value(string start) => ShellEnvironment.FindValue(lines, start);
     }
 
-    /// <summary>
-    /// Generates and stores the password of a user that is about to be created. It replaces the application's files, because
-    /// their password may belong to a deleted user, and may have leaked.
-    /// </summary>
+    /// <summary>Generates and stores the password of a user that is about to be created.</summary>
+    /// <remarks>Replaces the old files, whose password may belong to a deleted user, and may have leaked.</remarks>
     public byte[] NewPassword(string name)
     {
         var password = RandomPassword.Draw();
@@ -66,7 +64,6 @@ public sealed class Applications(Layout layout)
     /// <summary>The line with which an application's file gets the cluster's settings.</summary>
     internal static string SourceLine(Layout layout) => $". {ShellWord.Quote(Path.Combine(layout.Client, "env"))}";
 
-    /// <summary>Whether the application's file exists, but has no access key.</summary>
     internal bool LacksAccessKey(string name) =>
         File.Exists(EnvironmentOf(name)) && !File.ReadLines(EnvironmentOf(name)).Any(line => line.StartsWith(KeyLine, StringComparison.Ordinal));
 

@@ -11,7 +11,6 @@ internal sealed class AuthorityKeyFile(string path)
 
     public string Path => path;
 
-    /// <summary>Returns a private key in PEM. It is not encrypted if the passphrase is empty.</summary>
     public static string Export(ECDsa key, ReadOnlySpan<byte> passphrase) =>
         (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, Protection)) + "\n";
 

@@ -23,7 +23,6 @@ public sealed class CeremonyRoots(string folder)
     /// <exception cref="RefusalException">This user has no access to the folder.</exception>
     public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => HasFile(CertificateFile(kind)) && HasFile(KeyFile(kind)));
 
-    /// <summary>Whether their keys can be opened only with a passphrase.</summary>
     public bool AreEncrypted => Enum.GetValues<RootKind>().Any(kind => File.Exists(KeyFile(kind)) && AuthorityKeyFile.IsEncrypted(ReadKey(kind)));
 
     /// <exception cref="RefusalException">The passphrase does not open both roots.</exception>
@@ -36,9 +35,7 @@ public sealed class CeremonyRoots(string folder)
     }
 
     /// <summary>Creates both roots. Refuses to replace existing roots, except incomplete ones that an interrupted run has left.</summary>
-    /// <param name="organisation">The organization (O=) in the roots' names.</param>
     /// <param name="passphrase">Encrypts the key files (PKCS #8, PBKDF2). If it is empty, the files are not encrypted. Use that only for development.</param>
-    /// <param name="now">The start of the validity.</param>
     public void Create(string organisation, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
@@ -66,7 +63,6 @@ public sealed class CeremonyRoots(string folder)
 
     /// <summary>Extends both roots. Their keys and names stay the same, so the certificates that they have signed stay valid.</summary>
     /// <param name="passphrase">The passphrase of the key files; empty if they are not encrypted.</param>
-    /// <param name="now">The time from which the 20 years are counted.</param>
     public void Renew(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         foreach (var kind in Enum.GetValues<RootKind>())
@@ -101,6 +97,7 @@ public sealed class CeremonyRoots(string folder)
         }
     }
 
+    // Unlike File.Exists, this reports a missing permission instead of returning false.
     private bool HasFile(string file)
     {
         try
@@ -140,7 +137,6 @@ public sealed class CeremonyRoots(string folder)
     /// <summary>Certifies the identity key in <paramref name="requestPem"/> under both roots.</summary>
     /// <param name="requestPem">The request (PKCS #10), signed by an EC key on P-256 or P-384. Only its name and key are used.</param>
     /// <param name="passphrase">The passphrase of the key files; empty if they are not encrypted.</param>
-    /// <param name="now">The start of the validity.</param>
     /// <exception cref="RefusalException">The request is malformed, is not signed by its own key, or has another kind of key. Or the roots can't be
     /// opened.</exception>
     public IdentityCertificates Certify(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now) =>
@@ -167,7 +163,7 @@ public sealed class CeremonyRoots(string folder)
     private IdentityCertificates Certify(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now) =>
         new(Issue(RootKind.Owner, request, passphrase, now), Issue(RootKind.Manufacturer, request, passphrase, now));
 
-    /// <summary>Returns the passphrase that opens the roots, or the last one if none opens them.</summary>
+    /// <summary>Returns the first passphrase that opens the roots. The last one is returned without a test.</summary>
     /// <param name="passphrases">At least one passphrase.</param>
     public byte[] Choose(byte[][] passphrases) => passphrases[..^1].FirstOrDefault(Opens) ?? passphrases[^1];
 

@@ -95,6 +95,7 @@ public sealed class DevelopmentFolder : IDisposable
             return;
         }
 
+        // Only the choice of endpoints may differ from the earlier run.
         var fixedValues = choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints, SetsOnlyKmsEndpoint = stored.SetsOnlyKmsEndpoint };
         if (fixedValues != stored)
         {
@@ -107,6 +108,7 @@ public sealed class DevelopmentFolder : IDisposable
         choose(stored).Write(Layout);
     }
 
+    // Ignores lost+found, and the lock and drafts that `strongroom dev` creates first.
     private static bool IsEmpty(Layout layout) =>
         !Directory.Exists(layout.Root)
         || new DirectoryInfo(layout.Root)

@@ -134,10 +134,8 @@ public sealed record InitAnswers
 
     public static string FileOf(Layout layout) => Path.Combine(layout.Root, "init.json");
 
-    /// <summary>Whether an earlier run has stored answers in DIR.</summary>
     public static bool AreStored(Layout layout) => File.Exists(FileOf(layout));
 
-    /// <summary>Reads the answers of an earlier run. They are empty if there was none.</summary>
     public static InitAnswers ReadStored(Layout layout) => AreStored(layout) ? Read(FileOf(layout)) : new();
 
     /// <summary>Returns the names of the users that a finished run has created. Call it before the stored answers are replaced.</summary>

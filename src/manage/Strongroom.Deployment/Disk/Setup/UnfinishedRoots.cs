@@ -42,16 +42,14 @@ internal sealed class UnfinishedRoots : IDisposable
         DiskSync.DirectoryOf(_mark);
     }
 
-    /// <summary>
-    /// Marks the roots as complete. This is durable when the method returns. Otherwise roots that are in use could look incomplete after a power failure.
-    /// </summary>
+    /// <summary>Durably marks the roots as complete, so that a power failure can't undo that.</summary>
     public void Finish()
     {
         _held.SetLength(0);
         DiskSync.File(_held.SafeFileHandle, _mark);
     }
 
-    /// <summary>Closes the mark, and deletes it unless the roots are incomplete.</summary>
+    /// <summary>Closes the mark file. Deletes it if it is empty, which means that no roots are incomplete.</summary>
     public void Dispose()
     {
         if (_held.Length == 0)
@@ -62,7 +60,7 @@ internal sealed class UnfinishedRoots : IDisposable
         _held.Dispose();
     }
 
-    /// <summary>Keeps other commands from writing the folder's keys. It marks nothing.</summary>
+    /// <summary>Locks the folder's keys against other commands, without marking the roots as incomplete.</summary>
     public static UnfinishedRoots Lock(string folder) => new(MarkOf(folder), Hold(folder, "changing"));
 
     private static FileStream Hold(string folder, string activity)

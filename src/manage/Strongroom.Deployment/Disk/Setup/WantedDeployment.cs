@@ -54,7 +54,6 @@ public sealed record WantedDeployment
         items.Index().Where(item => item.Item is null).Select(item => $"{list}[{item.Index}]");
 }
 
-/// <summary>The endpoint for AWS clients.</summary>
 public sealed record WantedEndpoint
 {
     public string Region { get; set; } = EndpointRecord.DefaultRegion;
@@ -65,7 +64,6 @@ public sealed record WantedEndpoint
     public int Port { get; set; } = EndpointRecord.DefaultPort;
 }
 
-/// <summary>The deployment's cluster.</summary>
 public sealed record WantedCluster
 {
     /// <summary>The cluster's id. Null if the deployment has only one cluster.</summary>

@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Health.Findings;
 
 /// <summary>One statement about a deployment's health.</summary>
-/// <param name="Subject">The id or name of the part that it is about.</param>
 /// <param name="Text">The cause, as a clause that names the subject.</param>
 /// <param name="Remedy">The next step. A command has a line of its own. Null for a check that has passed.</param>
 public sealed record Finding(FindingKind Kind, string Subject, string Text, string? Remedy)

@@ -41,7 +41,6 @@ public sealed class FindingList
     public bool IsSymptom(string subject) =>
         _withSymptoms.Except(_causes).Any(finding => finding is { Machine: null, IsFault: true } && finding.Subject == subject);
 
-    /// <summary>Returns the list as it would be without the findings of one kind.</summary>
     internal FindingList Without(FindingKind kind) => new(_withSymptoms.Where(finding => finding.Kind != kind));
 
     /// <summary>Returns the first cause for which any of these calls fail on this machine. Null if they work.</summary>

@@ -16,7 +16,7 @@ public static class ContainerHealth
 
     private static readonly FindingKind[] ServerFaults = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
 
-    /// <summary>Returns the deployment that runs in this container.</summary>
+    /// <summary>Returns the named deployment, or a running <c>dev</c> if the named one is not for production.</summary>
     public static Layout FindDeployment(Layout named) => DeploymentFile.Exists(named) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
 
     /// <returns>Null if the container is healthy.</returns>

@@ -93,6 +93,7 @@ internal static class FileChecks
         };
     }
 
+    /// <summary>Checks the installed version of etcd, which is null if it is unknown.</summary>
     internal static Finding[] OfEtcd(Layout layout, Version? version)
     {
         if (version is not null && !EtcdVersion.IsSafe(version))

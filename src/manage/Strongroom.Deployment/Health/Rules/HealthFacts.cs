@@ -54,7 +54,6 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
             .. Checked,
         ]);
 
-    /// <summary>Returns a command for one of this machine's HSMs.</summary>
     internal string CommandFor(HsmStatus hsm, string command, params string[] options) =>
         OwnCommand.In(Layout, command, ["--cluster", hsm.Cluster, hsm.Hsm, .. options]);
 }

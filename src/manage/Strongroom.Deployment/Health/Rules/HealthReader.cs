@@ -53,7 +53,6 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
         return AddOwnFiles(status) with { Probes = await ProbeAsync(status, cancel) };
     }
 
-    /// <summary>Asks all machines for their state.</summary>
     public Task<DeploymentStatus> ReadStatusAsync(CancellationToken cancel) => _status.ReadAsync(cancel);
 
     /// <summary>Completes a status that a command has already read. It asks no process.</summary>
@@ -95,7 +94,8 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
         var probes = budget.OrAsync(ProbeAsync(ownStatus, cancel), [], "the use of a key");
         var trials = budget.OrAsync(tryStarts(ownStatus.Hsms, cancel), NoTrials, "external keys and FIPS modules");
         var status = await statusTask;
-        var facts = await budget.OrAsync(Task.Run(() => AddFiles(status), cancel), null!, "the files and the jobs") ?? AddOwnFiles(status);
+        var readFiles = Task.Run<HealthFacts?>(() => AddFiles(status), cancel);
+        var facts = await budget.OrAsync(readFiles, fallback: null, "the files and the jobs") ?? AddOwnFiles(status);
         facts = facts with
         {
             Probes = await probes,

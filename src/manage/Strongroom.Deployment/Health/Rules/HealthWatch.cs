@@ -46,7 +46,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
 
     public SpeedWatch Speed => speed;
 
-    /// <summary>Returns the findings that make calls fail although the servers work. It does not wait for any process.</summary>
+    /// <summary>Returns the faults of clock, ports, speed and certificates. It waits for no process.</summary>
+    /// <remarks>They make calls fail although the servers work.</remarks>
     public IEnumerable<Finding> ListOutages()
     {
         if (_certificates is not { } cached || Time.GetElapsedTime(cached.Ended) > CertificatesEvery)
@@ -72,7 +73,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         var next = _nextCheck.Task;
         if (!next.IsCompleted && _requests.CurrentCount == 0)
         {
-            _requests.Release();
+            _requests.Release(); // wakes CheckWhenDueAsync
         }
 
         await next.WaitAsync(MaxWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -85,6 +86,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
 
     private static (string Code, string Subject) NameOf(Finding finding) => (finding.Kind.Code, finding.Subject);
 
+    /// <summary>Waits for a request or the interval, then checks, and logs which findings began or ended.</summary>
     internal async Task CheckWhenDueAsync(CancellationToken cancel)
     {
         _nextCheck = _nextCheck.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _nextCheck;

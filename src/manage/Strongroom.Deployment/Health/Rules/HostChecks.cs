@@ -40,7 +40,8 @@ internal static unsafe partial class HostChecks
     internal static Finding Memory(string[] limits, FindingKind unfit)
     {
         var row = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal));
-        var hardLimit = row[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+        const int NameWidth = 26; // The soft and the hard limit follow the name.
+        var hardLimit = row[NameWidth..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
         if (hardLimit == "unlimited" || long.Parse(hardLimit, CultureInfo.InvariantCulture) >= LockedMemory)
         {
             return Finding.Passed($"an HSM may lock its keys in memory (limit: {hardLimit} bytes)");

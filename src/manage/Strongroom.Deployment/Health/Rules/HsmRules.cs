@@ -26,7 +26,8 @@ internal static class HsmRules
     private static bool KmsHasOtherHsm(HsmStatus hsm, DeploymentStatus status) =>
         status.Hsms.Any(other => other != hsm && other.Cluster == status.Kms?.Cluster && other is { IsServing: true, HasFullLog: false });
 
-    // A machine can believe that it serves while clients fail there. This machine is such a client if its own probe works.
+    // Finds machines that report no fault of their own, but whose HSMs fail this machine's probe. That counts only if
+    // the probe works for one of this machine's HSMs.
     private static IEnumerable<Finding> CheckProbesOfOtherMachines(HealthFacts facts) =>
         from observed in facts.Status.Machines?.Observed ?? []
         where
@@ -48,6 +49,7 @@ internal static class HsmRules
 
     private static string? FailureOf(HsmDescription hsm) => hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
 
+    // An HSM without an entry in Probes was not meant to be probed. A null entry means that the probe could not run.
     private static Finding CheckProbe(HsmStatus hsm, HealthFacts facts)
     {
         if (hsm.HasFullLog)

@@ -99,7 +99,7 @@ internal static class MachineRules
         return new(FindingKind.ProcedureUnfinished, name, text, $"On {name}, run: strongroom status") { Machine = name };
     }
 
-    // The other rules know more about this machine than its public report says.
+    // Leaves out the faults in this machine's public report, because the other rules describe them in more detail.
     private static IEnumerable<Finding> CheckOwnMachine(ObservedMachine own, DeploymentStatus status)
     {
         var memberRemedy =
@@ -116,7 +116,8 @@ internal static class MachineRules
             };
     }
 
-    // If only this machine's own member is missing for a majority, its finding has the step. A recovery would not help.
+    // This machine's member counts as running. If only it is missing for a majority, its own finding has the remedy,
+    // and a recovery would not help.
     private static IEnumerable<Finding> CheckMajority(MachinesStatus machines, DeploymentStatus status)
     {
         var runningOrOwn = machines.Observed.Count(observed => observed.IsMemberRunning || observed.IsOwn);

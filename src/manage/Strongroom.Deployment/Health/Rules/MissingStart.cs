@@ -9,6 +9,7 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <param name="HasPackages">Whether Strongroom's services are installed. Without them, a boot script that Strongroom can't see may start it.</param>
 public sealed record MissingStart(string? Service, bool HasPackages)
 {
+    /// <summary>Returns null if a unit starts DIR at boot, if none is needed now, or if systemd does not run.</summary>
     internal static MissingStart? Read(Layout layout)
     {
         var service = ServiceUnit.Installed(layout) is { } installed && ServiceUnit.FindUser(installed) is not null ? installed : null;
@@ -22,7 +23,7 @@ public sealed record MissingStart(string? Service, bool HasPackages)
         return hasOwnUnit ? null : new(service, HasPackages: ServiceUnit.Installed(new(ServiceUnit.Home)) is not null);
     }
 
-    // A set-up enables the service at its end, and a drill needs none.
+    // Whether a procedure is running, or DIR is from a drill. A set-up enables the service last. A drill needs none.
     internal static bool IsProvisional(Layout layout)
     {
         try

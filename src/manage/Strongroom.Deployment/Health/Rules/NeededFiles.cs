@@ -71,7 +71,7 @@ internal static class NeededFiles
 
         return findings;
 
-        // The first attempt can meet a write of the running server.
+        // Tries twice, because the first attempt can collide with a write of the running server.
         void CheckOpens(string path, Action open)
         {
             if (FindFault(open) is not null && FindFault(open) is { } cause)
@@ -94,7 +94,7 @@ internal static class NeededFiles
         }
     }
 
-    // With three machines, a member that has lost its log copies the store from the others.
+    // Reports a lost etcd log on one or two machines. With three, the member copies the store from the others.
     private static Finding[] CheckEtcdLog(Layout layout, DeploymentStatus status)
     {
         var list = MachineList.Find(layout);

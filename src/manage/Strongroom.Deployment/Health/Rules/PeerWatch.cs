@@ -56,6 +56,8 @@ public sealed class PeerWatch(Layout layout)
         return MachinePort.AllPorts.Contains(port) ? FindingKind.MachinePortClosed : FindingKind.ClientPortClosed;
     }
 
+    // Returns the ports on which this machine listens, but which other machines can't reach. A port is no longer a
+    // suspect if this machine finds it closed too: at its own address or, for a client port, at another machine's.
     private static async Task<(string Machine, int[] Closed)[]> FindClosedPortsAsync(MachineList list, CancellationToken cancel)
     {
         var others = list.OtherMembers;

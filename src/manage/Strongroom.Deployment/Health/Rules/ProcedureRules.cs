@@ -44,7 +44,8 @@ internal static class ProcedureRules
             _ => "",
         };
 
-    /// <summary>Gives the procedure's cause and step to a fault that it has left. Its own finding is only a warning, so it can't replace the fault.</summary>
+    /// <summary>If an unfinished procedure has caused a fault, adds its text and remedy to that fault.</summary>
+    /// <remarks>The procedure's own finding is only a warning, so it can't replace the fault.</remarks>
     public static Finding Explain(Finding finding, Finding[] checks)
     {
         var isBeforeStart = finding.Kind == FindingKind.NoHsm || finding.Kind == FindingKind.NotRunning;

@@ -5,8 +5,6 @@ namespace Strongroom.Deployment.Health.Rules;
 
 /// <summary>The public facts about one HSM's root of trust.</summary>
 /// <param name="ShareSet">The id of its set of shares; null if it has none.</param>
-/// <param name="Pcrs">See <see cref="RootOfTrustFiles.PcrsOf"/>.</param>
-/// <param name="KeyCopy">See <see cref="RootOfTrustFiles.FindRootKeyCopy"/>.</param>
 public sealed record RootFacts(string? ShareSet = null, IReadOnlyDictionary<string, bool>? Pcrs = null, string? KeyCopy = null, bool HasTpmLeftovers = false)
 {
     internal static RootFacts Read(Layout layout, HsmStatus hsm)

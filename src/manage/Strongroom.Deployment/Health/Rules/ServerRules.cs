@@ -125,7 +125,7 @@ internal static class ServerRules
         }
     }
 
-    // A machine records its server only after it has joined.
+    // False only if no machine can have this KMS server. A machine that is still joining has not recorded its server.
     private static bool MayHaveMachine(DeploymentStatus status, string server) =>
         !status.HasAskedOthers
         || status.OtherHsms.Any()

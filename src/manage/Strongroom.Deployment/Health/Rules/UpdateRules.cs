@@ -24,7 +24,6 @@ internal static class UpdateRules
         if (facts.Outdated is not [])
         {
             var names = facts.Outdated.Select(process => process.Name == "launcher" ? process.Unit : process.Name).Distinct();
-
             yield return new(
                 FindingKind.OlderProgram,
                 "processes",

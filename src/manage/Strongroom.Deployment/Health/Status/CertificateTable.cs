@@ -15,7 +15,6 @@ namespace Strongroom.Deployment.Health.Status;
 /// <param name="console">Reads the certificates of the web console, whose settings belong to a higher layer.</param>
 public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertificate>> console)
 {
-    /// <summary>Returns the certificates, ordered by their expiry dates.</summary>
     /// <param name="hsms">The state of the HSMs. Only they know the trust anchors for clients.</param>
     public async Task<DatedCertificate[]> ReadAsync(IReadOnlyList<HsmStatus> hsms, CancellationToken cancel) =>
         [.. ReadFiles(hsms).Concat(await AskMembersAsync(cancel)).OrderBy(row => row.Expires)];
@@ -27,7 +26,6 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
         return [.. members.Where(member => member.Expires is not null).Distinct()];
     }
 
-    /// <summary>Returns the certificates of the endpoint and of the other servers.</summary>
     internal static IEnumerable<DatedCertificate> OfServers(Layout layout) => ServerPart.All.SelectMany(part => ReadOrEmpty(() => part.Certificates(layout)));
 
     /// <summary>Like <see cref="ReadAsync"/>, but asks no other machine.</summary>

@@ -9,7 +9,6 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
     private static readonly TimeSpan ShownFor = TimeSpan.FromDays(30);
     private static readonly TimeSpan MinJump = TimeSpan.FromHours(1);
 
-    /// <summary>An explanation for people.</summary>
     public string Text
     {
         get
@@ -34,7 +33,8 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
 
     internal static ClockStatus? Of(TimeRecord time)
     {
-        // A waiting period that began before a jump has an end date by the clock of that time.
+        // Each entry says how far the clock was ahead until the next entry. Only recent ones count, because a waiting
+        // period has an end date by the clock at its start. `Owed` is time between boots that is not counted yet.
         var recentJumps = time.Jumps.Where((_, i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < ShownFor).ToArray();
         var ahead = recentJumps[^1].Ahead - recentJumps.Min(jump => jump.Ahead);
         var delay = ahead + time.Owed;

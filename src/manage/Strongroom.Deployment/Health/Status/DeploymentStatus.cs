@@ -16,7 +16,6 @@ namespace Strongroom.Deployment.Health.Status;
 /// <param name="Hsms">The HSMs, in the order of strongroom.json.</param>
 public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmStatus[] Hsms)
 {
-    /// <summary>Whether <c>strongroom dev</c> has made the deployment.</summary>
     public bool IsDevelopment => Hsms.Any(hsm => DevelopmentMode.IsOf(hsm.Cluster));
 
     /// <summary>The endpoint for AWS's APIs. Null if the deployment has none.</summary>
@@ -61,7 +60,6 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>The HSMs on other machines that the table of machines does not show.</summary>
     public IEnumerable<HsmDescription> OtherHsms => Elsewhere.Where(hsm => Machines?.Hsms.Contains(hsm.Hsm) != true);
 
-    /// <summary>The state of each cluster's backups.</summary>
     public BackupStatus[] Backups { get; init; } = [];
 
     /// <summary>The settings of the whole deployment that are not in order on this machine.</summary>
@@ -82,7 +80,6 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>Whether <see cref="Elsewhere"/> and <see cref="Machines"/> were read.</summary>
     internal bool HasAskedOthers { get; init; }
 
-    /// <summary>Whether the process of the servers has not answered.</summary>
     internal bool AreServersSilent { get; init; }
 
     /// <inheritdoc cref="ChildReport.Findings"/>
@@ -91,7 +88,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     // Whether the disk of a machine that is away may have keys that the store lacks.
     private bool MayLackKeys => Forks is not [] || Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.Outranked);
 
-    /// <summary>Returns the status for a table that is printed with these findings.</summary>
+    /// <summary>Updates this machine's row, so that the table of machines agrees with the findings.</summary>
     public DeploymentStatus AgreeingWith(FindingList findings) => this with { Machines = Machines?.AgreeingWith(findings, Hsms) };
 
     /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>

@@ -6,7 +6,6 @@ public static class LaggingKmsServers
     // A server that runs confirms a new epoch within minutes.
     private const ulong MaxLagSeconds = 3600;
 
-    /// <summary>Returns all KMS servers that are enrolled in the deployment's clusters.</summary>
     public static IEnumerable<(string Cluster, string Name, ulong LagSeconds, bool IsLagging)> Enrolled(DeploymentStatus status) =>
         from hsm in status.Hsms
         from lag in hsm.Report.Module.KmsLagSeconds

@@ -4,7 +4,6 @@ namespace Strongroom.Deployment.Health.Status;
 /// <param name="Of">An HSM's id, or "servers".</param>
 public sealed record LimitStatus(string Of, string Name, ulong Used, ulong Max, ulong Evicted, ulong Refused)
 {
-    /// <summary>Returns all limits of this machine.</summary>
     public static IEnumerable<LimitStatus> All(DeploymentStatus status) =>
         from part in status.Hsms.Select(hsm => (Name: hsm.Hsm, hsm.Report.Limits)).Append((Name: "servers", Limits: status.ServerLimits))
         from limit in part.Limits

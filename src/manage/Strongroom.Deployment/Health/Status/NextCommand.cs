@@ -11,7 +11,7 @@ namespace Strongroom.Deployment.Health.Status;
 /// <summary>Finds the command that a user has to run next, so that an HSM can serve.</summary>
 public static class NextCommand
 {
-    /// <returns>The command. Empty if there is none.</returns>
+    /// <summary>Returns the command that brings an HSM closer to serving. Empty if there is none.</summary>
     public static string For(string directory, HsmStatus hsm) =>
         hsm.State switch
         {
@@ -23,7 +23,6 @@ public static class NextCommand
             HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => ToRepeat(directory, restore),
             HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "hsm host enroll", "--cluster", hsm.Cluster),
             HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
-
             HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm)]),
             HsmRunState.Uninitialized => In(directory, "cluster csr show", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
@@ -37,7 +36,6 @@ public static class NextCommand
             _ => "",
         };
 
-    /// <summary>Returns the command that creates the first HSM of a deployment.</summary>
     public static string ToCreateHsm(string directory)
     {
         if (ListUnfinished(directory) is [.., var entry])
@@ -49,24 +47,23 @@ public static class NextCommand
     }
 
     /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
-    public static string ToSealAgain(string directory, HsmStatus hsm) =>
-        In(
-            directory,
-            "hsm set-root-of-trust",
-            ["--cluster", hsm.Cluster, hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
-        );
+    public static string ToSealAgain(string directory, HsmStatus hsm)
+    {
+        string[] shares = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : [];
+        return In(directory, "hsm set-root-of-trust", ["--cluster", hsm.Cluster, hsm.Hsm, .. shares]);
+    }
 
-    // Only the status of all machines shows whether an acceptance would give up keys that still exist.
+    // Whether another HSM, server, backup or machine may have commits that the HSM's store lacks. Only the status of
+    // all machines then shows whether accepting the store would give up keys that still exist.
     internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
         new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(commit => !commit.IsOwn || FindMember(directory, hsm) is not null);
 
-    /// <summary>Returns an unfinished command with the options that the journal has for it.</summary>
     internal static string ToContinue(string directory, string command) =>
         OwnCommand.Stored(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
 
     private static string ToRepeat(string directory, JournalEntry entry) => OwnCommand.Stored(directory, entry.Command, entry.Options);
 
-    // A set-up belongs to the deployment's first cluster.
+    // The entry of a set-up has an empty cluster id. It belongs to the deployment's first cluster.
     private static JournalEntry? FindProcedure(string directory, HsmStatus hsm) =>
         Array.Find(ListUnfinished(directory), entry =>
             entry.Cluster == hsm.Cluster || (entry.Cluster == "" && DeploymentFile.Read(new(directory)).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster)

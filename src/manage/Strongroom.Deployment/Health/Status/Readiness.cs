@@ -26,7 +26,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
     public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
     {
-        // After an upgrade, the older program's folder will be deleted. So DIR must not point to it again.
+        // If a newer supervisor runs, this program's folder will be deleted. So DIR must not point to it again.
         if (!await new SupervisorControl(layout, _time).IsNewerAsync(cancel))
         {
             InstalledPrograms.Link(layout);
@@ -56,6 +56,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         return (await WaitForHsmsAsync(new StatusReader(layout, _time), hsm, cancel)).Hsms.Single();
     }
 
+    // Waits for one HSM, or for all if `only` is null. HSMs don't run while their records are copied to a new etcd.
     private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();

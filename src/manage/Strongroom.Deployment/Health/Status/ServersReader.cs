@@ -15,7 +15,7 @@ internal sealed class ServersReader(Layout layout)
     public Task<ChildReport[]?> AskAsync(CancellationToken cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel);
 
     /// <param name="status">Must have the supervisor's report.</param>
-    /// <param name="answer">The result of <see cref="AskAsync"/>.</param>
+    /// <param name="answer">The reports of the servers' process. Null if it has not answered.</param>
     public DeploymentStatus Add(DeploymentStatus status, ChildReport[]? answer)
     {
         var process = status.Processes?.GetValueOrDefault(ServersProgram.Name);
@@ -25,7 +25,7 @@ internal sealed class ServersReader(Layout layout)
             answer ??= status.Processes?.Values.Where(child => child.Name is ChildReport.EndpointName or ChildReport.KmsName).ToArray();
         }
 
-        // An empty text means that the process is starting.
+        // `trouble` says why the process has not answered. It is null if it has, and empty if the process is starting.
         var causeWithoutProcess = status.SupervisorPid == 0 ? "it is not started" : "it has not answered";
         var trouble = answer is null ? process?.Cause ?? causeWithoutProcess : null;
         var reports = (answer ?? []).ToDictionary(report => report.Name);
@@ -35,13 +35,13 @@ internal sealed class ServersReader(Layout layout)
             .Values.Where(report => report.Name is not (ChildReport.EndpointName or ChildReport.KmsName))
             .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause) { Code = report.Code });
 
-        // The state of the endpoint and the KMS already shows the cause. Without them, the process is listed itself.
-        var showsCause = trouble is null or "" || endpoint is not null || kms is not null || status.SupervisorPid == 0;
+        // The status of the endpoint or the KMS shows the trouble. If neither exists, the process gets its own row.
+        var needsOwnRow = trouble is not (null or "") && endpoint is null && kms is null && status.SupervisorPid != 0;
         return status with
         {
             Endpoint = endpoint,
             Kms = kms,
-            Servers = showsCause ? [.. others] : [new(ServersProgram.Name, false, trouble!)],
+            Servers = needsOwnRow ? [new(ServersProgram.Name, IsServing: false, trouble!)] : [.. others],
             AreServersSilent = answer is null,
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
             ServerLimits = [.. reports.Values.SelectMany(report => report.Limits ?? [])],
@@ -49,7 +49,7 @@ internal sealed class ServersReader(Layout layout)
         };
     }
 
-    // A running server continues with the settings that it has read.
+    // The finding's code for damaged settings. A running server has already read them, so only its next start fails.
     private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
 
     private static KmsObstacle ObstacleOf(ChildReport? report)
@@ -62,6 +62,7 @@ internal sealed class ServersReader(Layout layout)
         return Enum.TryParse<KmsObstacle>(report.Obstacle, out var obstacle) ? obstacle : KmsObstacle.Other;
     }
 
+    // Returns null if the deployment has no endpoint. If its record is lost or damaged, URL and region are empty.
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
     {
         try
@@ -88,6 +89,7 @@ internal sealed class ServersReader(Layout layout)
         }
     }
 
+    // Returns null if the deployment has no KMS. If its record is lost or damaged, the cluster is empty.
     private KmsStatus? ReadKms(ChildReport? report, string? trouble)
     {
         try

@@ -39,7 +39,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     public Task<DeploymentStatus> ReadAsync(CancellationToken cancel) => ReadAsync(ReadHsmsAsync(cancel), TimeBudget.Unlimited, cancel);
 
-    /// <param name="hsms">From <see cref="ReadHsmsAsync(CancellationToken)"/>.</param>
+    /// <summary>Adds everything else to the HSMs' status. Parts that exceed the budget get a fallback.</summary>
     internal async Task<DeploymentStatus> ReadAsync(Task<DeploymentStatus> hsms, TimeBudget budget, CancellationToken cancel)
     {
         // All questions run at the same time, because each takes several seconds if an HSM does not answer.
@@ -132,7 +132,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     private Finding[] CheckSettings(DeploymentStatus status) =>
         new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing));
 
-    /// <summary>Adds the members of etcd.</summary>
+    /// <summary>Adds the members of etcd, except those of clusters that have one on each machine.</summary>
     public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
@@ -180,6 +180,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         let whyDown = views.Key.Address.Length == 0 ? "it was added, but has not started yet" : "it does not answer the HSMs of this machine"
         select new EtcdStatus(views.Key.Name, isUp ? EtcdState.Healthy : EtcdState.Down, views.Key.Address, 0, 0, isUp ? "" : whyDown);
 
+    /// <summary>Whether an HSM is blank, and another HSM of its cluster is already set up.</summary>
     internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
         hsm.State == HsmRunState.Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != HsmRunState.Blank);
 
@@ -216,7 +217,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     /// <summary>Reads only the state of the endpoint, without asking the HSMs.</summary>
     public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel) =>
-        (await AskServersAsync(new(layout.Root, PidFile.Holder(layout) ?? 0, []), cancel)).Endpoint;
+        (await AskServersAsync(new(layout.Root, PidFile.Holder(layout) ?? 0, Hsms: []), cancel)).Endpoint;
 
     private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
@@ -253,6 +254,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         }
         catch (HsmUnreachableException unreachable)
         {
+            // Silent means that it runs but does not answer: it got the request, or the supervisor sees its process.
             var isSilent = unreachable.MayHaveTakenEffect || child is { State: ChildState.Running, Cause: "" };
             var cause = isSilent && child is null ? unreachable.Message : DownCause(child, unreachable.Message);
             return Row(hsm, child, HsmRunState.Down, cause) with { IsSilent = isSilent };
@@ -283,12 +285,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             hsm.RootOfTrust,
             hsm.Address,
             hsm.Ceremony,
-            child is not null,
+            IsSupervised: child is not null,
             child?.Pid ?? 0,
             child?.Starts ?? 0,
-            0,
-            0,
-            0,
+            Epoch: 0,
+            Sequence: 0,
+            UptimeSeconds: 0,
             HsmReport.None
         );
 

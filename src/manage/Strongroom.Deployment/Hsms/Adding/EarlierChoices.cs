@@ -26,7 +26,6 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
     public static string InEmptyFolder(Layout layout) => $"To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir.";
 
     /// <param name="given">See <see cref="NewHsm.Given"/>.</param>
-    /// <param name="howToBeginAgain">One or more sentences.</param>
     public void Require(IEnumerable<(string Name, string Value)> given, string howToBeginAgain)
     {
         List<string> conflicts = [];
@@ -52,7 +51,7 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
 
     private static string? FullPath(string path) => path is "" ? null : Path.GetFullPath(path);
 
-    // Returns both values in the same form, or null if the command can still apply the option.
+    // Returns an option's earlier and new value, normalized for comparison. Null if the option can still be applied.
     private (string? Earlier, string? Wanted)? Compare(string name, string value)
     {
         if (name == "--mode")
@@ -74,24 +73,18 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
             "--etcd-ca" => (OperatorsEtcd?.Ca, FullPath(value)),
             "--etcd-cert" => (OperatorsEtcd?.Certificate, FullPath(value)),
             "--etcd-key" => (OperatorsEtcd?.Key, FullPath(value)),
-            _ => CompareWithHsm(name, value),
+            _ => hsm is null ? null : CompareWithHsm(hsm, name, value),
         };
     }
 
-    private (string? Earlier, string? Wanted)? CompareWithHsm(string name, string value)
-    {
-        if (hsm is null)
+    private (string? Earlier, string? Wanted)? CompareWithHsm(HsmRecord created, string name, string value) =>
+        name switch
         {
-            return null;
-        }
+            "--hsm" => (created.Hsm, value),
+            "--zone" => (created.Zone, value),
+            "--root-of-trust" => (created.RootOfTrust, value),
 
-        return name switch
-        {
-            "--hsm" => (hsm.Hsm, value),
-            "--zone" => (hsm.Zone, value),
-            "--root-of-trust" => (hsm.RootOfTrust, value),
-
-            // The medium with the set may be back in the safe by now.
+            // The set is compared only if it can be read, because its medium may be back in the safe by now.
             "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.SetOf(StateFolder), id),
             "--tpm" => (RootOfTrustFiles.TpmOf(StateFolder), value),
             "--pcrs" => (Sorted(RootOfTrustFiles.PcrsOf(StateFolder)?.Keys), Sorted(value.Split(','))),
@@ -99,5 +92,4 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
             "--external-key-env" => (RootOfTrustFiles.VariablesFileOf(StateFolder), FullPath(value)),
             _ => null,
         };
-    }
 }

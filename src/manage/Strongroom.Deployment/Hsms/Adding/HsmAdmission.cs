@@ -18,7 +18,7 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Returns what admins approve, one operation in each line.</summary>
-    /// <param name="machine">The operation that adds the HSM's machine. Null if that runs no member of etcd.</param>
+    /// <param name="machine">Replaces the first line if the HSM's machine also joins etcd. Otherwise null.</param>
     public static string OperationsOf(SentApplication application, string? machine = null)
     {
         List<string> operations =

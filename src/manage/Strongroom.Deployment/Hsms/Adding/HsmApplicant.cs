@@ -35,7 +35,6 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
         return SentFile.Write(file, application, SentJson.Default.SentApplication);
     }
 
-    /// <summary>Returns the application of a running, blank HSM.</summary>
     internal async Task<SentApplication> ApplyAsync(HsmRecord hsm, CancellationToken cancel)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
@@ -44,9 +43,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
     }
 
     /// <summary>The HSM receives its certificates and the cluster's keys, opens the cluster's store and serves.</summary>
-    /// <param name="file">The file with the admission.</param>
     /// <param name="sha256">The SHA-256 of the file, as the machine that wrote the file has shown it.</param>
-    /// <returns>The cluster, and the HSM that has joined it.</returns>
     public async Task<(DeployedCluster Cluster, HsmRecord Hsm)> JoinAsync(string file, string sha256, CancellationToken cancel)
     {
         var admission = SentFile.Read(file, sha256, SentJson.Default.SentAdmission);

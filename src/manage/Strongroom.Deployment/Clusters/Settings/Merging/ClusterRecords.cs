@@ -44,12 +44,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     public (RecordSet Records, DateTimeOffset Changed)? Read()
     {
         var isPaused = _failure?.Paused is { } since && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence;
-        if (isPaused || TryRead() is not { } snapshot)
-        {
-            return null;
-        }
-
-        return (snapshot.Records, snapshot.Changed);
+        var snapshot = isPaused ? null : TryRead();
+        return snapshot is null ? null : (snapshot.Records, snapshot.Changed);
     }
 
     /// <summary>Whether admins must approve changes that keep fewer logs or backups. The HSM adds this record to those that it returns.</summary>
@@ -58,14 +54,17 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     public static bool HasOpenJob(RecordSet records, string name) =>
         records.ContentOf($"jobs/{name}") is { } job && (bool?)JsonNode.Parse(job)?["is_done"] != true;
 
-    /// <summary>Uses up the admins' approval of a deletion outside the store, or opens a request. The HSM commits this record only with that approval.</summary>
-    /// <param name="subject">Completes the sentence "give up".</param>
+    /// <summary>Uses up the admins' approval of a deletion outside the store, or opens a request for it.</summary>
+    /// <param name="subject">What is deleted. Admins read it after the words "give up".</param>
     public void PermitDeletion(string subject)
     {
         var content = Encoding.UTF8.GetBytes(new JsonObject { ["subject"] = subject, ["id"] = ResourceName.Draw() }.ToJsonString());
+
+        // The HSM commits this record only with that approval.
         Change(records => HasQuorum(records) ? records.Apply([new("deletions/newest", content)]) : records);
     }
 
+    /// <summary>After a failed read, refuses a change that other machines would miss.</summary>
     public void RequireAlone()
     {
         if (_failure is { IsTooOld: false } failure && HasOtherMachines)
@@ -94,6 +93,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         throw NotCommitted($"Nothing was changed, because other changes of the settings of {cluster} came first");
     }
 
+    // Asks the HSM that answered last, and then the others. If none answers, returns null and sets _failure.
     private Snapshot? TryRead(string? onlyHsm = null)
     {
         var failure = new Failure("it has no HSM of the cluster");
@@ -112,7 +112,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             }
             catch (HsmRefusedException refusal)
             {
-                failure = new(refusal.Cause, refusal.Rv == Ckr.FunctionNotSupported, began);
+                failure = new(refusal.Cause, IsTooOld: refusal.Rv == Ckr.FunctionNotSupported, Paused: began);
             }
             catch (HsmUnreachableException)
             {
@@ -125,6 +125,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         return null;
     }
 
+    // Reads all pages. The HSM answers with version 0 if it can't read, and sends no records of a version that we have.
     private async Task<(Snapshot? Snapshot, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
     {
         var previous = _snapshot;
@@ -156,6 +157,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         }
     }
 
+    // Returns false if another change came first, for which the HSM answers with version 0.
     // Each record is committed separately. That is enough, because no record depends on another.
     private bool TryWrite(Snapshot basis, RecordWrite[] writes)
     {

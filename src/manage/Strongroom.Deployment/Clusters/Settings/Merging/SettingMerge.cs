@@ -13,7 +13,6 @@ namespace Strongroom.Deployment.Clusters.Settings.Merging;
 /// Keeps settings equal to their records in one store. If only the file has changed, the edit is committed. If only the record has changed, the file
 /// follows. If both have changed, both stay, and <see cref="Check"/> reports the conflict. <see cref="SettingRules"/> has all rules.
 /// </summary>
-/// <param name="settingsIn">Returns the settings, given the store's records.</param>
 internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<RecordSet, IEnumerable<SharedSetting>> settingsIn)
 {
     // The servers look every second. A difference that is younger than this is not worth a warning.
@@ -55,10 +54,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         var knownRevision = store.Files.CommonOf(setting)?.Revision ?? 0;
         var committed = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), knownRevision, isNew: true, setting.Name, json)));
         write();
-        store.Files.Remember(setting, Find(committed, setting), null);
+        store.Files.Remember(setting, Find(committed, setting), written: null);
     }
 
-    /// <inheritdoc cref="SharedSettings.Inherit"/>
+    /// <summary>Copies the store's values into the files of those settings that have no value here.</summary>
     public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> meant)
     {
         if (store.Read()?.Records is not { } records)
@@ -80,7 +79,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
     {
         var isRestored = store.Files.IsRestored;
-        var isSettled = !onlyCommits;
+        var mayEndRestore = !onlyCommits;
         var settledInputs = isRestored ? null : settled?.Find(store);
 
         // Without other machines, each commit also changes a file here. So the HSM need not be asked.
@@ -101,53 +100,51 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        var isIdle = true;
-        var requests = new List<string>();
+        var areAllEqual = true;
+        var pendingApprovals = new List<string>();
         foreach (var setting in settings)
         {
             var step = MergeStep.None;
             try
             {
                 step = Compare(setting, records).Step;
-
                 var isDue = onlyCommits ? step == MergeStep.Commit : step is not (MergeStep.None or MergeStep.Conflict);
                 if (isDue && Update(setting))
                 {
                     written.Add(setting);
                 }
 
-                isIdle &= step == MergeStep.None;
+                areAllEqual &= step == MergeStep.None;
             }
             catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)
             {
                 // Check reports it. Admins need time, so the next regular comparison is early enough.
-                isSettled = false;
-                requests.Add(waiting.Message);
+                mayEndRestore = false;
+                pendingApprovals.Add(waiting.Message);
             }
             catch (Exception failed) when (IsFailure(failed))
             {
-                isSettled &= step == MergeStep.None;
+                mayEndRestore &= step == MergeStep.None;
                 failures.Add(failed.Message);
             }
         }
 
-        if (isIdle && failures is [])
+        if (areAllEqual && failures is [])
         {
             settled?.Add(store, inputs);
         }
 
         if (isRestored)
         {
-            failures.AddRange(requests);
+            failures.AddRange(pendingApprovals);
         }
 
-        if (isRestored && isSettled && IsComplete)
+        if (isRestored && mayEndRestore && IsComplete)
         {
             store.Files.EndRestore();
         }
     }
 
-    /// <inheritdoc cref="SharedSettings.Check"/>
     public Finding[] Check(DateTimeOffset now) =>
         store.Read() is { } read ? [.. settingsIn(read.Records).Select(setting => FindingOf(setting, read.Records, read.Changed, now)).OfType<Finding>()] : [];
 
@@ -155,6 +152,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
     private bool AreUnchanged(SettledSettings.Inputs inputs) => inputs == SettledSettings.Observe(store, inputs.Records, settingsIn(inputs.Records));
 
+    // Returns null if the setting is merged and in effect, or if the servers still have time to merge it.
     private Finding? FindingOf(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
     {
         try
@@ -197,6 +195,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         Finding Pending(string text, string remedy) => new(FindingKind.SettingPending, setting.Name, text, remedy);
     }
 
+    // Decides how to merge a setting. Also returns its JSON in this machine's file, or null if the file has no value.
     private (MergeStep Step, string? Own) Compare(SharedSetting setting, RecordSet records)
     {
         var common = store.Files.CommonOf(setting);
@@ -220,7 +219,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
     }
 
-    // Returns whether it has written the file. It reads the records again, because a command may have committed a value before it had the lock.
+    // Merges one setting, and returns whether its file was written. The records are read again under the lock,
+    // because a command may have committed a value meanwhile.
     private bool Update(SharedSetting setting)
     {
         using var heldLock = store.Files.Lock();
@@ -238,8 +238,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 setting.Write(shared!.Json is null ? null : JsonNode.Parse(shared.Json));
                 store.Files.Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
                 return true;
-            case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored): // A restored HSM checks its settings when it is accepted.
-                var next = SharedValue.After(shared, common?.Revision ?? 0, SharedValue.HashOf(ownJson) != common?.Hash, setting.Name, ownJson);
+            // An edit waits for its check, except after a restore. A restored HSM checks it when it is accepted.
+            case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored):
+                var isEdited = SharedValue.HashOf(ownJson) != common?.Hash;
+                var next = SharedValue.After(shared, common?.Revision ?? 0, isNew: isEdited, setting.Name, ownJson);
                 Commit(setting, shared, next);
                 return false;
             case MergeStep.Remember:
@@ -250,6 +252,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
     }
 
+    // Compare-and-swap: commits `next` only if the store still has `stored`.
     private void Commit(SharedSetting setting, SharedValue? stored, SharedValue next)
     {
         try
@@ -257,7 +260,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             var committed = store.Change(all => Find(all, setting) == stored ? all.With(SharedValue.Kind, next) : all);
             if (Find(committed, setting) == next)
             {
-                store.Files.Remember(setting, next, null);
+                store.Files.Remember(setting, next, written: null);
             }
         }
         catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)

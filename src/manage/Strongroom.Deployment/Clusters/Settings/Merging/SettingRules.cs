@@ -3,6 +3,7 @@ namespace Strongroom.Deployment.Clusters.Settings.Merging;
 /// <summary>Decides which copy of a setting wins. The first rule that applies decides.</summary>
 internal static class SettingRules
 {
+    /// <summary>Decides a three-way merge. Commit updates the record, and Follow updates the file.</summary>
     /// <param name="own">The JSON in this machine's file. Null if the file has no value.</param>
     /// <param name="shared">The record. Null if the store has none.</param>
     /// <param name="common">The last value that both had. Null if they were never merged.</param>
@@ -14,15 +15,13 @@ internal static class SettingRules
         var revision = shared?.Revision ?? 0;
         var knownRevision = common?.Revision ?? 0;
 
-        var areEqual = own == sharedJson;
-        if (areEqual)
+        if (own == sharedJson)
         {
             var isRemembered = isFileUnchanged && revision == knownRevision && !isFirstAfterRestore;
             return isRemembered ? MergeStep.None : MergeStep.Remember;
         }
 
-        var hasNoRecord = shared is null;
-        if (hasNoRecord)
+        if (shared is null)
         {
             return MergeStep.Commit;
         }
@@ -60,15 +59,10 @@ internal static class SettingRules
             return MergeStep.Follow;
         }
 
+        // If both copies have changed, a new value wins against a removal.
         var isRecordUnchanged = SharedValue.HashOf(sharedJson) == common?.Hash;
-        if (isRecordUnchanged)
-        {
-            return MergeStep.Commit;
-        }
-
-        // Both copies have changed. A new value wins against a removal.
         var wasRemovedElsewhere = sharedJson is null;
-        if (wasRemovedElsewhere)
+        if (isRecordUnchanged || wasRemovedElsewhere)
         {
             return MergeStep.Commit;
         }

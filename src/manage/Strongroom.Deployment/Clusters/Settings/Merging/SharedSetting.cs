@@ -11,7 +11,6 @@ public abstract class SharedSetting(string name, string file)
 
     public string FileName => file;
 
-    /// <summary>Names the setting in messages.</summary>
     public virtual string Title => file;
 
     /// <summary>What to do if this machine's value and the deployment's were set independently.</summary>
@@ -36,7 +35,7 @@ public abstract class SharedSetting(string name, string file)
     /// <summary>Replaces the value, so that <see cref="Read"/> returns it. Null removes it.</summary>
     public abstract void Write(JsonNode? value);
 
-    /// <summary>Returns the command that puts a value into effect that was written at a certain time (UTC). Returns null if none is needed.</summary>
+    /// <summary>Returns the restart command that a value written at this UTC time still needs, or null.</summary>
     public virtual string? RestartFor(DateTime written) => null;
 
     /// <summary>Does the slow work that follows <see cref="Write"/>.</summary>

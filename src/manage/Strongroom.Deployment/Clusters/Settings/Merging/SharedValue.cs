@@ -17,7 +17,7 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
 
     /// <summary>Returns the record that replaces a stored one.</summary>
     /// <param name="known">The newest revision that this machine has seen.</param>
-    /// <param name="isNew">False if the value is that of the known revision. It keeps that number, so a machine with a later one can still replace it.</param>
+    /// <param name="isNew">False if the value is still that of the known revision.</param>
     public static SharedValue After(SharedValue? stored, long known, bool isNew, string name, string? json)
     {
         var revision = stored?.Revision ?? 0;
@@ -26,12 +26,9 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
             return stored;
         }
 
-        if (!isNew && known > revision)
-        {
-            return new(name, json, known);
-        }
-
-        return new(name, json, Math.Max(known, revision) + 1);
+        // A value that the store has lost keeps its revision, so a machine with a later one can still replace it.
+        var keepsRevision = !isNew && known > revision;
+        return new(name, json, keepsRevision ? known : Math.Max(known, revision) + 1);
     }
 
     /// <summary>Identifies a value without revealing it.</summary>

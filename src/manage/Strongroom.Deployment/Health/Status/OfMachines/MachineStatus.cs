@@ -18,7 +18,6 @@ public sealed record MachineStatus(string Name, string Zone, string Address, str
     /// <inheritdoc cref="MachineState.IsAccepting"/>
     internal bool IsAccepting { get; init; }
 
-    /// <summary>The next step for the operator.</summary>
     public string? Remedy { get; init; }
 
     /// <summary>Whether it has no fault of its own. A fault of the whole deployment, such as a lost repository, does not count.</summary>

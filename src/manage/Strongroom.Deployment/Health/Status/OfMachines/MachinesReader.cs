@@ -38,6 +38,7 @@ public static class MachinesReader
             })
         );
 
+    // Whether a machine runs, but one of its parts may only have missed a deadline.
     private static bool IsLate(ObservedMachine observed) =>
         observed
             is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } or { Hsm: MachineState.Active, Apis: MachineState.Failing } }
@@ -70,6 +71,7 @@ public static class MachinesReader
         return MachinesStatus.Of(observed, (await members).Spare, await budget.OrAsync(alarm, null));
     }
 
+    // Asks a machine for its state. If it or its member of etcd is silent, tests its ports to tell "busy" from "down".
     private static async Task<ObservedMachine> ObserveAsync(
         Machine machine,
         IEnumerable<Machine> others,
@@ -98,12 +100,13 @@ public static class MachinesReader
 
         return observed with
         {
-            Ports = portStates.Max(),
-            IsMemberRunning = portStates[0] == PortState.Open,
+            Ports = portStates.Max(), // Open if any port is open
+            IsMemberRunning = portStates[0] == PortState.Open, // etcd's client port
             ReachedBy = portStates.Max() == PortState.Open ? null : await budget.OrAsync(reachedBy, null),
         };
     }
 
+    // Asks third machines whether they reach `machine`. The first answer decides: its sender's name if yes, else null.
     private static async Task<string?> FindMachineThatReachesAsync(Machine machine, IEnumerable<Machine> others, CancellationToken cancel)
     {
         var answers = others
@@ -124,7 +127,7 @@ public static class MachinesReader
         view.Answers.GetValueOrDefault(machine.Name) switch
         {
             null => MachineStatus.Silent,
-            { Leader: 0 } => MachineStatus.NoMajority,
+            { Leader: 0 } => MachineStatus.NoMajority, // it knows no leader
             _ when view.Voter is null => MachineStatus.NoMajority,
             { IsLearner: true } => MachineStatus.Learner,
             { IsLeader: true } => "leader",

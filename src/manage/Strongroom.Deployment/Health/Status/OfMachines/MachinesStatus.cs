@@ -51,10 +51,9 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     /// <summary>Whether a step may suggest the removal of a lost machine.</summary>
     internal bool MayRemove { get; private init; }
 
-    /// <summary>The HSMs that belong to these machines.</summary>
     internal IEnumerable<string> Hsms => Observed.SelectMany(observed => observed.Machine.Hsms);
 
-    /// <param name="spareVoters">See <see cref="MemberView.Spare"/>.</param>
+    /// <param name="spareVoters"><see cref="MemberView.Spare"/>: negative if etcd has stopped.</param>
     internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
     {
         var spare = observed is [] ? 0 : Math.Min(spareVoters, observed.Count(peer => peer.State is { Serves: true }) - 1);
@@ -71,13 +70,12 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     {
         const string Silent = MachineStatus.Silent;
         var row = new MachineStatus(own.Name, own.Zone, own.Address, Silent, Silent, Silent, null, "it was removed from the cluster");
-        return new([row with { Remedy = MachineList.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
+        row = row with { Remedy = MachineList.HowToBeginAgain };
+        return new([row], SpareMachines: -1, OffSiteBackup: null, Alarm: null) { IsRemoved = true };
     }
 
-    /// <summary>
-    /// Lets this machine's row and the summary follow the findings. Its servers have reported at another moment, and know less. The other machines' rows and
-    /// findings come from the same reports anyway.
-    /// </summary>
+    /// <summary>Recomputes this machine's row and the summary from the findings. Other rows already agree.</summary>
+    /// <remarks>The report of this machine's servers is from another moment, and has fewer facts.</remarks>
     internal MachinesStatus AgreeingWith(FindingList findings, HsmStatus[] hsms)
     {
         if (Array.Find(Observed, observed => observed.IsOwn) is not { State: { } reported } own)
@@ -89,6 +87,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         return Of(Array.ConvertAll(Observed, observed => observed.IsOwn ? agreeing : observed), SpareVoters, Alarm);
     }
 
+    /// <summary>Rebuilds the rows. Their remedies suggest removing a lost machine only if that is allowed.</summary>
     internal MachinesStatus Advising(bool mayRemove) =>
         IsRemoved ? this : this with { MayRemove = mayRemove, Machines = Array.ConvertAll(Observed, observed => MachineStatus.Of(observed, mayRemove)) };
 

@@ -105,7 +105,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
         }
     }
 
-    // Anybody can read a machine's report, so it has only codes.
+    // The faults in the machine's own report, which has only codes because it is public. A wrong clock is listed once.
     private IEnumerable<Finding> ListReportedFaults() =>
         from kind in State?.ListFaults() ?? []
         where kind != FindingKind.ClockWrong || ClockFault is null

@@ -26,6 +26,7 @@ internal sealed class TimeBudget(CancellationToken over)
     /// <param name="name">The check that the warning then names. Null if the part only adds details.</param>
     public async Task<T> OrAsync<T>(Task<T> part, T fallback, string? name = null)
     {
+        // The part gets a short grace time even if the budget is used up, and then the rest of the budget.
         using var grace = new AnswerDeadline(Grace, CancellationToken.None);
         await ((Task)part).WaitAsync(grace.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ((Task)part).WaitAsync(over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
