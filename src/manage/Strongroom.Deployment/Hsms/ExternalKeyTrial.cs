@@ -7,8 +7,8 @@ namespace Strongroom.Deployment.Hsms;
 /// <summary>Tries the external keys of HSMs. A running HSM does not use its key, so a lost key would otherwise show only at the next start.</summary>
 internal static class ExternalKeyTrial
 {
-    /// <summary>Returns null if the key works, or if the HSM has none.</summary>
-    /// <param name="isUnattended">Whether a timer or a script may be the caller. A device then gets no unproven PIN.</param>
+    /// <summary>Tries the HSM's external key. Returns the error; null if the key works, or if there is none.</summary>
+    /// <param name="isUnattended">True if a timer or script may call. No PIN is tried that could lock a token.</param>
     public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel, bool isUnattended = false)
     {
         if (RootOfTrustFiles.ExternalKeyOf(layout.Hsm(hsm.Id)) is null)

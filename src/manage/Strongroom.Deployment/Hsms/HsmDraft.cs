@@ -24,14 +24,13 @@ internal sealed class HsmDraft
     /// <summary>The current path of the folder. The HSM's program creates the HSM here.</summary>
     public string Path { get; private set; }
 
-    /// <summary>Moves the folder to its final place.</summary>
     public void Place(ClusterId cluster)
     {
         Path = _folders.PlaceDraft(Path, _hsm);
         _folders.PrepareStart(_hsm, cluster);
     }
 
-    /// <summary>Removes the mark. Call this when strongroom.json lists the HSM.</summary>
+    /// <summary>Removes the mark that lets commands delete a draft. Call it when strongroom.json lists it.</summary>
     public void Finish() => HsmStateFolders.MarkFinished(Path);
 
     /// <summary>Deletes the folder. If a process still runs and writes files there meanwhile, the next draft deletes them.</summary>
@@ -48,7 +47,7 @@ internal sealed class HsmDraft
         }
     }
 
-    /// <summary>Deletes what killed commands have left.</summary>
+    /// <summary>Deletes the drafts that killed commands have left. A listed HSM is marked as finished.</summary>
     public static void DeleteLeft(Layout layout)
     {
         var listedFolders = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();

@@ -11,6 +11,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private static readonly TimeSpan ListWithin = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan MetricsWithin = TimeSpan.FromSeconds(1);
+    private const string NoTrouble = "";
     private const int MaxMetricsLength = 1 << 20;
 
     /// <param name="local">The ids of this machine's HSMs, which are not included.</param>
@@ -24,7 +25,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
             ListWithin,
             cancel
         );
-        if (trouble.Length > 0)
+        if (trouble is not NoTrouble)
         {
             throw new RefusalException($"{cluster.ClusterId} does not say which HSMs it has on other machines: {trouble}. Repeat the command.");
         }
@@ -33,7 +34,6 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         return await DescribeAsync([.. remote.Select(place => new HsmPlace(place.Hsm, place.Address, (int)place.Port, place.Zone))], cancel);
     }
 
-    /// <summary>Asks each HSM for its state.</summary>
     public Task<HsmDescription[]> DescribeAsync(HsmPlace[] places, CancellationToken cancel) =>
         Task.WhenAll(places.Select(place => DescribeAsync(place, cancel)));
 
@@ -41,7 +41,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     public async Task<bool> AnswersAsync(HsmPlace place, CancellationToken cancel)
     {
         var options = OptionsForOnly(new(IPAddress.Parse(place.Address), place.Port));
-        return await FindTroubleAsync(options, TryAsync, AnswerWithin, cancel) is "";
+        return await FindTroubleAsync(options, TryAsync, AnswerWithin, cancel) is NoTrouble;
 
         static async Task<string?> TryAsync(HsmClient client, CancellationToken within)
         {
@@ -61,7 +61,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     {
         HsmProbe? probe = null;
         var trouble = await FindTroubleAsync(OptionsForOnly(hsm), TryAsync, AnswerWithin, cancel);
-        return trouble is "" ? probe : new(cluster.ClusterId!, trouble);
+        return trouble is NoTrouble ? probe : new(cluster.ClusterId!, trouble);
 
         async Task<HsmProbe?> TryAsync(HsmClient client, CancellationToken within)
         {
@@ -84,24 +84,21 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var options = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
         string? version = null;
         HsmProbe? probe = null;
-        var trouble = await FindTroubleAsync(
-            options,
-            async (client, within) =>
-            {
-                version = (await client.GetClusterInfoAsync(within)).Version;
-                probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
-                return version;
-            },
-            AnswerWithin,
-            cancel
-        );
-        if (trouble.Length == 0)
+        var trouble = await FindTroubleAsync(options, AskVersionAndProbeAsync, AnswerWithin, cancel);
+        if (trouble is NoTrouble)
         {
             return new(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version, Probe = probe };
         }
 
         var isSealed = await IsSealedAsync(place, cancel);
         return new(place.Hsm, CloudHsmState.Degraded, isSealed ? HsmDescription.Sealed : trouble, place.Address, place.Zone) { IsSealed = isSealed };
+
+        async Task<string?> AskVersionAndProbeAsync(HsmClient client, CancellationToken within)
+        {
+            version = (await client.GetClusterInfoAsync(within)).Version;
+            probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
+            return version;
+        }
     }
 
     // A sealed HSM does not serve applications, but it serves its metrics. If a firewall blocks the metrics port, nobody can know whether the HSM is sealed.
@@ -120,7 +117,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         }
     }
 
-    // Returns why there was no answer; empty if there was one.
+    // Returns why there was no answer; NoTrouble if there was one.
     private static async Task<string> FindTroubleAsync<T>(
         HsmClientOptions options,
         Func<HsmClient, CancellationToken, Task<T>> ask,
@@ -133,7 +130,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         try
         {
             await deadline.AskAsync<T, HsmUnreachableException>(limit => ask(client, limit));
-            return "";
+            return NoTrouble;
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
         {

@@ -38,12 +38,8 @@ public static class RootsOfTrust
         if (RootOfTrustFiles.NameOf(layout.Hsm(id)) is { } name && All.Contains(name))
         {
             HsmSettings.WriteRootOfTrust(layout, id, name);
-            DeploymentFile.Change(layout, deployment =>
-                deployment with
-                {
-                    Hsms = [.. deployment.Hsms.Select(listed => listed.Hsm == hsm.Hsm ? listed with { RootOfTrust = name } : listed)],
-                }
-            );
+            HsmRecord Update(HsmRecord listed) => listed.Hsm == hsm.Hsm ? listed with { RootOfTrust = name } : listed;
+            DeploymentFile.Change(layout, record => record with { Hsms = [.. record.Hsms.Select(Update)] });
         }
     }
 

@@ -76,7 +76,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     /// <summary>Returns the machines of earlier etcds of this cluster.</summary>
     public Machine[] ReadFormer() => Sort(_records.Change(all => all).All(Machine.Kind).Where(machine => !IsOfThisStore(machine)));
 
-    /// <summary>Commits a change of one machine. The function is called again if the records change meanwhile.</summary>
+    /// <summary>Commits a change of the list that affects one machine. It is repeated after a conflict.</summary>
     public Machine[] Change(Func<Machine[], IEnumerable<Machine>> change)
     {
         return PresentIn(_records.Change(Apply));
@@ -97,7 +97,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
 
     public void Delete(Machine meant) => Change(all => all.Where(machine => machine.Certificate != meant.Certificate));
 
-    /// <summary>Updates the copy and the trusted certificates.</summary>
+    /// <summary>Saves the list in this machine's files, and trusts the certificates of these machines.</summary>
     public void Keep(Machine[] machines)
     {
         Files.Trust(CertificatesOf(machines));

@@ -49,11 +49,11 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
         DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
 
-    /// <summary>For checks that pass if the machine does not answer. It asks twice, because a busy machine can miss one deadline.</summary>
+    /// <summary>Asks twice, because a busy machine can miss one deadline. For checks that silence would pass.</summary>
     internal static async Task<MachineState?> FindStateWithRetryAsync(Machine machine, CancellationToken cancel) =>
         await FindStateAsync(machine, cancel) ?? await FindStateAsync(machine, cancel);
 
-    /// <summary>Asks a machine which of its own ports it can't connect to on the named one. Null if it does not answer.</summary>
+    /// <summary>Asks a machine which ports of the named machine it can't reach. Null if it does not answer.</summary>
     internal static Task<int[]?> AskForClosedPortsAsync(Machine asked, string name, CancellationToken cancel) =>
         FindAsync(asked, $"closed-ports?machine={name}", MachineJson.Default.Int32Array, cancel);
 
@@ -125,7 +125,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     {
         try
         {
-            return await new MachinePort(machine).SendAsync(path, null, type, StateWithin, cancel);
+            return await new MachinePort(machine).SendAsync(path, content: null, type, StateWithin, cancel);
         }
         catch (RefusalException)
         {

@@ -41,7 +41,7 @@ internal sealed record RoundTrip(TimeSpan? Time)
         var answered = Array.FindAll(measured, trip => trip.Time is not null);
         var text = $"a round trip takes {string.Join(" and ", answered.Select(trip => $"{TextOf(trip.Time!.Value)} to {trip.Name}"))}";
 
-        // A link of exactly the tested length needs a little more.
+        // The margin of 25 % lets a link with exactly the tested delay pass.
         return answered is [] ? null : (text, answered.Any(trip => trip.Time > MaxTested * 1.25));
     }
 

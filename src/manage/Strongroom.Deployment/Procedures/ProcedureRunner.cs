@@ -38,7 +38,8 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
                     continue;
                 }
 
-                var needsEntry = procedure.OptionsToContinue is not null && step.Kind is StepKind.Prepare or StepKind.Change;
+                var changesState = step.Kind is StepKind.Prepare or StepKind.Change;
+                var needsEntry = procedure.OptionsToContinue is not null && changesState;
                 isRecording = isRecording || (needsEntry && TryResume(procedure));
                 if (isRecording)
                 {
@@ -94,7 +95,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    // The entry is written first, because nothing else names the procedure after a power cut during this step.
+    // Writes the journal entry before the step, because nothing else names the procedure after a power cut in it.
     private async Task RunFirstAsync(Procedure procedure, ProcedureStep step, CancellationToken cancel)
     {
         var clustersBefore = DeploymentFile.Read(layout).Clusters.Length;
@@ -105,7 +106,9 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
         catch
         {
-            if (DeploymentFile.Read(layout).Clusters.Length == clustersBefore && procedure.HasBegun?.Invoke() != true)
+            var hasNewCluster = DeploymentFile.Read(layout).Clusters.Length != clustersBefore;
+            var hasChangedSomething = hasNewCluster || procedure.HasBegun?.Invoke() == true;
+            if (!hasChangedSomething)
             {
                 _journal.Withdraw(procedure.Command, procedure.Cluster);
             }
@@ -145,7 +148,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     {
         try
         {
-            ChangeEntry(procedure, entry => entry is null ? null : entry with { Process = null });
+            ChangeEntry(procedure, entry => entry is null ? null : entry with { Process = null }); // means: failed
         }
         catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
         {

@@ -54,5 +54,6 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
 
     private static string[] Without(string[] words, string name) => [.. words.Where((_, index) => !BelongsTo(name, words, index))];
 
+    // Whether the word at this index is the option's name, or the value after it.
     private static bool BelongsTo(string name, string[] words, int index) => words[index] == name || (index > 0 && words[index - 1] == name);
 }

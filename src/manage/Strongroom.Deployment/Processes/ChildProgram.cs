@@ -44,9 +44,9 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     internal ProcessHandle? Find() =>
         (Socket is null ? null : ProcessHandle.Listening(Socket)) ?? FindStandIn() ?? ProcessHandle.Running(Path.GetFileName(File), Identity);
 
-    /// <summary>Whether a process of a program that stops by SIGKILL is a stand-in.</summary>
+    /// <summary>Whether a process is etcd's <see cref="StandIn"/> and not etcd. Not valid for other programs.</summary>
     internal static bool IsStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
 
-    // A command does not know whether the service uses one.
+    // Looks for a stand-in even if StandIn is null, because a command does not know whether the service uses one.
     private ProcessHandle? FindStandIn() => StopsByKill ? ProcessHandle.Running("strongroom", Identity) : null;
 }

@@ -14,28 +14,25 @@ public static class EtcdUser
     public static uint? Find(Layout layout) => FindName(layout) is { } name ? UnixUser.RequireOther(layout, Variable, name) : null;
 
     /// <summary>Returns the program that runs a member as the right user. The choice must not depend on anything that this user can change.</summary>
-    public static ChildProgram Apply(Layout layout, ChildProgram etcd) => Apply(layout, etcd, FindName(layout));
+    public static ChildProgram Apply(Layout layout, ChildProgram etcd)
+    {
+        var user = FindName(layout);
+        return user is null ? etcd : WithStandIn(layout, etcd, user);
+    }
 
-    /// <summary>The same for a temporary etcd. Commands lack the service's variable, so they use the launcher if it runs.</summary>
+    /// <summary>Like <see cref="Apply"/>. Commands lack the service's variable, so use the launcher's user.</summary>
     public static ChildProgram ApplyToTemporary(Layout layout, ChildProgram etcd)
     {
         var user = FindName(layout) ?? UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath)?.ToString(CultureInfo.InvariantCulture);
-        return user is not null && EtcdFolders.FindObstacle(layout) is null ? Apply(layout, etcd, user) : etcd;
+        return user is not null && EtcdFolders.FindObstacle(layout) is null ? WithStandIn(layout, etcd, user) : etcd;
     }
 
     private static string? FindName(Layout layout) => layout.EtcdUserName is { Length: > 0 } name && EtcdFolders.FindObstacle(layout) is null ? name : null;
 
-    private static ChildProgram Apply(Layout layout, ChildProgram etcd, string? user)
-    {
-        if (user is null)
-        {
-            return etcd;
-        }
-
-        return etcd with
+    private static ChildProgram WithStandIn(Layout layout, ChildProgram etcd, string user) =>
+        etcd with
         {
             StandIn = [InstalledPrograms.Strongroom, "serve", "--part", LauncherUnit.EtcdPart, "--dir", layout.Root, "--"],
             Environment = new Dictionary<string, string>(ServersProgram.Program(layout).Environment) { [Variable] = user },
         };
-    }
 }

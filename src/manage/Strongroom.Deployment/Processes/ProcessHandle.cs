@@ -60,13 +60,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             return new(pid, descriptor);
         }
 
+        // For these errors, the id is a thread's. After others, the kernel may lack pidfds, so use the start time.
         var isThread = Marshal.GetLastPInvokeError() is NoSuchFile or InvalidArgument;
-        if (isThread)
-        {
-            return null;
-        }
-
-        return ProcFiles.ReadStart(pid) is { } started ? new ProcessHandle(pid, -1, started) : null;
+        return !isThread && ProcFiles.ReadStart(pid) is { } started ? new(pid, descriptor: -1, started) : null;
     }
 
     /// <summary>The process that listens on a Unix socket; null if none does.</summary>
@@ -99,10 +95,8 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         }
     }
 
-    /// <summary>
-    /// Finds a process by its command line. Null if there is none. In a systemd sandbox, the command lines of HSMs are hidden. Use <see cref="Listening"/> for
-    /// them.
-    /// </summary>
+    /// <summary>Finds a process by its command line; null if there is none. A systemd sandbox hides the command lines
+    /// of HSMs, so use <see cref="Listening"/> for them.</summary>
     /// <param name="program">The file name of the program.</param>
     /// <param name="arguments">Arguments that directly follow each other in the command line.</param>
     public static ProcessHandle? Running(string program, IEnumerable<string> arguments)
@@ -142,8 +136,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     /// <summary>Sends SIGCONT. A process that was stopped with SIGSTOP can't handle SIGTERM before that.</summary>
     public void Resume() => Send(Continue);
 
-    /// <summary>Waits until the process has ended.</summary>
-    /// <returns>False if <paramref name="cancel"/> was cancelled before the process ended.</returns>
+    /// <summary>Waits until the process has ended. Returns false if the wait is cancelled first.</summary>
     public async Task<bool> WaitAsync(TimeProvider time, CancellationToken cancel)
     {
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = Interval };
@@ -160,7 +153,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         return true;
     }
 
-    /// <summary>Removes an ended child that this process has started before it ran another program. .NET waits only for the children that it knows.</summary>
+    /// <summary>Reaps a zombie that this process has started before an exec. .NET reaps only its own.</summary>
     public void Reap()
     {
         const int NoHang = 1;

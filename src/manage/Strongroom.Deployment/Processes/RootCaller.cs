@@ -29,9 +29,8 @@ public static class RootCaller
     /// <summary>Whether root starts the service when the command first needs a supervisor.</summary>
     public static bool StartsService { get; set; }
 
-    /// <summary>Runs the second process, and answers its requests until it has ended.</summary>
-    /// <param name="answer">Returns whether it has succeeded.</param>
-    /// <returns>The exit code.</returns>
+    /// <summary>Runs the second process, answers its requests until it ends, and returns its exit code.</summary>
+    /// <param name="answer">Carries out a request, and returns whether that has succeeded.</param>
     public static async Task<int> RunAsync(ProcessStartInfo start, Func<RootRequest, Task<bool>> answer)
     {
         using var requests = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);

@@ -71,7 +71,7 @@ public static partial class ServiceUnit
     /// <summary>Whether the supervisor of DIR can read a file. Also true if no supervisor runs.</summary>
     public static bool CanRead(Layout layout, string file) => CanAccess(layout, file, Read);
 
-    /// <summary>Lends the servers files that a command's options name.</summary>
+    /// <summary>Copies files that a command's options name for the servers, if they run as another user.</summary>
     /// <exception cref="RefusalException">The service can't read one of them. Then none is lent.</exception>
     public static void Lend(Layout layout, IReadOnlyCollection<string> files)
     {
@@ -96,12 +96,7 @@ public static partial class ServiceUnit
             return "strongroom";
         }
 
-        if (!directory.StartsWith(Home + "-", StringComparison.Ordinal))
-        {
-            return null;
-        }
-
-        var name = directory[(Home.Length + 1)..];
+        var name = directory.StartsWith(Home + "-", StringComparison.Ordinal) ? directory[(Home.Length + 1)..] : "";
         return name.Length > 0 && !name.Contains('/') ? "strongroom@" + name : null;
     }
 

@@ -48,13 +48,9 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
         var verb = new byte[1];
         if (await connection.ReceiveAsync(verb, deadline.Token) == 1)
         {
-            var reports = Array.ConvertAll(await answer((SupervisorVerb)verb[0], deadline.Token), report =>
-                report with
-                {
-                    SenderVersion = InstalledPrograms.Version,
-                    SenderStart = _start,
-                }
-            );
+            var version = InstalledPrograms.Version;
+            ChildReport WithSender(ChildReport child) => child with { SenderVersion = version, SenderStart = _start };
+            var reports = Array.ConvertAll(await answer((SupervisorVerb)verb[0], deadline.Token), WithSender);
             await connection.SendAsync(JsonSerializer.SerializeToUtf8Bytes(reports, ChildJson.Default.ChildReportArray), deadline.Token);
         }
     }

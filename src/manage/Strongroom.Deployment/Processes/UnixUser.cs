@@ -11,19 +11,17 @@ public static unsafe partial class UnixUser
 
     public static uint Own => geteuid();
 
-    /// <returns>Null if there is no such user.</returns>
+    /// <summary>Returns a user's id; null if there is no such user.</summary>
     internal static uint? Named(string name)
     {
-        // struct passwd begins with two pointers, and has 48 bytes.
+        // struct passwd has 48 bytes. pw_uid follows its first two pointers.
         var entry = new byte[64];
         var texts = new byte[16 << 10];
-        fixed (
-            byte* place = entry,
-                room = texts
-        )
+        fixed (byte* passwd = entry)
+        fixed (byte* buffer = texts)
         {
-            var exists = getpwnam_r(name, place, room, (nuint)texts.Length, out var found) == 0 && found != 0;
-            return exists ? *(uint*)(place + (2 * sizeof(nint))) : null;
+            var exists = getpwnam_r(name, passwd, buffer, (nuint)texts.Length, out var found) == 0 && found != 0;
+            return exists ? *(uint*)(passwd + (2 * sizeof(nint))) : null;
         }
     }
 

@@ -42,7 +42,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
 
     /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
-    /// <param name="unsealsFromPipe">Released scripts for <c>cluster create</c> and <c>hsm host enroll</c> rely on an HSM that stays sealed.</param>
+    /// <param name="unsealsFromPipe">Whether piped secrets unseal it too. Released scripts for <c>cluster create</c>
+    /// and <c>hsm host enroll</c> rely on an HSM that stays sealed.</param>
     public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, bool unsealsFromPipe = false)
     {
         try
@@ -55,7 +56,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         }
     }
 
-    /// <summary>Like <see cref="StartAsync"/>, but a restore can then use the secrets from the pipe.</summary>
+    /// <summary>Like <see cref="StartAsync"/>, but keeps the piped secrets, so that a restore can use them.</summary>
     internal async Task<HsmRunState> StartAndKeepSecretsAsync(HsmRecord hsm, string again, bool unsealsFromPipe, CancellationToken cancel)
     {
         // A run that was killed just after it listed the HSM has left it marked as a draft.
@@ -171,12 +172,9 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     private async Task<HsmCertificates> ReadCertificatesAsync(HsmRecord hsm, CeremonyRoots roots, CancellationToken cancel)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        var issued = await control.GetCertificatesAsync(cancel);
-        return new(
-            issued.OwnerHardwareCertificate,
-            issued.ManufacturerHardwareCertificate,
-            roots.Certificate(RootKind.Owner),
-            roots.Certificate(RootKind.Manufacturer)
-        );
+        var own = await control.GetCertificatesAsync(cancel);
+        var ownerRoot = roots.Certificate(RootKind.Owner);
+        var manufacturerRoot = roots.Certificate(RootKind.Manufacturer);
+        return new(own.OwnerHardwareCertificate, own.ManufacturerHardwareCertificate, ownerRoot, manufacturerRoot);
     }
 }

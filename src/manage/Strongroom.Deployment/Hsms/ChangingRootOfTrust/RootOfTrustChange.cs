@@ -76,15 +76,13 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         );
     }
 
-    /// <summary>Returns when an HSM has replaced the cluster key after a change. Another HSM's change may have come first, and then it tries again.</summary>
+    /// <summary>Waits until an HSM has replaced the cluster key. It retries if another HSM came first.</summary>
     internal async Task AwaitFinishedAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(TimeSpan.FromMinutes(1), time); !poll.IsOver; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(TimeSpan.FromMinutes(1), time);
+        while (!poll.IsOver && (await _clusters.ReportAsync(hsm, cancel)).FormerRootOpensStore)
         {
-            if (!(await _clusters.ReportAsync(hsm, cancel)).FormerRootOpensStore)
-            {
-                break;
-            }
+            await poll.PauseAsync(cancel);
         }
 
         await RequireFinishedAsync(hsm, cancel);
@@ -120,7 +118,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         }
         catch (HsmUnreachableException)
         {
-            // The status has the cause.
+            // The status below names the cause.
         }
 
         var status = await new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);

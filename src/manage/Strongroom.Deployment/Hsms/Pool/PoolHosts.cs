@@ -23,11 +23,10 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(host);
         RequireUnattended(host);
-        await host.RunAsync("strongroom --version", "", cancel);
+        await host.RunAsync("strongroom --version", input: "", cancel);
         _file.Change(record => record with { Hosts = [.. record.Hosts.Where(listed => listed.Address != host.Address), host] });
     }
 
-    /// <summary>Removes a machine.</summary>
     /// <exception cref="RefusalException">The machine is not in the pool, or has HSMs.</exception>
     public void Remove(string address) =>
         _file.Change(record =>
@@ -64,9 +63,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         return placement is null ? null : record.Hosts.First(host => host.Address == placement.Host);
     }
 
-    /// <summary>
-    /// Creates an HSM on the machine and joins it to the cluster. This works without an admin's approval, so the setting auto-join must be on.
-    /// </summary>
+    /// <summary>Creates an HSM on the machine and joins it. No admin approves, so auto-join must be on.</summary>
     public async Task JoinAsync(
         PoolHost host,
         DeployedCluster cluster,
@@ -119,13 +116,12 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         );
     }
 
-    /// <summary>Makes an HSM destroy its keys.</summary>
-    /// <returns>The HSM's receipt.</returns>
+    /// <summary>Makes an HSM destroy its keys, and returns its receipt.</summary>
     public static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel)
     {
         var leave = ShellLine("strongroom", "host", "leave", "--dir", host.Directory, "--hsm", hsm);
         var script = $"f=$(mktemp -d) && {leave} --out \"$f/receipt\" >&2 && base64 -w 0 \"$f/receipt\"; s=$?; rm -rf \"$f\"; exit $s";
-        return Convert.FromBase64String(await host.RunAsync(script, "", cancel));
+        return Convert.FromBase64String(await host.RunAsync(script, input: "", cancel));
     }
 
     /// <summary>Deletes the remaining files of an HSM that is no longer in the cluster.</summary>

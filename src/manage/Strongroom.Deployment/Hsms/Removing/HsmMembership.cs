@@ -72,8 +72,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
     }
 
-    /// <summary>On the machine of an HSM that must leave the cluster: makes the HSM destroy its keys.</summary>
-    /// <returns>The receipt for the other HSMs.</returns>
+    /// <summary>Makes a leaving HSM of this machine destroy its keys. Returns its receipt for the others.</summary>
     /// <exception cref="RefusalException">The HSM does not answer, or can't use its keys.</exception>
     /// <exception cref="HsmRefusedException">The HSM stays in the cluster, for example because no other HSM would have the cluster's keys.</exception>
     public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
@@ -102,7 +101,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         await new EndedAuditLogs(layout).TrySendKeptAsync(cluster.Cluster, hsm, cancel);
     }
 
-    // Connects to a member that stays in the cluster.
     private async Task<ControlClient> ConnectToRemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
     {
         var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel);
@@ -129,7 +127,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ArgumentsBad)
         {
-            // The return value can also have other causes. An HSM that the cluster does not know is deleted, so ask the cluster for its members first.
+            // ArgumentsBad can have other causes too. The caller deletes an unknown HSM, so check the members first.
             await using var client = await _clusters.ConnectAsync(cluster, cancel);
             var members = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
             if (members.Any(member => member.Hsm == hsm))

@@ -34,8 +34,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var hsm = clusters.Hsms(cluster).FirstOrDefault(listed => listed.Hsm == id.Value)
-            ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
+        var hsm = Find(clusters.Hsms(cluster), cluster, id.Value, OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
         var hsmStatus = await ReadAsync(hsm, cancel);
         await RequireSafeToStopAsync(cluster, hsm, hsmStatus, cancel);
@@ -156,7 +155,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var began = time.GetTimestamp();
         progress.Note($"Restarting {id}");
 
-        // An HSM reads its settings only when it starts. People restart the next HSM sooner than the servers share an edit.
+        // An HSM reads its settings only at its start, and the servers may not have shared a recent edit yet.
         if (!isSilent)
         {
             new SharedSettings(layout).UpdateHsms(cluster.Cluster);
@@ -254,7 +253,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;
 
-        // Wait for silent HSMs only if their answers matter. The other answers grow old meanwhile.
+        // Ask without waiting for silent HSMs first, because the other answers would grow old during that wait.
         if ((await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(IsOtherServing))
         {
             return;
@@ -282,7 +281,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         }
     }
 
-    // It takes a minute to tell a hung HSM from a busy one. That is unnecessary if both could be restarted, so this method asks only the other HSMs.
+    // Asks only the other HSMs. If even a serving HSM may restart, that saves the minute to tell hung from busy.
     private async Task<bool> MayRestartEvenIfServingAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);

@@ -28,7 +28,7 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
             machine.Name == list!.Member.Name ? TimeSpan.Zero : await MachinePort.FindTimeAsync(machine, cancel) - DateTimeOffset.UtcNow;
     }
 
-    /// <summary>For a cluster without a list of machines. Each zone of the other machines' HSMs has one vote, and this machine is named <see cref="Own"/>.</summary>
+    /// <summary>For a cluster without a list of machines: one clock per zone of the other HSMs, and our own.</summary>
     internal static MachineClocks OfHsms(IEnumerable<HsmDescription> others)
     {
         var offsets = others.Where(hsm => hsm.Probe is { Failure: "" }).DistinctBy(hsm => hsm.Zone).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Probe!.ClockOffset);

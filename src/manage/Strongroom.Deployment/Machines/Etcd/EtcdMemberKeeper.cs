@@ -40,14 +40,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     {
         await Background.RepeatAsync(Interval, Time, TryKeepAsync, stop);
 
-        if (_connection is null)
-        {
-            return;
-        }
-
-        // The member still runs, because the supervisor ends it after the servers.
-        var (list, etcd) = _connection.Value;
-        if (list.Own is { } own)
+        // Hand the lead over. The member still runs, because the supervisor ends it after the servers.
+        if (_connection is (var list, var etcd) && list.Own is { } own)
         {
             var view = await MemberView.ReadAsync(etcd, list.Known, CancellationToken.None);
             await view.HandOverAsync(etcd, own, CancellationToken.None);
@@ -56,19 +50,20 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     public void Dispose() => _connection?.Etcd.Dispose();
 
+    // At least half of the database must be unused. Near the quota, MinSavedBytes is enough.
     private static bool NeedsDefragmenting(MemberStatus status) =>
         status.Bytes - status.UsedBytes >= Math.Max(MinSavedBytes, IsNearQuota(status) ? 0 : status.UsedBytes);
 
     private static bool IsNearQuota(MemberStatus status) => status.Bytes > MemberProgram.QuotaBytes * 0.9;
 
-    // A member names its leader for some time after it has lost it, and a learner never stops. So only a read that needs a majority proves a contact.
-    // Returns the time before that read, or null if it fails.
+    // Tries a read that needs a majority. Returns the time before that read, or null if it fails.
+    // The status proves nothing: a voter names a lost leader for some time, and a learner does so for ever.
     private static async Task<DateTimeOffset?> ProveContactAsync(MachineList list, IEtcdAdministrator etcd, bool isLearner, CancellationToken cancel)
     {
         var began = Time.GetUtcNow();
         if (isLearner)
         {
-            // A learner refuses such reads.
+            // A learner refuses such reads, so ask the voters.
             return (await MemberView.ReadAsync(etcd, list.Known, cancel)).Voter is null ? null : began;
         }
 
@@ -147,7 +142,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // Records the position once more after the leader is lost, to include the last commits. Records nothing during a recovery.
+    // Updates LastContact while there is a leader, and once more after its loss, to include the last commits.
     private async Task NoteContactAsync(MachineList list, IEtcdAdministrator etcd, CancellationToken cancel)
     {
         if (Time.GetElapsedTime(_lastContact) < ContactEvery || list.Member is not { Peers: not null, IsRecovering: false })
@@ -277,7 +272,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         private async Task RestartInTurnAsync(CancellationToken cancel)
         {
-            if (!await IsAnyRestartingAsync(machines.TakeWhile(machine => machine.Name != own.Name), cancel))
+            var earlierInOrder = machines.TakeWhile(machine => machine.Name != own.Name);
+            if (!await IsAnyRestartingAsync(earlierInOrder, cancel))
             {
                 keeper.BeginStep("the list of machines has changed, so this machine's member of etcd restarts");
                 await view.HandOverAsync(etcd, own, cancel);
@@ -285,7 +281,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             }
         }
 
-        // A machine that is sealed or down can't restart its member, so nobody waits for it.
+        // Also true if a member must still restart to load the certificates, unless its machine is sealed or down.
         private async Task<bool> IsAnyRestartingAsync(IEnumerable<Machine> among, CancellationToken cancel)
         {
             var wantedTrust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
@@ -294,7 +290,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return states.Any(state => state is { IsBusy: true } || (state is { FollowsRecords: true } && state.Trust != wantedTrust));
         }
 
-        // The work that one machine does for all. A learner that never starts would block all later joins.
+        // The leader removes stale learners and joins, which block later joins. False if it has removed one.
         private async Task<bool> LeadAsync(string voter, CancellationToken cancel)
         {
             if (Array.Find(view.Listed, member => member.IsLearner && machines.All(machine => machine.PeerUrl != member.PeerUrl)) is { } orphan)
@@ -349,7 +345,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return true;
         }
 
-        // With fewer than three voters, each commit needs this member. So it can't fall behind.
+        // With fewer than three voters, each commit needs this member. So it can't fall behind, and needs no watching.
         private Task DefragmentAsync(CancellationToken cancel) =>
             view.Voters < 3
                 ? etcd.DefragmentAsync(own.EtcdAddress, cancel)

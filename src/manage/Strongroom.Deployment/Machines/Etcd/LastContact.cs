@@ -26,7 +26,7 @@ internal sealed class LastContact(Layout layout, MachineList list)
     }
 
     /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
-    /// <param name="reached">A time after which a majority has answered. Null if none has answered now.</param>
+    /// <param name="reached">The start of a read that a majority has just answered; null if it has not.</param>
     public async Task NoteAsync(DateTimeOffset? reached, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);

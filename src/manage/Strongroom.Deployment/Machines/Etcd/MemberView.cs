@@ -9,6 +9,7 @@ namespace Strongroom.Deployment.Machines.Etcd;
 /// <param name="Answers">By the machines' names. Members that don't answer are missing.</param>
 internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnlyDictionary<string, MemberStatus> Answers)
 {
+    private const ulong MaxEntriesBehind = 1000;
     private static readonly TimeSpan NextVoterAfter = TimeSpan.FromSeconds(0.4);
 
     public int Voters => Listed.Count(member => !member.IsLearner);
@@ -29,11 +30,14 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         var trusted = machines.Where(machine => machine.Stage != MachineStage.Leaving);
         var replies = await Task.WhenAll(trusted.Select(async machine => (Machine: machine, Status: await etcd.FindStatusAsync(machine.EtcdAddress, cancel))));
         var answers = replies.Where(reply => reply.Status is not null).ToDictionary(reply => reply.Machine.Name, reply => reply.Status!);
+        var withoutList = new MemberView(Voter: null, Listed: [], answers);
+
+        // Ask the leader for the list first. If a voter is slow, ask the next one too, and take the first answer.
         List<Task<MemberView?>> views = [];
         var voters = replies.Where(reply => reply.Status is { IsLearner: false, Leader: not 0 });
         foreach (var (voter, _) in voters.OrderByDescending(reply => reply.Status!.IsLeader))
         {
-            var listing = TryListAsync(etcd, voter, answers, cancel);
+            var listing = withoutList.TryListAsync(etcd, voter, cancel);
             views.Add(listing);
             var isInTime = await Task.WhenAny(listing, Task.Delay(NextVoterAfter, cancel)) == listing;
             if (isInTime && await listing is { } quick)
@@ -50,7 +54,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
             }
         }
 
-        return new(null, [], answers);
+        return withoutList;
     }
 
     /// <exception cref="StoreAwayException">No voter reaches a majority.</exception>
@@ -67,7 +71,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
     public bool HasCaughtUp(Machine machine) =>
         Answers.GetValueOrDefault(machine.Name) is { Leader: not 0 } own
         && own.Id == Find(machine)?.Id
-        && Answers.Values.Any(other => other.IsLeader && other.Applied <= own.Applied + 1000);
+        && Answers.Values.Any(other => other.IsLeader && other.Applied <= own.Applied + MaxEntriesBehind);
 
     /// <summary>Returns the first of these machines that can lead at once.</summary>
     public Machine? FindSuccessor(IEnumerable<Machine> candidates) => candidates.FirstOrDefault(machine => Votes(machine) && HasCaughtUp(machine));
@@ -91,7 +95,6 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
     }
 
     /// <summary>Removes a machine's member, if etcd lists it.</summary>
-    /// <param name="machines">All machines.</param>
     public async Task RemoveAsync(IEtcdAdministrator etcd, Machine machine, IEnumerable<Machine> machines, CancellationToken cancel)
     {
         RequireVoter();
@@ -104,20 +107,15 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         }
     }
 
-    private static async Task<MemberView?> TryListAsync(
-        IEtcdAdministrator etcd,
-        Machine voter,
-        Dictionary<string, MemberStatus> answers,
-        CancellationToken cancel
-    )
+    private async Task<MemberView?> TryListAsync(IEtcdAdministrator etcd, Machine voter, CancellationToken cancel)
     {
         try
         {
-            return new(voter.EtcdAddress, await etcd.ListAsync(voter.EtcdAddress, cancel), answers);
+            return new(voter.EtcdAddress, await etcd.ListAsync(voter.EtcdAddress, cancel), Answers);
         }
         catch (StoreAwayException)
         {
-            return null; // It has just been cut off.
+            return null; // The voter has lost its majority since it answered.
         }
     }
 

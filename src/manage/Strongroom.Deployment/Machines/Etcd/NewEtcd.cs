@@ -51,19 +51,17 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
     }
 
     /// <summary>Stops the cluster's HSMs, the servers and the member, until <see cref="FillAsync"/> has finished. That also holds after a reboot.</summary>
-    /// <param name="member">Its transfer must name the command that continues.</param>
+    /// <param name="member">The entry for strongroom.json. Its Transfer must name the command that continues.</param>
     internal async Task<DeployedCluster> PauseAsync(DeployedCluster cluster, ManagedMember member, CancellationToken cancel)
     {
         cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = member });
-        await new SupervisorControl(layout, time).DropAsync(
-            [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm), ServersProgram.Name, MemberProgram.Name],
-            cancel
-        );
+        var hsms = new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm);
+        await new SupervisorControl(layout, time).DropAsync([.. hsms, ServersProgram.Name, MemberProgram.Name], cancel);
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
         return cluster;
     }
 
-    /// <param name="fill">Gets the location of the cluster's store in the new etcd, while that runs.</param>
+    /// <summary>Starts a new etcd, lets <paramref name="fill"/> write to its location, and switches to it.</summary>
     internal async Task<DeployedCluster> FillAsync(DeployedCluster cluster, Func<string, Task> fill, CancellationToken cancel)
     {
         var list = new MachineList(layout, cluster);

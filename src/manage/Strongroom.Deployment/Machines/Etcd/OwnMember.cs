@@ -18,13 +18,11 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     public static string PeersOf(ManagedMember member) => $"{member.Name}={MemberProgram.PeerUrl(member.Address)}";
 
     /// <summary>Runs a sole member without the supervisor while <paramref name="use"/> runs. The member creates a new etcd if it has no data.</summary>
-    public Task RunAloneAsync(ManagedMember member, Func<Task> use, CancellationToken cancel) =>
-        RunAloneAsync(
-            MemberProgram.Of(list.Files, member with { Peers = PeersOf(member) }, isNew: true),
-            MemberProgram.ClientAddress(member.Address),
-            use,
-            cancel
-        );
+    public Task RunAloneAsync(ManagedMember member, Func<Task> use, CancellationToken cancel)
+    {
+        var program = MemberProgram.Of(list.Files, member with { Peers = PeersOf(member) }, isNew: true);
+        return RunAloneAsync(program, MemberProgram.ClientAddress(member.Address), use, cancel);
+    }
 
     /// <param name="address">HOST:PORT at which the program serves.</param>
     public async Task RunAloneAsync(ChildProgram program, string address, Func<Task> use, CancellationToken cancel)
@@ -52,7 +50,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     {
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         await view.RemoveAsync(etcd, own, machines, cancel);
-        SetPeers(null);
+        SetPeers(null); // The supervisor runs no member without peers.
         await _supervisor.DropAsync([MemberProgram.Name], cancel);
         if (keepsData)
         {
@@ -83,7 +81,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
             await (process is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, process, time, NullLogger.Instance).WaitAsync(cancel));
         }
 
-        // The next start reads the file, whenever that is.
+        // The certificates count as loaded already, because the next start reads them, whenever that is.
         list.Files.NoteLoaded(trusted);
         await AwaitLeaderAsync(etcd, list.EtcdAddress, list.Files.Log, isHopeless: () => false, cancel);
     }

@@ -37,14 +37,14 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
             Loop("repairing the member of etcd", Interval, RepairMemberAsync),
         ];
 
-    /// <summary>Returns the lines of the heads that the KMS's records must contain.</summary>
+    /// <summary>Returns the heads that the KMS's records must contain: those of backups and other servers.</summary>
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel)
     {
         var kms = new KmsFiles(layout).Require();
         var records = RecordsOf(kms.Cluster);
         if (!kms.IsShared && records.HasOtherMachines)
         {
-            return []; // Their backups may have a KMS of their own.
+            return []; // The other machines' backups may belong to another KMS.
         }
 
         var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == kms.Cluster);
@@ -106,6 +106,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     internal async Task RepairMemberAsync(CancellationToken cancel)
     {
+        // Don't repair a member that a join, a transfer, a recovery or a change of the address has stopped.
         if (MachineList.Find(layout) is not { Member: { Peers: not null, Transfer: null, IsRecovering: false } } list || new NextIdentity(list.Files).IsInUse)
         {
             return;
@@ -139,6 +140,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
+    // Backs up both sides of a fork if this machine has one, or else only the store. Cleans up when the fork is over.
     internal async Task KeepSidesOnceAsync(CancellationToken cancel)
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters.Where(cluster => cluster.Member is not { IsRecovering: true }))
@@ -181,17 +183,17 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     // Saves the present store once, because a recovery or a restore abandons it.
     private async Task SaveStoreOnceAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        if (_clustersWithSavedStore.Contains(cluster.Cluster))
+        if (!_clustersWithSavedStore.Contains(cluster.Cluster))
         {
-            return;
+            var location = new ClusterStore(layout, cluster).Location;
+            var kmsLocation = await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) ?? "";
+            await new SideBackup(layout, cluster).WriteAsync(new StorePair(location, kmsLocation), "store", cancel);
+            _clustersWithSavedStore.Add(cluster.Cluster);
         }
-
-        var store = new StorePair(new ClusterStore(layout, cluster).Location, await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) ?? "");
-        await new SideBackup(layout, cluster).WriteAsync(store, "store", cancel);
-        _clustersWithSavedStore.Add(cluster.Cluster);
     }
 
-    // The record stays. It stops nobody once the records contain that head, or admins have accepted them.
+    // Publishes a head that this KMS server has seen and its store lacks. The record is never deleted.
+    // It stops no server once the store contains that head, or admins have accepted the store.
     private void TellKmsServers(DeployedCluster cluster, ForkFacts facts)
     {
         var records = RecordsOf(cluster.Cluster);

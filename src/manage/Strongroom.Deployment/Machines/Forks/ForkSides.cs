@@ -22,7 +22,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         && ForkReport.FindOpen(list) is null
         && (facts.Abandoned is [] || list.Notes.ReadFork()?.Head == IdOf(facts.Abandoned));
 
-    /// <summary>For a fork that is not decided.</summary>
+    /// <summary>Backs up both sides of an undecided fork, and saves the report after each step.</summary>
     public async Task KeepBothAsync(ForkFacts facts, CancellationToken cancel)
     {
         var report = ForkReport.FindOpen(list) ?? new ForkReport(IdOf(facts.Own)).Write(list);
@@ -49,7 +49,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         }
     }
 
-    /// <summary>For a machine that serves. Admins may have given its side up while it was off, so that side is kept now.</summary>
+    /// <summary>Closes a decided fork. Backs up this machine's side if admins gave it up, maybe while off.</summary>
     /// <returns>The name of the backup that this has written; null if there is none.</returns>
     public async Task<string?> EndAsync(ForkFacts facts, CancellationToken cancel)
     {
@@ -72,7 +72,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         return backup;
     }
 
-    /// <summary>For a recovery, which has made this machine's side the cluster's store.</summary>
+    /// <summary>Deletes the report and the exported side, for example after a recovery from that side.</summary>
     public void Forget()
     {
         list.Notes.DeleteFork();
@@ -88,7 +88,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         return name;
     }
 
-    // This machine's own member can answer from its own side.
+    // Asks only the other members if there are any, because this machine's member may answer from its own side.
     private StorePair FindMajority()
     {
         string[] others = [.. list.Known.Where(machine => !list.IsOwn(machine)).Select(machine => machine.EtcdAddress)];
@@ -104,12 +104,13 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         }
         catch (RefusalException) when (list.Data.IsSuspended)
         {
-            return false; // The repair keeps the unreadable database, so it need not wait.
+            return false; // MemberRepair sets the unreadable database aside, so it need not wait for a backup.
         }
     }
 
-    // Returns whether a database has the lost side. Each test is weaker than the one before, because the member may have been behind or ahead of its HSM.
-    // The present database comes first, because it also has the last moments before a power cut.
+    // Exports the member's databases in turn, until one has the lost side. False if none has. Each test is weaker than
+    // the one before, because the member may have been behind or ahead of its HSM. The present database comes first,
+    // because it also has the last moments before a power cut.
     private async Task<bool> ExportAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
     {
         Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => Own.HasCommitsBesideAsync(store, cancel), HasOwnRecordsAsync];
@@ -133,12 +134,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
             }
         }
 
-        if (lastFailure is not null)
-        {
-            throw lastFailure;
-        }
-
-        return false;
+        return lastFailure is null ? false : throw lastFailure;
 
         async Task<bool> EndsWithAnchorAsync()
         {

@@ -115,7 +115,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         }
     }
 
-    // An HSM returns the machines only after it has read and checked the store.
+    // Whether the majority's store has all that this machine has seen. TryRead proves that an HSM has checked it.
     private async Task<bool> ContainsAnchorsAsync(TimeSpan timeWithoutDoubt, CancellationToken cancel) =>
         time.GetElapsedTime(_lastDoubt) >= timeWithoutDoubt
         && list.TryRead() is not null

@@ -37,7 +37,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         where text is { Length: > 0 }
         select new Finding(FindingKind.StoreMayBeOld, "store", text);
 
-    /// <summary>Does the work that is due. It is quick while the HSM keeps running.</summary>
+    /// <summary>Lists the backups after each start of the HSM, and has it compare them with its store.</summary>
     public async Task StepAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var regions = new RegionFiles(layout);
@@ -62,7 +62,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             _isCompared = true;
             WarnOfUnproven(new(store.Epoch, store.Sequence));
 
-            // The HSM has reached that epoch, so the other HSM was a member that has come and gone.
+            // No backup has a later epoch than the store. So an unknown HSM was a former member, not a restore.
             if (_listed?.All(backup => backup.Entry!.Position!.Epoch <= store.Epoch) == true)
             {
                 _files.WriteStrangers([]);
@@ -109,7 +109,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         _files.WriteBackupWarning(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
     }
 
-    // The listing is older than the HSM's answer, so no backup of this history can be ahead of it.
+    // The backups were listed before the HSM reported this position, so no backup of this history can be ahead of it.
     private void WarnOfUnproven(HeadPosition store)
     {
         var newer = _listed?.FirstOrDefault(backup => new HeadPosition(backup.Entry!.Position!.Epoch, backup.Entry.Position.Sequence) > store);

@@ -18,7 +18,7 @@ public static class RestoredElsewhere
 
     public static IEnumerable<Finding> Find(Layout layout) =>
         from hsm in DeploymentFile.Read(layout).Hsms.DistinctBy(hsm => hsm.Cluster)
-        let note = new HsmClusterFiles(layout, hsm.Id).ReadStrangers()
+        let note = new HsmClusterFiles(layout, hsm.Id).ReadStrangers() // a backup's id, then the unknown HSMs
         where note is [_, _, ..] && !note[1..].Intersect(ListKnownHsms(layout, hsm)).Any()
         select new Finding(
             FindingKind.RestoredElsewhere,
@@ -26,10 +26,8 @@ public static class RestoredElsewhere
             $"{hsm.Cluster} may have been restored elsewhere: the repository has {note[0]} of a later epoch, by {note[1]}, which this machine does not know"
         );
 
-    /// <summary>
-    /// Call this before asking for shares. It is like <see cref="Find"/>, but gives the servers a moment to list the
-    /// repository after a start, and warns if they have not.
-    /// </summary>
+    /// <summary>Like <see cref="Find"/>, but waits briefly until the servers have listed the repository after a start,
+    /// and warns if they have not. Call this before asking for shares.</summary>
     public static async Task<Finding[]> AwaitAsync(Layout layout, IEnumerable<HsmId> sealedHsms, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
         HsmClusterFiles[] hsms = new RegionFiles(layout).Stored is []
@@ -56,7 +54,7 @@ public static class RestoredElsewhere
         var epoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
         var newest = Array.FindAll(backups, backup => backup.Epoch == epoch);
 
-        // A freshly restored HSM also finds only strangers, so something must show that this machine was earlier.
+        // A freshly restored HSM also knows none of the HSMs, so something must show that this machine ran earlier.
         var wasEarlier = epoch > reached || backups.Any(backup => known.Contains(backup.Hsm));
         var isOutranked = wasEarlier && !newest.Any(backup => known.Contains(backup.Hsm));
         return isOutranked ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];

@@ -10,9 +10,8 @@ namespace Strongroom.Deployment.Machines.Forks;
 /// <summary>Keeps one side of a fork as a backup in DIR/backups. It never goes to the repository, where a restore could take it for the newest one.</summary>
 internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
 {
-    /// <summary>Does nothing if the backup exists. Needs an unsealed HSM.</summary>
+    /// <summary>Writes the backup unless it exists, and returns its file name. Needs an unsealed HSM.</summary>
     /// <param name="name">Names the side in the file's name.</param>
-    /// <returns>The file's name.</returns>
     public async Task<string> WriteAsync(StorePair side, string name, CancellationToken cancel)
     {
         var fingerprint = await SideComparison.FingerprintAsync(side, cancel);

@@ -61,7 +61,8 @@ internal sealed record StorePair(string Cluster, string Kms)
     {
         var own = await ListAsync(location, cancel);
         var lastSequence = own.GetValueOrDefault(Head.Path).Sequence;
-        return (await ListAsync(other, cancel)).Any(record => record.Value.Sequence <= lastSequence && own.GetValueOrDefault(record.Key) != record.Value);
+        var olderThere = (await ListAsync(other, cancel)).Where(record => record.Value.Sequence <= lastSequence);
+        return olderThere.Any(record => own.GetValueOrDefault(record.Key) != record.Value);
     }
 
     private static async Task<HeadId> ReadHeadAsync(string location, CancellationToken cancel)
@@ -73,6 +74,7 @@ internal sealed record StorePair(string Cluster, string Kms)
     private static async Task<IStore?> OpenAsync(string location, CancellationToken cancel)
     {
         var kind = NewEtcd.KindOf(location);
-        return location != "" && await kind.ExistsAsync(location, cancel) ? await kind.OpenAsync(location, cancel) : null;
+        var isNamed = location != ""; // Kms is empty for a cluster without a KMS.
+        return isNamed && await kind.ExistsAsync(location, cancel) ? await kind.OpenAsync(location, cancel) : null;
     }
 }

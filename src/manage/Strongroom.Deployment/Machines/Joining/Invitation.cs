@@ -61,8 +61,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         }
     }
 
-    /// <summary>Refuses a token that this machine has not created.</summary>
-    /// <returns>Whether the token has not expired yet.</returns>
+    /// <summary>Refuses a token that this machine has not created. Returns false if it has expired.</summary>
     internal bool Check(string text)
     {
         var token = JoinToken.Parse(text);
@@ -123,15 +122,14 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         }
 
         var hsm = await new ClusterControl(layout).ServingHsmAsync(list.Cluster, except: null, cancel);
-        return new(
-            hsm.RootOfTrust,
-            RootOfTrustFiles.SetFileOf(layout.Hsm(hsm.Id)),
-            machines,
-            new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster ? new EndpointFiles(layout).Read() : null,
-            (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "",
-            list.Cluster.Mode == "FIPS",
-            (await new ClusterControl(layout).ReportAsync(hsm, cancel)).Module.Fips is { RequiresProvider: true }
-        );
+        var shareSet = RootOfTrustFiles.SetFileOf(layout.Hsm(hsm.Id));
+        var hasKms = new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster;
+        var endpoint = hasKms ? new EndpointFiles(layout).Read() : null;
+        var etcdVersion = (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "";
+        var isFipsMode = list.Cluster.Mode == "FIPS";
+        var report = await new ClusterControl(layout).ReportAsync(hsm, cancel);
+        var requiresProvider = report.Module.Fips is { RequiresProvider: true };
+        return new(hsm.RootOfTrust, shareSet, machines, endpoint, etcdVersion, isFipsMode, requiresProvider);
     }
 
     private static bool IsSameHost(IPAddress stated, IPAddress caller) =>

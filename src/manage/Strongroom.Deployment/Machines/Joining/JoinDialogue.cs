@@ -40,7 +40,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
                 lastWaitsFor = answer.WaitsFor;
             }
 
-            if (answer.NeedsAdmins || (isNew && answer.Machines is not null))
+            if (answer.NeedsAdmins || (isNew && waitsForMember))
             {
                 standstill = new(MaxStandstill + answer.CopyTime, time);
             }
@@ -49,7 +49,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
             await poll.PauseAsync(cancel);
         }
 
-        // The undoing causes more errors in the log.
+        // Read etcd's log before the join is undone, because that adds unrelated errors to it.
         var stall = waitsForMember ? JoinStall.OfMember(LogTail.Read(MachineList.Require(layout).Files.Log, 100)) : JoinStall.OfCluster(lastWaitsFor);
         await ((Task)AskAsync("undo", request, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         throw new RefusalException(

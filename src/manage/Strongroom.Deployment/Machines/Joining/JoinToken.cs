@@ -39,7 +39,7 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
 
         var bytes = Base64Url.DecodeFromChars(data);
         var expires = BinaryPrimitives.ReadInt64BigEndian(bytes);
-        if (expires is <= 0 or >= 1L << 36)
+        if (expires is <= 0 or >= 1L << 36) // DateTimeOffset would throw for much later times.
         {
             throw Mistyped();
         }

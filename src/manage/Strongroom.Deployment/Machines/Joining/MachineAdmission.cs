@@ -84,17 +84,17 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             }
         }
 
-        return new("") { Admission = await AdmitAsync(request, pending, cancel) };
+        return new(WaitsFor: "") { Admission = await AdmitAsync(request, pending, cancel) };
     }
 
     /// <summary>Removes a machine that gives up before it is admitted. The leader's machine then removes its learner.</summary>
     public async Task<JoinAnswer> UndoAsync(JoinRequest request, CancellationToken cancel)
     {
-        // The token may have expired since the admins approved.
+        // An expired token is accepted here, because it may have expired since the admins approved.
         new Invitation(layout, list, time).Check(request.Token);
         _ = await _requests.FindAsync(request.Acts, cancel) ?? throw new RefusalException("There is no such request to join.");
         list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining || machine.Certificate != request.Machine.Certificate));
-        return new("");
+        return new(WaitsFor: "");
     }
 
     internal static bool WasRemoved(Machine wanted, Machine? known, bool isRequestUsed, Func<Machine[]> readFormer) =>
@@ -129,7 +129,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         };
     }
 
-    // Returns what the machine must wait for; null if it has its record now.
+    // Adds the machine to the list. Returns null on success, or else what the machine must wait for.
     private async Task<string?> AddAsync(Machine wanted, Machine[] machines, CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(list.Files);
@@ -141,12 +141,9 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
 
         await MachinesReader.RequireDiskRoomAsync(machines, cancel);
 
-        // A restart of the others could stop etcd while a member is away.
-        var away = await FindUnfitAsync(
-            machines,
-            (machine, state) => state is { Hsm: MachineState.Active, IsBusy: false } && view.HasCaughtUp(machine),
-            cancel
-        );
+        // A join restarts the members in turn, which could stop etcd while one is away.
+        static bool IsReady(MachineState? state) => state is { Hsm: MachineState.Active, IsBusy: false };
+        var away = await FindUnfitAsync(machines, (peer, state) => IsReady(state) && view.HasCaughtUp(peer), cancel);
         if (away is not null)
         {
             return $"{away.Name} does not work. Start and unseal it, or remove it with `strongroom machine delete {away.Name}`";

@@ -46,7 +46,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
             );
         }
 
-        // A later refusal would leave the wrong address in the journal, and so in the advice of `status`.
+        // Check the inviter now. A later refusal would leave its wrong address in the journal, which `status` prints.
         var offered = new JoinFiles(layout, token.Cluster).ReadOffer().Machines;
         var issuer = Array.Find(offered, peer => MachinePort.PinOf(peer.Certificate).AsSpan().StartsWith(token.Pin));
         if (issuer is not null && !IPAddress.Parse(issuer.Address).Equals(inviter))

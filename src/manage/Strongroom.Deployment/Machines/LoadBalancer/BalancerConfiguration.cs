@@ -75,10 +75,8 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
         foreach (var (name, port) in services.Where(service => service.Port is not null))
         {
             text.AppendJoin('\n', ["", $"listen {name}", $"    bind {bind}:{port}", $"    option httpchk GET {WatchedServer.HealthPath}/{name}", ""]);
-            text.AppendJoin(
-                "",
-                machines.Where(machine => machine.KmsServer is not null).Select(machine => $"    server {machine.Name} {machine.Address}:{port}\n")
-            );
+            var servers = machines.Where(machine => machine.KmsServer is not null);
+            text.AppendJoin("", servers.Select(machine => $"    server {machine.Name} {machine.Address}:{port}\n"));
         }
 
         return text.ToString();

@@ -48,11 +48,12 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         // A machine that still serves at its old address stays there until nothing can refuse the move.
         // Otherwise it must move its HSM first, to open the request. The only machine must also move its member, to read its store.
         var member = new MemberMove(layout, _next, address, Time);
+        var awaitAdmins = Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins");
         ProcedureStep[] alone =
         [
             Change("move the member of etcd", member.MoveSoleAsync, id: "move-member"),
             .. MoveServices(),
-            .. ApprovalSteps(),
+            awaitAdmins.Unless(IsCommittedAsync).WithoutLock(),
             Change("store the new address", CommitAsync, id: "store-address"),
         ];
         ProcedureStep[] withOthers =
@@ -60,7 +61,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             .. MoveServices("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
             // A repetition needs the HSM to read the approvals.
             Ensure("wait for the HSM", UnsealAsync, id: "unseal-first").Unless(async stop => !_next.IsInUse || await IsCommittedAsync(stop)),
-            .. ApprovalSteps(),
+            awaitAdmins.Unless(IsCommittedAsync).WithoutLock(),
             Ensure("check the other machines", RequireOthersAsync, id: "check-others").Unless(() => _next.IsInUse),
             Change("take the member out of etcd", member.LeaveAsync, id: "leave").Unless(IsCommittedAsync),
             // After the commit, the HSM can't serve before it has the new certificate.
@@ -86,10 +87,9 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             Ensure("unseal the HSM", UnsealAsync, id: "unseal"),
             Ensure("wait until this machine serves", AwaitServingAsync, id: "await-service").WithoutLock(),
         ];
-        await new ProcedureRunner(layout, progress, Time).RunAsync(
-            new(Command, steps) { Cluster = List.Cluster.Cluster, OptionsToContinue = ["--address", address.ToString()] },
-            cancel
-        );
+        string[] options = ["--address", address.ToString()];
+        var procedure = new Procedure(Command, steps) { Cluster = List.Cluster.Cluster, OptionsToContinue = options };
+        await new ProcedureRunner(layout, progress, Time).RunAsync(procedure, cancel);
         progress.Done($"{List.Member.Name} serves at {address}");
         if (Others is [])
         {
@@ -103,7 +103,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         progress.Command(OwnCommand.In(layout, "config show haproxy"));
     }
 
-    // Each step asks again, because the same command may have finished the change while this one waited.
+    // Also skips the step once the move is complete. Another run may have finished it while this one waited.
     private ProcedureStep UnlessMoved(ProcedureStep step) =>
         step.Unless(async cancel => (List.Member.Address == address.ToString() && !_next.IsInUse) || (step.IsDone is not null && await step.IsDone(cancel)));
 
@@ -123,7 +123,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     {
         var (former, earlierTarget) = _next.Addresses!.Value;
 
-        // A kill can leave the identity of a finished change.
+        // If the machine has that address, the move had finished, and a kill has left only the identity's files.
         if (earlierTarget != List.Member.Address)
         {
             MoveEndpoint(earlierTarget, IPAddress.Parse(former));
@@ -132,8 +132,6 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
         _next.Delete();
     }
-
-    private ProcedureStep[] ApprovalSteps() => [Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins").Unless(IsCommittedAsync).WithoutLock()];
 
     private async Task CheckAsync(CancellationToken cancel)
     {
@@ -156,7 +154,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         await new SupervisorControl(layout, Time).StartAsync(cancel);
         if (!_next.IsInUse && List.Member.Address != address.ToString())
         {
-            foreach (var hsm in ListHsmsAt(List.Member.Address).Where(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != address.ToString()))
+            bool MustMove(HsmRecord hsm) => HsmSettings.ReadAddress(layout, hsm.Id) != address.ToString();
+            if (ListHsmsAt(List.Member.Address).Any(MustMove))
             {
                 HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(other => other.Address).ToHashSet());
             }
@@ -222,7 +221,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // With onlyWrites, a later step moves the HSMs again, and restarts them.
+    // Rewrites hsm.json, and restarts each HSM that needs it. With onlyWrites, a later step moves and restarts them.
     private async Task MoveHsmsAsync(string from, IPAddress to, CancellationToken cancel, bool onlyWrites = false)
     {
         var store = new MachineList(layout, List.Cluster with { Member = List.Member with { Address = to.ToString() } }).LocationWith(Others);
@@ -241,7 +240,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // The machine may have restarted since an earlier run of the command. Or that run has restarted the HSM, which then unseals itself.
+    // An HSM is sealed if the machine has rebooted since an earlier run. If that run restarted it, it unseals itself.
     private async Task UnsealAsync(CancellationToken cancel)
     {
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
@@ -268,7 +267,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // After the commit, the other machines refuse the old certificate. Then only they can tell.
+    // Whether the list has the new certificate. The others then refuse the old one, so only they may be able to tell.
     private async Task<bool> IsCommittedAsync(CancellationToken cancel)
     {
         if (!_next.IsInUse)

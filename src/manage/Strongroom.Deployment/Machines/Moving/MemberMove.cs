@@ -34,7 +34,7 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         }
     }
 
-    /// <summary>Call this after <see cref="LeaveAsync"/>, when the list of machines has the new certificate.</summary>
+    /// <summary>Installs the new identity. Call it after <see cref="LeaveAsync"/>, when the list has it.</summary>
     public async Task SwitchAsync(CancellationToken cancel)
     {
         await StopAsync(cancel);
@@ -44,7 +44,7 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         Install();
     }
 
-    /// <summary>The only member keeps its data, and tells itself its new address.</summary>
+    /// <summary>Moves the only member of an etcd. It keeps its data, and gets a new peer URL.</summary>
     public async Task MoveSoleAsync(CancellationToken cancel)
     {
         next.BeginUse();

@@ -56,10 +56,8 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     public async Task RunAsync(CancellationToken cancel)
     {
         Machine.CheckName(name);
-        new EarlierChoices(layout, Cluster, hsm: null).Require(
-            [("--machine", name)],
-            "For another name, finish the move, and restore a backup into an empty --dir."
-        );
+        const string Remedy = "For another name, finish the move, and restore a backup into an empty --dir.";
+        new EarlierChoices(layout, Cluster, hsm: null).Require([("--machine", name)], Remedy);
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{Cluster.Cluster} serves from etcd. To add machines:");
         progress.Command(OwnCommand.In(layout, "machine invite"));
@@ -79,7 +77,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         return [remove, OwnCommand.In(layout, "endpoint create", ["--address", address, .. options])];
     }
 
-    // strongroom.json has this state, because the supervisor must not start the HSMs while their store is copied.
+    // This state is in strongroom.json, not the journal: the supervisor must not start the HSMs during the copy.
     private bool HasBegun() => Cluster.Member is not null;
 
     private bool IsCopied() => Cluster.Member is { Transfer: not Command };

@@ -29,13 +29,9 @@ public static class MachineListener
         var log = loggers.CreateLogger("machines");
         var load = new ListenerLoad("machines");
         var certificate = new ServedCertificate(certificateFile, keyFile, log);
-        await using var server = LazyWebServer.Start(
-            IPEndPoint.Parse(address),
-            new TlsServer(() => certificate.Current),
-            http => AnswerAsync(control, http),
-            loggers,
-            load: load
-        );
+        var own = IPEndPoint.Parse(address);
+        var tls = new TlsServer(() => certificate.Current);
+        await using var server = LazyWebServer.Start(own, tls, http => AnswerAsync(control, http), loggers, load: load);
         await Background.RepeatAsync(
             Interval,
             TimeProvider.System,
@@ -53,7 +49,7 @@ public static class MachineListener
         PortReply reply;
         try
         {
-            // The buffer grows only as the bytes arrive, because anybody can state a length.
+            // Anybody can state a length, so the buffer grows only as bytes arrive. Too long a body is left empty.
             using var body = new MemoryStream();
             if (request.ContentLength <= MachinePort.MaxMessageBytes)
             {

@@ -67,7 +67,7 @@ public sealed class MachineServer(
     {
         var machine = Array.Find(list.Known, candidate => candidate.Name == name) ?? throw new RefusalException("There is no such machine.");
 
-        // etcd logs each knock as a failed handshake, so a member that works gets none.
+        // Skip the ports of a member that works, because etcd logs each test connection as a failed handshake.
         using var etcd = MemberView.Connect(list.Files);
         var memberStatus = etcd.FindStatusAsync(machine.EtcdAddress, cancel);
         await Task.WhenAny(memberStatus, Task.Delay(MemberWithin, cancel));
@@ -84,7 +84,8 @@ public sealed class MachineServer(
         }
 
         var place = new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port);
-        var state = new CachedCheck<MachineState?>(ReadStateAsync, TimeSpan.FromSeconds(0.25), null, TimeProvider.System);
+        var freshFor = TimeSpan.FromSeconds(0.25);
+        var state = new CachedCheck<MachineState?>(ReadStateAsync, freshFor, late: null, TimeProvider.System);
         var answers = new ControlAnswers();
         answers.Add(PortRequests.Call, (call, cancel) => AnswerAsync(call, state, cancel));
         answers.Add(PortRequests.NoteLimit, use =>
@@ -95,16 +96,11 @@ public sealed class MachineServer(
         });
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var listening = listen(place, list.Files, answers, ending.Token);
-        await (listening.IsFaulted ? listening : Task.CompletedTask);
+        await (listening.IsFaulted ? listening : Task.CompletedTask); // Throws if the port could not be opened.
+        bool IsSame() => !listening.IsCompleted && MachineList.Find(layout)?.Member.Store == list.Member.Store;
         try
         {
-            await LastingServer.WatchAsync(
-                $"other machines at https://{place}",
-                () => !listening.IsCompleted && MachineList.Find(layout)?.Member.Store == list.Member.Store,
-                _log,
-                null,
-                stop
-            );
+            await LastingServer.WatchAsync($"other machines at https://{place}", IsSame, _log, state: null, stop);
         }
         finally
         {
@@ -120,6 +116,8 @@ public sealed class MachineServer(
         try
         {
             var list = MachineList.Require(layout);
+            MachineAdmission Admission() => new(layout, list, time);
+            JoinRequest Request() => Read(call, JoinJson.Default.JoinRequest);
             return call.Path switch
             {
                 "/state" => Reply(await CompleteStateAsync(list, state), MachineJson.Default.MachineState),
@@ -129,14 +127,8 @@ public sealed class MachineServer(
                     await new Invitation(layout, list, time).OfferAsync(Read(call, JoinJson.Default.JoinQuestion), IPAddress.Parse(call.From), cancel),
                     JoinJson.Default.JoinOffer
                 ),
-                "/join" => Reply(
-                    await new MachineAdmission(layout, list, time).ContinueAsync(Read(call, JoinJson.Default.JoinRequest), cancel),
-                    JoinJson.Default.JoinAnswer
-                ),
-                "/undo" => Reply(
-                    await new MachineAdmission(layout, list, time).UndoAsync(Read(call, JoinJson.Default.JoinRequest), cancel),
-                    JoinJson.Default.JoinAnswer
-                ),
+                "/join" => Reply(await Admission().ContinueAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
+                "/undo" => Reply(await Admission().UndoAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
                 "/erase" => Reply(await EraseAsync(list, Read(call, MachineJson.Default.String), cancel), MachineJson.Default.ByteArray),
                 _ => throw new RefusalException("There is no such function."),
             };
@@ -220,7 +212,7 @@ public sealed class MachineServer(
     {
         if (new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm)).Exists)
         {
-            return true;
+            return true; // The HSM is erased already, so this is a repetition.
         }
 
         var requests = new PendingRequests(layout, list.Cluster);

@@ -84,7 +84,7 @@ public sealed class MachineRecovery(
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        // The cluster has got new machines since an earlier run was interrupted during its backup.
+        // If machines have joined since an earlier run was interrupted during its backup, forget that run.
         if (Machines is { Member.IsRecovering: false, Known.Length: > 1 })
         {
             new Journal(layout).End(Command, Machines.Cluster.Cluster);
@@ -92,8 +92,7 @@ public sealed class MachineRecovery(
 
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         var list = Machines;
-        var cluster = Machines.Cluster;
-        progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
+        progress.Done($"{list.Cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
         progress.Line(
             $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
         );
@@ -105,12 +104,12 @@ public sealed class MachineRecovery(
         progress.Command(OwnCommand.In(layout, "machine invite"));
     }
 
-    // strongroom.json has this state, because the supervisor must not start the HSM while its store is copied.
+    // This state is in strongroom.json, not the journal: the supervisor must not start the HSM during the copy.
     private bool HasBegun() => Machines.Member.IsRecovering || IsFinished();
 
     private bool IsRebuilt() => HasBegun() && Machines.Member.Transfer is null;
 
-    // Only the backup is left. A machine that has got other machines since then needs a new recovery.
+    // Whether an interrupted run has only its final backup left. If machines have joined since, it is a new recovery.
     private bool IsFinished() =>
         Machines is { Member.IsRecovering: false, Known.Length: <= 1 } && new Journal(layout).Find(Command, Machines.Cluster.Cluster) is not null;
 
@@ -169,7 +168,7 @@ public sealed class MachineRecovery(
         }
     }
 
-    // In a fork, the other side may have overwritten the member's database since this machine has saved its own.
+    // In a fork, use the saved side, because the other side may have overwritten the member's database since.
     private async Task<StorePair> ExportAsync(MachineList list, CancellationToken cancel)
     {
         var copy = ForkReport.FindOpen(list) is { HasHistory: true }
@@ -244,7 +243,7 @@ public sealed class MachineRecovery(
         }
     }
 
-    // The HSM reports no epoch for a store that it treats as a backup.
+    // Reads the store directly, because the HSM reports no epoch for a store that it treats as a backup.
     private async Task<ulong> ReadEpochAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         try
@@ -294,7 +293,7 @@ public sealed class MachineRecovery(
         DeploymentFile.Change(layout, Machines.Cluster, entry => entry with { Member = entry.Member! with { IsRecovering = false } });
     }
 
-    // After a power cut, nothing is left to accept. The acceptance then only waits until the HSM and the KMS serve.
+    // For a run that resumes after the acceptance. StoreAcceptance then only waits until the HSM and the KMS serve.
     private async Task RestartAsync(CancellationToken cancel)
     {
         var cluster = Machines.Cluster;

@@ -12,7 +12,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
     private readonly LastContact _contact = new(layout, list);
 
     /// <param name="copy">The end of the records from which the recovery continues. The HSM may have seen more, through other members of etcd.</param>
-    /// <param name="ignoresBackups">Whether a newer backup, or a store that can't be read, only causes a warning.</param>
+    /// <param name="ignoresBackups">Whether a newer backup, or an unreadable repository, only warns.</param>
     public async Task CheckAsync(BackupPosition copy, bool ignoresBackups, CancellationToken cancel)
     {
         var fork = ForkReport.FindOpen(list);
@@ -62,7 +62,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         }
     }
 
-    // The other side's backups can have higher sequences. Its store contains their heads.
+    // Sequences can't tell the sides apart. A backup is of the other side if the store is proven to contain its head.
     private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
         backup.Entry!.Position!.Proof is null || facts.Missing.Any(head => head.Witness == backup.Id);
 

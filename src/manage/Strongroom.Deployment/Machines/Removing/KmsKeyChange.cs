@@ -12,7 +12,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
 {
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
 
-    /// <returns>The epoch of the new metadata key; null if the machines had no server.</returns>
+    /// <summary>Withdraws the servers, except our own. Returns the new metadata key's epoch; null for none.</summary>
     public async Task<ulong?> WithdrawAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
@@ -20,7 +20,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
         await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
         foreach (var server in servers.OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
         {
-            epoch = await control.ChangeKmsServerAsync(server, default, credentials, cancel);
+            epoch = await control.ChangeKmsServerAsync(server, publicKey: default, credentials, cancel);
         }
 
         return epoch;
@@ -41,11 +41,12 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
 
         var kms = new KmsMaintenance(layout, time);
         var standstill = new PollTimer(MaxStandstill, time);
-        var leftBefore = -1;
+        int? leftBefore = null;
         var rotation = (await kms.ReadAsync(cancel)).Rotation;
         while (rotation.Epoch < epoch || rotation.Left > 0)
         {
-            standstill = rotation.Left == leftBefore ? standstill : new(MaxStandstill, time);
+            var hasProgressed = rotation.Left != leftBefore;
+            standstill = hasProgressed ? new(MaxStandstill, time) : standstill;
             leftBefore = rotation.Left;
             if (standstill.IsOver)
             {

@@ -147,7 +147,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private bool CountsAsStolen(Machine machine) => IsStolen || machine.IsStolen;
 
-    // A run with --stolen can set the mark at any time, and then be killed.
+    // Reads the list again, because another run with --stolen can set the mark at any time, and then be killed.
     private bool IsMarkedAsStolen(Machine machine) => Array.Exists(_list.Read(), listed => listed.Certificate == machine.Certificate && listed.IsStolen);
 
     private bool CanErase(Machine machine) => !CountsAsStolen(machine) && _states[machine.Name] is { Hsm: MachineState.Active };
@@ -281,7 +281,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     );
                 }
 
-                // A plain removal that has marked the machine may still be running.
+                // --stolen is too late if a plain removal has marked the machine, because that may still be running.
                 isInTime = Array.Exists(all, machine => IsLeaving(machine) && (machine.IsStolen || (marksTheft && !machine.IsBeingRemoved)));
                 return all.Select(machine => IsLeaving(machine) ? machine with { IsBeingRemoved = true, IsStolen = machine.IsStolen || marksTheft } : machine);
             });
@@ -337,7 +337,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         return [.. (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms.Select(hsm => hsm.Hsm)];
     }
 
-    // All members go before the first mark, because the mark makes the other members restart.
+    // Removes all members before it marks a machine as leaving, because that mark makes the other members restart.
     private async Task RemoveMembersAsync(CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(_list.Files);
@@ -406,7 +406,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     private async Task BackUpAsync(CancellationToken cancel) =>
         _hasBackup = await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
 
-    // The record stays as one of no etcd, so that the machine can't join with an approval from before.
+    // The record stays, with a Store that names no etcd. So the machine can't join with an approval from before.
     private void MarkAsRemoved()
     {
         foreach (var machine in _leaving)

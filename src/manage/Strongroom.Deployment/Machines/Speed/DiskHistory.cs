@@ -24,7 +24,7 @@ internal sealed class DiskHistory
             _times.Dequeue();
         }
 
-        // A healthy disk has outliers too.
+        // The disk becomes slow after several slow syncs in a row. It stays slow while more than one sync is not quick.
         IsSlow = IsSlow ? _times.Count(sync => sync >= Quick) > 1 : _times.TakeLast(SlowRounds).Count(sync => sync >= Slow) == SlowRounds;
     }
 }

@@ -44,7 +44,7 @@ internal sealed class LinkHistory
             _rounds.Dequeue();
         }
 
-        // When a cut link returns, all handshakes of one or two rounds are repeated.
+        // Lossy: at least 5 % lost, over several rounds. A cut link that returns loses packets in only one or two.
         var lossy = _rounds.Count(round => round.Lost > 0);
         var lost = _rounds.Sum(round => round.Lost);
         var answered = _rounds.Sum(round => round.Answered);

@@ -71,7 +71,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
     internal static Machine? ChooseSuccessor(MemberView view, Machine[] machines, string[] faster) =>
         view.FindSuccessor(faster.SelectMany(name => machines.Where(machine => machine.Name == name)));
 
-    // Other findings name the file.
+    // The loops ignore these errors, because other findings name the unreadable file.
     private static bool IsUnreadable(Exception failed) => failed is RefusalException or IOException or UnauthorizedAccessException or CryptographicException;
 
     private async Task MeasureAsync(CancellationToken cancel)
@@ -105,7 +105,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
     private SpeedFacts.Report[] ListReports() =>
         [.. _reports.Select(last => new SpeedFacts.Report(last.Key, last.Value.State, Time.GetElapsedTime(last.Value.At)))];
 
-    // A silent machine must not delay the next questions, so its question continues beside them.
+    // Waits only briefly, so that a silent machine does not delay the next round. Its request continues meanwhile.
     private async Task AskOthersAsync(CancellationToken cancel)
     {
         if (_measured is { Speed.IsSlow: true } && MachineList.Find(layout) is { } list)

@@ -77,8 +77,9 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
 
     private static async Task FollowAsync(JobTurn turn, JsonNode arguments, CancellationToken cancel)
     {
-        // The HSM has checked the roots only if the job names it.
-        if (arguments["hsms"]!.AsArray().Any(named => (string?)named == turn.Hsm.Hsm) && arguments["identities"]?[turn.Hsm.Hsm] is JsonArray { Count: 2 })
+        // Save the job's roots only if it has this HSM's two certificates. Only then has the HSM checked the roots.
+        var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == turn.Hsm.Hsm);
+        if (isInJob && arguments["identities"]?[turn.Hsm.Hsm] is JsonArray { Count: 2 })
         {
             CeremonyRoots.WriteCertificates(turn.Layout.Hsm(turn.Hsm.Id), kind =>
                 (string)arguments[kind == RootKind.Owner ? "owner_root" : "manufacturer_root"]!
@@ -88,7 +89,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         await ClientFiles.FollowAuthorityAsync(turn.Layout, turn.Cluster, cancel);
     }
 
-    // The operator renews a certificate from another CA.
+    // Skips a certificate from another CA, because the operator renews that.
     private static async Task RenewEndpointAsync(Layout layout, CancellationToken cancel)
     {
         if (new EndpointFiles(layout) is { Exist: true, HasInstalledCertificate: false })

@@ -8,7 +8,7 @@ internal sealed record HsmIdentity(string Hsm, string Certificate)
 {
     public static RecordKind<HsmIdentity> Kind { get; } = new("hsm-identities", JobJson.Default.HsmIdentity, identity => identity.Hsm);
 
-    /// <summary>Stores the records that this machine's HSMs lack. An older certificate is as good as a newer one, because only its name and key count.</summary>
+    /// <summary>Stores missing certificates of our HSMs. An old one stays, as only its name and key count.</summary>
     public static void Publish(Layout layout, JobRecords records)
     {
         var stored = records.Shared.Read()?.Records;

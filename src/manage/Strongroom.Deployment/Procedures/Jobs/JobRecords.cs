@@ -20,7 +20,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public static IEnumerable<Job> OpenIn(RecordSet records) =>
         JobKind.All.Select(kind => Find(records, Job.Kind, kind.Name)).OfType<Job>().Where(job => !job.IsDone);
 
-    /// <summary>Returns null also for a damaged record. Any machine can write some, and must not block the jobs of the others that way.</summary>
+    /// <summary>Null if the record is missing or damaged. A machine must not block jobs with a bad record.</summary>
     public static T? Find<T>(RecordSet records, RecordKind<T> kind, string name)
         where T : class
     {
@@ -40,7 +40,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public JobProgress ProgressOf(Job job, RecordSet records) =>
         new(job, [.. ListMembers().Select(member => member with { Part = PartOf(job, member.Hsm, records) })]);
 
-    /// <summary>Returns the cluster's HSMs, without any progress.</summary>
+    /// <summary>Returns the cluster's HSMs with empty parts. A machine's only HSM has that machine's title.</summary>
     public JobMember[] ListMembers()
     {
         var own = OwnHsms;
@@ -75,8 +75,9 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
             }
 
             var hsm = Array.Find(elsewhere, candidate => candidate.Hsm == member.Hsm);
-            var machineState = stateTasks.FirstOrDefault(machine => machine.Key.Hsms.Contains(member.Hsm)).Value;
-            var serves = hsm?.State == CloudHsmState.Active && (machineState is null || await machineState is { CanServe: true });
+            var stateTask = stateTasks.FirstOrDefault(machine => machine.Key.Hsms.Contains(member.Hsm)).Value;
+            var isActive = hsm?.State == CloudHsmState.Active;
+            var serves = isActive && (stateTask is null || await stateTask is { CanServe: true });
             return member with { Serves = serves, Version = ParseVersion(hsm?.Version) };
         }
     }
@@ -92,8 +93,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
                 : member
         );
 
-    /// <summary>Opens a job. If one with this name is still open, that stays.</summary>
-    /// <returns>The open job.</returns>
+    /// <summary>Opens a job and returns it. If one with this name is still open, returns that instead.</summary>
     public Job Open(Job job)
     {
         var after = Shared.Change(records =>
@@ -108,21 +108,21 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public bool TryWrite(Job job, JobPart part, Func<JobProgress, bool>? condition = null)
     {
         var isAllowed = false;
-        Shared.Change(
-            records =>
-            {
-                isAllowed = Find(records, Job.Kind, job.Name) == job && condition?.Invoke(ProgressOf(job, records)) != false;
-                return isAllowed ? records.With(JobPart.Kind, part) : records;
-            },
-            part.Hsm
-        );
+        Shared.Change(WriteIfAllowed, throughHsm: part.Hsm);
         return isAllowed;
+
+        RecordSet WriteIfAllowed(RecordSet records)
+        {
+            var isOpen = Find(records, Job.Kind, job.Name) == job;
+            isAllowed = isOpen && (condition is null || condition(ProgressOf(job, records)));
+            return isAllowed ? records.With(JobPart.Kind, part) : records;
+        }
     }
 
     /// <summary>Marks a job as done. That also removes its arguments, which may have a credential.</summary>
     public void Finish(Job job) => Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job.AsDone()) : records);
 
-    /// <summary>Lets a job that has failed go on.</summary>
+    /// <summary>Lets a failed job continue: deletes the parts that must begin again (null deletes a record).</summary>
     public void Resume(Job job) =>
         Shared.Change(records =>
             records.Apply(ProgressOf(job, records).ListToRepeat().Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", null)))

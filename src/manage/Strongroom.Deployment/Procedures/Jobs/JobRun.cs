@@ -68,7 +68,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     {
         var job = FindOpen(name);
 
-        // A person who begins an upgrade expects no question for shares, even if the servers have found the need first.
+        // A person who begins an upgrade expects no prompt for shares, even if the servers notice the need first.
         var mayAsk = job is not null || name != JobNames.Restart;
         if (job is null)
         {
@@ -111,7 +111,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         var patience = job.Name == JobNames.Restart ? RestartsWithin : AwayAfter;
         IDisposable? jobLock = null;
 
-        // If a part needs a person after this command has asked for the secrets, they were wrong. A pipe has no others.
+        // Ask for secrets in only one step. If a part needs a person after that, they were wrong. A pipe has no others.
         mayAsk &= commands.Source != SecretSource.None;
         try
         {
@@ -155,7 +155,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         var stored = JobRecords.Find(records, Job.Kind, job.Name);
         if (stored?.Follows == job.Id)
         {
-            return null;
+            return null; // The job is done, and a later one has replaced its record.
         }
 
         if (stored?.Id != job.Id)

@@ -9,7 +9,6 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
     private readonly HashSet<string> _finished = [];
     private string? _lastNote;
 
-    /// <summary>Returns a finding for each open job of a cluster.</summary>
     public static IEnumerable<Finding> Find(Layout layout, DeployedCluster cluster) => FindingsOf(layout, new JobRecords(layout, cluster).ListOpen());
 
     public static IEnumerable<Finding> FindingsOf(Layout layout, JobProgress[] open) =>
@@ -92,7 +91,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
     private static RefusalException? FindReasonToStop(Layout layout, JobProgress state, bool mayAskHere)
     {
         var name = state.Job.Name;
-        var continueCommand = OwnCommand.In(layout, "job continue", state.Job.Name);
+        var continueCommand = OwnCommand.In(layout, "job continue", name);
         if (state.Failed is { } failed)
         {
             return new(

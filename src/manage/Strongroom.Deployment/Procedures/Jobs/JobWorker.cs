@@ -14,7 +14,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
     private const int MaxAttempts = 5;
     private const int MaxCauseLength = 2000;
 
-    /// <summary>Keeps other processes of this machine from a job. Returns null if one of them has claimed it.</summary>
+    /// <summary>Locks a job against the other processes of this machine. Null if one of them has the lock.</summary>
     public IDisposable? TryClaim(Job job) => JobLock.TryClaim(layout, cluster.Cluster, JobKind.Find(job.Name)?.Name ?? "unknown");
 
     /// <summary>Runs one round of one HSM if it is that HSM's turn, or finishes the job. The caller must have claimed the job.</summary>
@@ -51,7 +51,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
             var cause = $"{(failed as HsmRefusedException)?.Cause ?? failed.Message} {(failed as RefusalException)?.Remedy}".Trim();
             part = part with { State = outcome, Attempts = 0, Cause = cause[..Math.Min(cause.Length, MaxCauseLength)] };
 
-            // A sealed HSM can't record its failure. Its part then stays begun, and that stops the job too.
+            // A sealed HSM can't record the failure. Its part then stays in the state Working, which stops the job too.
             if (records.Shared.Read() is null)
             {
                 throw;
@@ -74,7 +74,8 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
                 or IOException
                 or UnauthorizedAccessException;
 
-    // `upgrade --check` and the manual say that HSMs before 0.11.0 need their secrets. For the others, the job stops once to say so.
+    // A person is asked for secrets only after a warning. `upgrade --check` and the manual warn of HSMs before 0.11.0.
+    // For other HSMs, the job first stops once with NeedsPerson.
     private JobTurn TurnOf(Job job, JobMember member)
     {
         var commands = person ?? new UnattendedHsmCommands();

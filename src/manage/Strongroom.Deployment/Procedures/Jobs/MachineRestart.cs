@@ -78,7 +78,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         }
     }
 
-    // Changed settings don't count. Otherwise one machine's owner could put a shared setting into effect on the others.
+    // Ignores changed settings. Otherwise one machine's owner could put a shared setting into effect on the others.
     private async Task<bool> IsCurrentAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var report = (await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel)).Report;

@@ -17,7 +17,7 @@ public static class ReceiverJob
     private const string Setting = "hsm/" + InheritedSettings.Audit;
 
     /// <param name="to">HOST:PORT for syslog, or a URL for OTLP.</param>
-    /// <param name="authorityFile">Null: each machine's own CAs.</param>
+    /// <param name="authorityFile">The receiver's CA. If null, each machine uses its own CAs.</param>
     public static async Task RunAsync(JobRun run, string name, string to, string? authorityFile, bool withCalls, CancellationToken cancel)
     {
         var receiver = new ForwardSettings
@@ -49,10 +49,10 @@ public static class ReceiverJob
             arguments["calls"] = true;
         }
 
-        // Admins should not be asked to approve a receiver that does not work.
         var stored = run.Records.Read().Find(SharedValue.Kind, Setting);
-        var isRepeated = ReferenceEquals(WithReceiver(stored, arguments), stored) && run.IsDone(JobNames.Receiver, arguments);
-        await ProbeAsync(receiver, cancel);
+        var isStored = ReferenceEquals(WithReceiver(stored, arguments), stored);
+        var isRepeated = isStored && run.IsDone(JobNames.Receiver, arguments);
+        await ProbeAsync(receiver, cancel); // Admins should not be asked to approve a receiver that does not work.
         await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Receiver, arguments, cancel));
         if (!HasReceiver(run.Records.Read(), arguments))
         {

@@ -87,7 +87,7 @@ public static class RepositoryJob
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
         ];
 
-        // If the former repository is the new one under another name, the change withdraws the notice again.
+        // Leaves a notice of the move in the former repository. ApplyAsync removes it if both turn out to be the same.
         async Task CopyAsync(CancellationToken cancel)
         {
             if (files.Read(region) is { } former && PlaceOf(former) != PlaceOf(repository))
@@ -111,7 +111,7 @@ public static class RepositoryJob
                     turn.Progress.Line("The servers are still copying the logs. If that fails, `strongroom status` says why.");
                 }
 
-                if (nextCheck is not { IsOver: false })
+                if (nextCheck is null or { IsOver: true })
                 {
                     await RequireFormerLogsAsync(turn.Layout, region, cancel);
                     nextCheck = new(CheckFormerEvery);
@@ -157,13 +157,13 @@ public static class RepositoryJob
     internal static string PlaceOf(RegionRecord repository) =>
         repository.S3Endpoint is { } endpoint ? $"{repository.Store} --s3-endpoint {endpoint}" : repository.Store;
 
-    // A link or a second mount gives the new folder another name. Then the job's sign is there too.
+    // The former folder may be the new one behind a link or a second mount. Then it has this job's marker file too.
     internal static bool IsSameFolder(JobRun run, RegionRecord former) =>
         former.Bucket is null
         && JobRecords.Find(run.Records.Read(), Job.Kind, JobNames.Repository) is { } job
         && new FolderRepository(former.Store).HasSign(job.Id);
 
-    // An empty mount point passes the probe. So the job's first machine leaves a sign, which each machine must find.
+    // An empty mount point passes the probe. So the first machine leaves a marker file, which each machine must find.
     private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord repository) =>
         Check("check that all machines have the same folder", () => RequireSign(turn, repository));
 
@@ -190,7 +190,7 @@ public static class RepositoryJob
         return ((string)arguments["region"]!, arguments["store"].Deserialize(RegionJson.Default.RegionRecord)!);
     }
 
-    // The folder may still be an empty mount point. A mark in it would later hide that the mount is missing.
+    // Probes without marking the folder. It may be an empty mount point, where a mark would hide a missing mount.
     private static Task ProbeAsync(Layout layout, string region, RegionRecord repository, CancellationToken cancel)
     {
         var files = new RegionFiles(layout);

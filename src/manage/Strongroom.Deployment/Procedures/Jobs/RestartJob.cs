@@ -51,7 +51,7 @@ public static class RestartJob
     internal static ProcedureStep[] Restart(JobTurn turn) =>
         new MachineRestart(turn.Layout, turn.Commands, turn.Progress, maySeal: turn.IsPersonReady).ListSteps([turn.Hsm]);
 
-    // A job that was opened for a patch may be continued weeks later, with another release.
+    // Whether all members serve with an older version. A job for a patch may be continued with a later release.
     internal static bool IsNewVersion(JobMember[] members) => members.All(member => member.Serves && member.Version < Version.Parse(InstalledPrograms.Version));
 
     // A repository that fails must not hold up a security update.

@@ -66,7 +66,7 @@ public static class SharesJob
 
         bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(set)!["id"];
 
-        // The first HSM has not asked the holders if it had the set from a cancelled job, or if its machine was removed.
+        // Asks the holders if the HSM refuses. That happens if the first HSM had the set already, or was removed.
         async Task ReplaceAsync(CancellationToken cancel)
         {
             try
@@ -98,7 +98,8 @@ public static class SharesJob
     private static async Task<bool> DoAllHsmsHaveSetAsync(JobRun run, string id, CancellationToken cancel)
     {
         var elsewhere = (await new StatusReader(run.Layout, TimeProvider.System).ReadAsync(cancel)).Elsewhere;
-        var others = elsewhere.Where(hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster).Select(hsm => hsm.Probe?.ShareSet);
-        return run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id))).Concat(others).All(set => set == id);
+        var ownSets = run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)));
+        var mayBeOfCluster = elsewhere.Where(hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster);
+        return ownSets.All(set => set == id) && mayBeOfCluster.All(hsm => hsm.Probe?.ShareSet == id);
     }
 }

@@ -13,12 +13,11 @@ public static class OwnCommand
     /// <summary>Rewrites the words of a command line in the present spelling. The program sets this once, when it starts.</summary>
     public static Func<string[], string[]> Respell { get; set; } = words => words;
 
-    /// <summary>Returns a command of the journal, which keeps the spelling that release 0.10.0 can continue.</summary>
+    /// <summary>Returns a journal's command in today's spelling. The journal keeps the spelling of 0.10.0.</summary>
     public static string Stored(string directory, string command, string[] options) =>
         string.Join(' ', Respell([.. command.Split(' '), "--dir", directory, .. options]).Prepend(Program).Select(ShellWord.Quote));
 
     /// <summary>Returns a command such as <c>strongroom cluster csr show --dir /srv/strongroom --out cluster.csr</c>.</summary>
-    /// <param name="command">The command's name, such as <c>cluster csr show</c>.</param>
     /// <param name="options">The names and values of options. Values are quoted if a shell needs it.</param>
     public static string In(Layout layout, string command, params IEnumerable<string> options) => Of(command, ["--dir", layout.Root, .. options]);
 
@@ -31,10 +30,9 @@ public static class OwnCommand
     /// the variable is not set, DIR is the same folder as on this machine.
     /// </summary>
     /// <param name="here">The path of DIR on this machine.</param>
-    /// <param name="command">The command's name, such as <c>hsm delete</c>.</param>
-    /// <param name="options">The names and values of options. Values are quoted if a shell needs it.</param>
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>
         string.Join(' ', ["strongroom", command, "--dir", ThereOrSame(here), .. options.Select(ShellWord.Quote)]);
 
+    // Returns "${STRONGROOM_DIR:-here}", or only the quoted path if it has a character that is special in there.
     private static string ThereOrSame(string here) => here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
 }

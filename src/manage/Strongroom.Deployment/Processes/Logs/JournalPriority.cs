@@ -7,7 +7,7 @@ public static class JournalPriority
 
     private static readonly (string Level, string Prefix)[] Levels = [("crit: ", "<2>"), ("fail: ", Error), ("warn: ", "<4>")];
 
-    /// <param name="line">Our own lines have their level after their time.</param>
+    /// <summary>Returns the prefix for a line such as "TIME warn: text". Other lines get priority 6, info.</summary>
     public static string PrefixOf(string line)
     {
         var rest = line[(line.IndexOf(' ') + 1)..];

@@ -18,7 +18,7 @@ public static class ServiceFolders
         }
     }
 
-    /// <summary>Returns what is wrong with the stores of all regions, for <c>strongroom doctor</c>.</summary>
+    /// <summary>Returns the backup repositories that the sandbox blocks, for <c>strongroom doctor</c>.</summary>
     public static IEnumerable<Finding> Check(Layout layout)
     {
         var regions = new RegionFiles(layout);

@@ -7,15 +7,13 @@ namespace Strongroom.Deployment.Processes.Supervision;
 /// <summary>Processes of a DIR that still run after their supervisor was killed. They are found by DIR's folders, so strongroom.json is not needed.</summary>
 internal sealed class LeftProcesses(Layout layout, TimeProvider time)
 {
-    /// <summary>Ends these processes.</summary>
-    /// <param name="isSelected">Selects processes by their names in a supervisor's reports.</param>
-    /// <returns>Whether there were any.</returns>
+    /// <summary>Ends the processes with selected names, as a supervisor reports them. False if none ran.</summary>
     public async Task<bool> StopAsync(Func<string, bool> isSelected)
     {
         var hsms = new HsmStateFolders(layout).ListConfigured();
         ChildProgram[] servers = [ServersProgram.Program(layout), ConsoleProgram.Program(layout)];
 
-        // The servers need an HSM to sign the end of the trail.
+        // The servers end first, because they need an HSM to sign the end of the trail.
         var stopped = await StopAsync(servers.Where(program => isSelected(program.Name)));
         stopped |= await StopAsync(hsms.Select(FindHsmProgram).OfType<ChildProgram>().Where(program => isSelected(program.Name)));
 

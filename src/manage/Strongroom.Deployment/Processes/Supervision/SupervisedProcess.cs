@@ -75,7 +75,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     /// <summary>Ends a process with SIGTERM. If the process does not end in time, SIGKILL is used.</summary>
     internal static async Task EndAsync(ChildProgram program, ProcessHandle process, TimeProvider time, ILogger log)
     {
-        // A stand-in has its program killed, and ends after it.
+        // A stand-in gets SIGTERM too. It then has its program killed, and ends after it.
         if (!program.StopsByKill || ChildProgram.IsStandIn(process))
         {
             process.AskToEnd();
@@ -94,7 +94,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
         catch (UnauthorizedAccessException) when (program.StopsByKill)
         {
-            // Its stand-in has died, so the launcher is about to kill it.
+            // The process belongs to another user. Its stand-in has died, so the launcher is about to kill it.
             using var deadline = new CancellationTokenSource(StopWithin, time);
             if (!await process.WaitAsync(time, deadline.Token))
             {
@@ -189,7 +189,8 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     {
         var redirection = program.EndsWithParent ? "" : "exec </dev/null; ";
         string[] command = program.EndsWithParent ? ["setsid", program.File] : [.. program.StandIn ?? [program.File]];
-        string[] arguments = ["-c", redirection + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments];
+        var oomScore = program.IsReplaceable ? "500" : "0";
+        string[] arguments = ["-c", redirection + Script, program.LogFile, oomScore, .. command, .. program.Arguments];
         var start = new ProcessStartInfo("/bin/bash", arguments) { RedirectStandardInput = program.EndsWithParent, WorkingDirectory = "/" };
         start.Environment.Clear();
         foreach (var (name, value) in program.Environment)

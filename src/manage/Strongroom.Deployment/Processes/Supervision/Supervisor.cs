@@ -65,7 +65,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
     }
 
-    /// <summary>Supervises until it is cancelled. Its socket listens when this method returns its task.</summary>
+    /// <summary>Runs until cancelled; false if another supervisor runs. It listens before it first yields.</summary>
     public async Task<bool> RunUntilAsync(CancellationToken cancellation)
     {
         using var pidFile = PidFile.TryTake(layout, time, IsServedByAnother);
@@ -86,11 +86,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, stops)), log);
         var serving = socket.ServeAsync(stop.Token);
         var sideWork = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
-        var monitoring = new StalledWriterMonitor(layout, time, log).RunAsync(
-            () => _sharedClusters,
-            () => [.. Children().Select(child => child.Process.Report.Pid)],
-            stop.Token
-        );
+        int[] ListPids() => [.. Children().Select(child => child.Process.Report.Pid)];
+        var monitor = new StalledWriterMonitor(layout, time, log);
+        var monitoring = monitor.RunAsync(() => _sharedClusters, ListPids, stop.Token);
         await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
         log.SupervisorStops(_stopCause);
 
@@ -103,7 +101,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             MustRenew = !cancellation.IsCancellationRequested;
             if (MustRenew)
             {
-                return true;
+                return true; // The HSMs and etcd keep running, and the renewed supervisor takes them over.
             }
         }
 
@@ -117,16 +115,10 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
         async Task MaintainAsync(CancellationToken cancel)
         {
-            if (!pidFile.IsInPlace())
+            var isRemoved = !pidFile.IsInPlace();
+            if (isRemoved || _isRenewalAsked)
             {
-                _stopCause = $"{layout.Root} was removed";
-                await stop.CancelAsync();
-                return;
-            }
-
-            if (_isRenewalAsked)
-            {
-                _stopCause = "it restarts into the installed program";
+                _stopCause = isRemoved ? $"{layout.Root} was removed" : "it restarts into the installed program";
                 await stop.CancelAsync();
                 return;
             }

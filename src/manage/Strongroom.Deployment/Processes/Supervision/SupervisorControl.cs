@@ -83,7 +83,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
         if (Array.Find(children, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
         {
-            return; // The HSMs of the first releases would end with their supervisor.
+            return; // None runs, or one of the first releases, whose HSMs would end with it.
         }
 
         if (Version.TryParse(servers.SenderVersion, out var version) && version >= new Version(0, 11, 0))
@@ -98,21 +98,19 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return;
         }
 
-        var isService = ServiceUnit.Of(supervisor.Id) is not null;
+        var awaitsSystemd = ServiceUnit.Of(supervisor.Id) is not null;
         supervisor.End();
         await supervisor.WaitAsync(_time, cancel);
 
-        // systemd starts its service again itself. Wait for that. A supervisor that is started by a command would take the service's place.
-        for (var poll = new PollTimer(StartWithin, _time); isService && !poll.IsOver; await poll.PauseAsync(cancel))
+        // Wait until systemd has restarted its service. A supervisor that a command starts would take its place.
+        for (var poll = new PollTimer(StartWithin, _time); awaitsSystemd && !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            isService = await AskForReportAsync(cancel) is null;
+            awaitsSystemd = await AskForReportAsync(cancel) is null;
         }
     }
 
-    /// <summary>
-    /// Replaces a supervisor from another folder, because it would restart the HSMs and servers with that folder's programs. The HSMs continue meanwhile.
-    /// </summary>
-    /// <returns>The reason if another version keeps running; otherwise null.</returns>
+    /// <summary>Replaces a supervisor from another folder, because it would restart the HSMs and servers with that
+    /// folder's programs. The HSMs continue. Returns a refusal if another version keeps running, else null.</summary>
     public async Task<RefusalException?> TakeOverAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
@@ -164,10 +162,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel) =>
         new PollTimer(within, _time).WaitUntilAsync(async () => await AskForReportAsync(cancel) is not null, cancel);
 
-    /// <summary>
-    /// Makes the supervisor apply strongroom.json. This is for processes that the supervisor itself has started, because they must not start another
-    /// supervisor.
-    /// </summary>
+    /// <summary>Makes the supervisor apply strongroom.json. For its children, which must not start another.</summary>
     /// <exception cref="RefusalException">No supervisor answers.</exception>
     public async Task ReloadAsync(CancellationToken cancel) =>
         _ = await AskToReloadAsync(cancel) ?? throw new RefusalException($"The supervisor of {layout.Root} does not answer.");
@@ -196,9 +191,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         return await new LeftProcesses(layout, _time).StopAsync(_ => true) || wasRunning;
     }
 
-    /// <summary>
-    /// Ends one HSM, so that the supervisor starts it again with the program that is installed now. Returns when the new process has started.
-    /// </summary>
+    /// <summary>Ends one HSM, and waits until the supervisor has started it with the installed program.</summary>
     public Task RestartAsync(string hsm, CancellationToken cancel) => RestartAsync(hsm, isSilent: false, cancel);
 
     /// <inheritdoc cref="RestartAsync(string, CancellationToken)"/>
@@ -266,7 +259,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         return new($"The supervisor of {layout.Root} {failure}. The end of {layout.SupervisorLog}:\n{lastLines}");
     }
 
-    // A supervisor whose folder was deleted or moved can start no program. It could only stop those that run.
+    // Replaces a supervisor whose program was deleted or moved. It could only stop programs, but start none.
     private async Task TakeOverIfGoneAsync(CancellationToken cancel)
     {
         if (PidFile.Holder(layout) is { } supervisor && ProcFiles.IsProgramGone(supervisor))
@@ -290,12 +283,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     private async Task<bool> DoServersServeAsync(CancellationToken cancel)
     {
         var children = await AskForReportAsync(cancel) ?? [];
-        if (!children.Any(child => child is { Name: ServersProgram.Name, Starts: > 0 }))
-        {
-            return false;
-        }
-
-        return ChildReport.DoServersServe(await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel));
+        var socket = layout.ServersSocket;
+        return children.Any(child => child is { Name: ServersProgram.Name, Starts: > 0 })
+            && ChildReport.DoServersServe(await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel));
     }
 
     private async Task AwaitRenewalAsync(ChildReport former, CancellationToken cancel)
@@ -314,7 +304,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     // Returns what the operator must do if this process can't replace the supervisor. Null if it can.
     internal async Task<string?> FindManualStepAsync(int supervisor, CancellationToken cancel)
     {
-        if (supervisor == 1)
+        if (supervisor == 1) // the main process of a container
         {
             return "Start the container with this version's image.";
         }

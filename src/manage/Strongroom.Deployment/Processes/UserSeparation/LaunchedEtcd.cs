@@ -96,7 +96,7 @@ public static class LaunchedEtcd
             return [new(FindingKind.HostAdvice, "etcd", $"{unit.Title} does not run", $"As root, run:\n{unit.StartCommand(layout)}")];
         }
 
-        // The stand-in also runs while it can't start etcd. The rules for machines report that.
+        // The stand-in also runs while it can't start etcd. The findings for machines report that, so this does not.
         return isMemberRunning ? [Finding.Passed("etcd runs as another user than the HSMs")] : [];
     }
 
@@ -127,7 +127,7 @@ public static class LaunchedEtcd
         }
     }
 
-    // An option's value follows it after "=", or is the next argument.
+    // Returns the values of all options with this ending. A value follows after "=", or is the next argument.
     private static IEnumerable<string> ValuesOf(string optionEnding, string[] arguments)
     {
         string[] words = [.. arguments.SelectMany(argument => argument.StartsWith('-') ? argument.Split('=', 2) : [argument])];

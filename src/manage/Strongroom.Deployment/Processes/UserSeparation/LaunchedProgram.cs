@@ -25,6 +25,8 @@ public static class LaunchedProgram
         try
         {
             var answer = await UnixSocketClient.AskAsync(unit.SocketPath, Encoding.UTF8.GetBytes($"{Launcher.OutdatedQuestion}\n\n"), deadline.Token);
+
+            // The launcher of release 0.10.0 answers nothing, which shows that it is outdated itself.
             return answer is [] ? [new("launcher", ["strongroom"])] : JsonSerializer.Deserialize(answer, ChildJson.Default.OutdatedProcessArray) ?? [];
         }
         catch (Exception failed)
@@ -58,7 +60,6 @@ public static class LaunchedProgram
         var variables = ServersProgram.Program(layout).Environment.Where(variable => unit.Gets(variable.Key)).Concat(prepare()).ToDictionary();
 
         using var stream = new NetworkStream(socket);
-
         var json = JsonSerializer.Serialize(variables, ControlJson.Default.DictionaryStringString);
         await stream.WriteAsync(Encoding.UTF8.GetBytes($"{name}\n{json}\n"), CancellationToken.None);
         await using (stop.Register(() => socket.Shutdown(SocketShutdown.Send)))
@@ -67,7 +68,7 @@ public static class LaunchedProgram
         }
     }
 
-    // The program must not stop because its log's disk is full.
+    // Returns whether the output ends with Launcher.Success. Write errors are ignored: a full disk must not stop it.
     private static async Task<bool> CopyAsync(NetworkStream program, Stream output)
     {
         var piece = new byte[4096];

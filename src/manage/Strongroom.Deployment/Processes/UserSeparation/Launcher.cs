@@ -46,21 +46,15 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         _end = ending.Cancel;
-        await Background.RepeatAsync(
-            Interval,
-            TimeProvider.System,
-            ServeAsync,
-            failed => failed is IOException or SocketException or UnauthorizedAccessException,
-            log.LaunchFailed,
-            ending.Token
-        );
+        static bool IsIo(Exception failed) => failed is IOException or SocketException or UnauthorizedAccessException;
+        await Background.RepeatAsync(Interval, TimeProvider.System, ServeAsync, IsIo, log.LaunchFailed, ending.Token);
     }
 
-    // Only root can restart a unit. But systemd starts it again when it ends, and its main program is away at this moment anyway.
+    // Only root can restart a unit, so an outdated launcher ends while it is idle, and systemd starts it again.
     private void EndIfOutdated()
     {
         var isIdle = _running.Values.All(part => part is "launcher" or LauncherUnit.PortPart or ConsoleProgram.Name);
-        if (isIdle && ServiceUnit.Of(Environment.ProcessId) is not null && ReplacedCode.Of(null) is not [])
+        if (isIdle && ServiceUnit.Of(Environment.ProcessId) is not null && ReplacedCode.Of(pid: null) is not [])
         {
             _end();
         }
@@ -107,11 +101,11 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         var arguments = variables.Remove(ArgumentsVariable, out var json) ? JsonSerializer.Deserialize(json, ControlJson.Default.StringArray)! : [];
         var name = part == LauncherUnit.EtcdPart ? LaunchedEtcd.DataIn(arguments) : part;
 
-        var predecessor = Task.CompletedTask;
+        Task predecessor; // the previous program with this name, which must end first
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_newest)
         {
-            predecessor = _newest.GetValueOrDefault(name, predecessor);
+            predecessor = _newest.GetValueOrDefault(name, Task.CompletedTask);
             _newest[name] = ended.Task;
         }
 
@@ -164,7 +158,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         return start;
     }
 
-    // Returns the exit code.
+    // Runs a program until it ends or the caller leaves. Returns its exit code.
     internal async Task<int> RunAsync(string part, ProcessStartInfo start, NetworkStream caller, Task callerLeft)
     {
         using var process = ChildProcess.Start(start);
@@ -197,7 +191,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         return process.ExitCode;
     }
 
-    // The program must be able to write after the caller has died.
+    // If the caller has died, the rest is discarded, so that the program can still write.
     private static async Task CopyAsync(Stream output, NetworkStream caller)
     {
         try

@@ -7,9 +7,7 @@ using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
 
-/// <summary>
-/// Finds and restarts the processes of DIR that still run replaced code. HSMs are left out, because nobody else can inspect them.
-/// </summary>
+/// <summary>Finds and restarts DIR's processes that run replaced code, except HSMs, which can't be inspected.</summary>
 public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 {
     public async Task<OutdatedProcess[]> FindAsync(CancellationToken cancel)
@@ -62,7 +60,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
         (await FindAsync(cancel)).Any(IsOfEtcd) && await IsMemberNeededAsync(cancel);
 
-    /// <summary>Whether etcd serves now, but would stop without this machine's member. With fewer than three machines, a restart can't avoid that.</summary>
+    /// <summary>Whether etcd would stop without our member. False below three machines: waiting can't help.</summary>
     public async Task<bool> IsMemberNeededAsync(CancellationToken cancel)
     {
         if (MachineList.Find(layout) is not { Own: { } own } list)
@@ -139,7 +137,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     }
 
     private async Task<bool> IsSupervisorSearchingAsync(CancellationToken cancel) =>
-        (await ListChildrenAsync(cancel)).Any(child => child is { Pid: 0, Cause: "" });
+        (await ListChildrenAsync(cancel)).Any(child => child is { Pid: 0, Cause: "" }); // neither running nor ended
 
     private async Task<OutdatedProcess[]> FindChildrenAsync(CancellationToken cancel)
     {

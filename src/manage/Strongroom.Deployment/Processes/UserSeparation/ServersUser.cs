@@ -10,20 +10,14 @@ public static class ServersUser
     /// <summary>The variable in which the service names this user, or gives its id.</summary>
     public const string Variable = "STRONGROOM_SERVERS_USER";
 
-    /// <summary>
-    /// Returns the user's id. Returns null if the servers run as the owner. The answer must not depend on anything that the servers can change, or an attacker
-    /// could have them started as the owner.
-    /// </summary>
+    /// <summary>Returns the user's id; null if the servers run as the owner. The answer must not depend on anything
+    /// that the servers can change, or an attacker could have them started as the owner.</summary>
     /// <param name="name">The value of <see cref="Variable"/>.</param>
     /// <exception cref="RefusalException">The service names an unknown user.</exception>
     public static uint? Find(Layout layout, string? name)
     {
-        if (string.IsNullOrEmpty(name) || FindObstacle(layout) is not null)
-        {
-            return null;
-        }
-
-        return UnixUser.RequireOther(layout, Variable, name);
+        var runAsOwner = string.IsNullOrEmpty(name) || FindObstacle(layout) is not null;
+        return runAsOwner ? null : UnixUser.RequireOther(layout, Variable, name!);
     }
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>

@@ -47,13 +47,11 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
         var lent = new LentFiles(layout);
         _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
-        return new(
-            store,
-            members is null ? null : lent.Lend(members),
-            KmsSeeding.IsForTests(layout, kms),
-            _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null,
-            store is null ? null : gate?.Open(cluster, store)
-        );
+        var membersFile = members is null ? null : lent.Lend(members);
+        var isForTests = KmsSeeding.IsForTests(layout, kms);
+        var onlyZone = _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null;
+        var gateSocket = store is null ? null : gate?.Open(cluster, store);
+        return new(store, membersFile, isForTests, onlyZone, gateSocket);
     }
 
     private async Task<HsmLoad[]> ReadLoadAsync(CancellationToken cancel) =>

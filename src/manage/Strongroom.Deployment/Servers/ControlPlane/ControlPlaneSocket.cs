@@ -31,7 +31,6 @@ public static class ControlPlaneSocket
         Task AnswerKnownUserAsync(Socket connection, CancellationToken cancel)
         {
             UnixUser.RequirePeer(connection, guest);
-
             return Task.Run(() => AnswerAsync(connection, answers, cancel), cancel).WaitAsync(cancel);
         }
     }
@@ -71,12 +70,13 @@ public static class ControlPlaneSocket
 
     private static byte[] LineOf(string name, byte[] input) => [.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n'];
 
+    // The first line is empty after a success. Otherwise it names the kind of failure, and the message follows.
     private static byte[] Unwrap(byte[] answer)
     {
         var endOfKind = Array.IndexOf(answer, (byte)'\n');
         if (endOfKind < 0)
         {
-            throw Silent(null);
+            throw Silent(cause: null);
         }
 
         if (endOfKind == 0)

@@ -24,8 +24,7 @@ public sealed class KmsGate(Layout layout, uint servers) : IDisposable
 
     public void Dispose() => _gate?.Dispose();
 
-    /// <summary>Lets the servers use a cluster's KMS records from now on.</summary>
-    /// <returns>The path of the socket.</returns>
+    /// <summary>Lets the servers use a cluster's KMS records from now on. Returns the socket's path.</summary>
     internal string Open(DeployedCluster cluster, string location)
     {
         // If a person has renamed the store in hsm.json, this is the location of the cluster's own records.

@@ -8,9 +8,7 @@ using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Servers.Endpoint;
 
-/// <summary>
-/// The CA that signs the endpoint's certificate. It is a record of the deployment, so clients trust the endpoints of all machines with the same file.
-/// </summary>
+/// <summary>The CA of the endpoint's certificate. All machines share it, so clients need only one CA file.</summary>
 internal sealed class EndpointAuthority(EndpointFiles files)
 {
     private const int Years = 10;
@@ -63,7 +61,7 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
     public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
     {
-        // A restored endpoint needs a certificate before its KMS has read the CA. No client trusts this one, and its key is not kept.
+        // A restored endpoint needs a certificate before its KMS has read the CA. A throwaway CA signs that one.
         var text = Text ?? NewCa(AuthorityGeneration.FirstName, now);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var certificate = Sign(text, key, address, names, now);
@@ -74,7 +72,7 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         }
     }
 
-    /// <summary>Issues KMIP's second certificate, if KMIP is on and lacks it.</summary>
+    /// <summary>Issues the additional RSA certificate for KMIP, if KMIP is on and lacks it.</summary>
     public void AddRsa(EndpointRecord endpoint, DateTimeOffset now)
     {
         var lacksCertificate = !files.HasRsaCertificate && !files.HasInstalledCertificate;
@@ -128,7 +126,7 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         return certificate.ExportCertificatePem() + "\n";
     }
 
-    // Issue needs both extensions. So no client can depend on a CA without them, and it can be replaced.
+    // Null if the CA lacks an extension that Issue needs. No client can depend on such a CA, so it may be replaced.
     private static string? IfUsable(string? text)
     {
         using var authority = text is null ? null : X509Certificate2.CreateFromPem(text);

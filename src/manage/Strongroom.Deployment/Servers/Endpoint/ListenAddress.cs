@@ -25,11 +25,7 @@ public static class ListenAddress
         return false;
     }
 
-    /// <summary>
-    /// Refuses an address at which no program could listen. Does not check whether the supervisor has the permission to listen there,
-    /// because the supervisor finds that out itself.
-    /// </summary>
-    /// <param name="wanted">The new IP address and port.</param>
+    /// <summary>Refuses an unusable address. The supervisor finds out itself whether it may listen there.</summary>
     /// <param name="present">The IP address and port at which the same server listens now. Null if it does not listen.</param>
     /// <exception cref="RefusalException">The address does not belong to this machine, or another program already listens there.</exception>
     public static void RequireFree(IPEndPoint wanted, string? present)

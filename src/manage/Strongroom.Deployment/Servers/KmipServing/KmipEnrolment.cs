@@ -137,7 +137,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             ? (folder.Certificate, folder.Key, folder.Both)
             : (Path.GetFullPath(OwnCertificate), "YOUR_KEY_FILE", "YOUR_FILE_WITH_CERTIFICATE_AND_KEY");
 
-    // After other failures the key must stay: the KMS may have registered it, or admins may be about to approve its certificate.
+    // Only these errors discard the client's new key. After others, the KMS may have it, or admins may approve it.
     private static bool IsOfBadValue(KmsClientException refused) =>
         refused.Code
             is "ValidationException"
@@ -171,14 +171,14 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             throw new RefusalException($"The certificate in {folder.Root} was revoked, or belongs to another client. It is not registered again.", OtherFolder);
         }
 
-        // Only a renewal of the last 24 hours counts as the same one. Otherwise a yearly job would succeed without renewing anything.
+        // Only a renewal of the last 24 hours is a repetition, or a yearly job would succeed without renewing anything.
         if (isRenewal && (index == 0 || KmipClientFolder.CreationOf(certificate).AddDays(1) < time.GetUtcNow()))
         {
             throw new RefusalException($"The key in {folder.Root} is in use, and is not overwritten.", OtherFolder);
         }
     }
 
-    // A client needs one of these actions to use a key. Narrower policies than kmip:* are intended, and cause no warning.
+    // Returns a command that lets the client use keys. Null if its policies allow any such use, even a narrow one.
     private string? PolicyCommand(JsonObject client, KmipClientFolder folder)
     {
         var keyArn = client.Text("KeyId").Split(':');

@@ -25,7 +25,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
     public (IPEndPoint Listens, string Key) Read() =>
         Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip enable"));
 
-    /// <summary>Starts the server on the address of each endpoint, and waits until this machine's serves. A port or key that is null keeps its present value.</summary>
+    /// <summary>Starts KMIP on each endpoint's address, and waits for ours. Null keeps the port or the key.</summary>
     public async Task<(IPEndPoint Listens, string Key)> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
     {
         var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);

@@ -11,8 +11,6 @@ namespace Strongroom.Deployment.Servers.Kms;
 public static class KmsRegistration
 {
     /// <summary>Creates the deployment's KMS, or returns the existing one. Continues an interrupted run.</summary>
-    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
-    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
     public static async Task<KmsRecord> CreateAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
         if (files.Read() is { } existing)
@@ -29,8 +27,6 @@ public static class KmsRegistration
     }
 
     /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
-    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
-    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
     public static async Task ReplaceIdentityAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
         var name = await files.ServerNameAsync(cluster, admin, cancel);
@@ -58,8 +54,7 @@ public static class KmsRegistration
         return hsm is null ? name : $"{name}.{hsm.Hsm}";
     }
 
-    /// <summary>Returns the change that admins approve.</summary>
-    /// <param name="name">The result of <see cref="ServerNameAsync"/>.</param>
+    /// <summary>Returns the change that admins approve, for a name from <see cref="ServerNameAsync"/>.</summary>
     internal static ApprovedChange EnrolmentAs(this KmsFiles files, string name) => new(ApprovedOperation.EnrolKmsServer, name) { Key = KeyToEnrol(files) };
 
     private static byte[] KeyToEnrol(KmsFiles files) => files.Read() is null ? files.PrepareIdentity() : files.PrepareNextIdentity();

@@ -31,7 +31,6 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
                 : null;
     }
 
-    /// <summary>Checks a list of members that are separated by commas.</summary>
     public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(ParseEndpoint)];
 
     /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>

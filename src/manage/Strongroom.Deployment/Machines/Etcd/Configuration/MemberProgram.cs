@@ -22,7 +22,7 @@ public static class MemberProgram
 
     public static string PeerUrl(string address) => $"https://{new IPEndPoint(IPAddress.Parse(address), PeerPort)}";
 
-    /// <summary>The programs for the supervisor.</summary>
+    /// <summary>Returns the members that must run: etcd lists them, and no transfer or repair stops them.</summary>
     internal static IEnumerable<ChildProgram> Wanted(Layout layout, DeploymentRecord deployment) =>
         from cluster in deployment.Clusters
         where cluster.Member is { Peers: not null, Transfer: null }
@@ -36,7 +36,7 @@ public static class MemberProgram
             Prepare = data.CopyAtStartAsync,
         };
 
-    /// <summary>Programs that only serve to find and end the members whose data is in DIR.</summary>
+    /// <summary>Returns the members with data in DIR. They lack options, and can only be found and ended.</summary>
     internal static IEnumerable<ChildProgram> In(Layout layout) =>
         from files in MemberFiles.In(layout)
         from data in files.ListData()

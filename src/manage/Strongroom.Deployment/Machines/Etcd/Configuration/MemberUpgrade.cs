@@ -30,7 +30,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         );
     }
 
-    /// <summary>Returns why the member must not start with this etcd; null if it can.</summary>
+    /// <summary>Returns why the member must not start with this etcd, or null. It also records the verdict.</summary>
     public string? FindObstacle(Version? installed)
     {
         var obstacle = Check(installed) is { } finding ? $"{finding.Text}. {finding.Remedy}" : null;
@@ -44,7 +44,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         return obstacle;
     }
 
-    /// <summary>The same for the installed etcd.</summary>
+    /// <summary>Returns why the member must not start with the installed etcd; null if it can.</summary>
     public string? FindObstacle()
     {
         Version? installed = null;
@@ -55,7 +55,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or Win32Exception)
         {
-            // A full disk must not end the supervisor.
+            // A full disk must not end the supervisor, so check again without recording anything.
             return Check(installed)?.Text;
         }
     }

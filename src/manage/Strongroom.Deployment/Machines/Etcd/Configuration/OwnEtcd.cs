@@ -36,7 +36,6 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <summary>How the HSMs of this machine connect to it.</summary>
     public EtcdAccess Access => _files.AccessTo(members);
 
-    /// <summary>Throws if the program etcd is not installed.</summary>
     /// <param name="path">The folders in which programs are searched, as in PATH.</param>
     /// <exception cref="RefusalException">etcd is not installed.</exception>
     public static void RequireInstalled(string? path = null)
@@ -48,7 +47,6 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     }
 
     /// <summary>Creates the certificates, and adds the cluster with the members to strongroom.json. The supervisor starts the members.</summary>
-    /// <returns>The cluster's new entry.</returns>
     public static DeployedCluster Create(Layout layout, DeployedCluster cluster, TimeProvider? time = null)
     {
         RequireInstalled();
@@ -86,12 +84,9 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         await WaitAsync(cancel);
     }
 
-    /// <summary>The programs of the members, for their supervisor.</summary>
     internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(_files.Folder, member.Name, Options(member)));
 
-    /// <summary>
-    /// The programs of all members whose data is in DIR, even if strongroom.json no longer lists them. They are used to find and end running members.
-    /// </summary>
+    /// <summary>All members with data in DIR, even those that strongroom.json lacks, to find and end them.</summary>
     internal static IEnumerable<ChildProgram> ProgramsIn(Layout layout) =>
         OwnEtcdFiles.FindMembers(layout, Names).Select(member => Program(member.Folder, member.Name, []));
 
@@ -104,7 +99,6 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
             Identity = ["--data-dir", Path.Combine(folder, name)],
         };
 
-    /// <summary>The path of a member's log.</summary>
     public string LogFile(EtcdMember member) => _files.LogOf(member.Name);
 
     /// <summary>Waits until a majority of the members has elected a leader.</summary>
@@ -128,7 +122,10 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         try
         {
             using var deadline = new AnswerDeadline(AnswerWithin, cancel);
-            using var http = new HttpClient(Handler());
+            var access = Access;
+            var handler = PrivateCa.Handler(access.Ca);
+            handler.SslOptions.ClientCertificates = [EtcdCertificates.LoadClient(access)];
+            using var http = new HttpClient(handler);
             var health = await http.GetStringAsync(new Uri($"https://{member.Address}:{Ports.EtcdClient}/health"), deadline.Token);
             return health.Contains("\"true\"", StringComparison.Ordinal);
         }
@@ -139,14 +136,6 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         {
             return false;
         }
-    }
-
-    private SocketsHttpHandler Handler()
-    {
-        var access = Access;
-        var handler = PrivateCa.Handler(access.Ca);
-        handler.SslOptions.ClientCertificates = [EtcdCertificates.LoadClient(access)];
-        return handler;
     }
 
     private string[] Options(EtcdMember member)

@@ -20,7 +20,6 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     /// <summary>Creates the endpoint, or returns the existing one. Continues an interrupted run.</summary>
     /// <param name="address">The endpoint's address; null for an unused loopback address.</param>
-    /// <param name="region">The region's name, in the form that AWS uses.</param>
     /// <param name="plainHttp">Whether to serve without TLS. This is possible only on a loopback address.</param>
     /// <param name="names">Other names and addresses for the certificate, in the form of <see cref="EndpointRecord.Names"/>.</param>
     public EndpointRecord Run(
@@ -57,7 +56,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     internal EndpointRecord Move(IPAddress address, bool keepsCertificate = false) =>
         Change(record => keepsCertificate ? record with { Address = address.ToString() } : Issue(record with { Address = address.ToString() }));
 
-    /// <summary>Marks the endpoint of a server that joins others. Its clients need a certificate from the CA of those.</summary>
+    /// <summary>Marks that the endpoint needs a certificate from the CA of the KMS servers that it joins.</summary>
     public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
 
     /// <summary>Adds names to this machine's certificate. It needs no running KMS, and keeps a certificate from another CA.</summary>
@@ -132,8 +131,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             new XksSetup(layout, time).Move(record.Listens.Address, moved.Listens.Address);
         }
 
-        // If the backup has no copy of the records, the right certificate must wait for the KMS.
         _files.CreateFolder();
+
+        // Without the records, the CA is unknown. The right certificate must then wait for the KMS.
         var hasAuthority = Authority.Text is not null;
         moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
         using var heldLock = _files.TakeLock();
@@ -161,7 +161,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
         layout.Create();
         var now = time.GetUtcNow();
-        if (_files.Records.Read().Identities() is not { } identities || !ReferenceEquals(WithAdministrator(identities, now), identities))
+        var identities = _files.Records.Read().Identities();
+        var hasAdmin = identities is not null && ReferenceEquals(WithAdministrator(identities, now), identities);
+        if (!hasAdmin)
         {
             _files.Identities.Change(record => WithAdministrator(record, now));
         }
