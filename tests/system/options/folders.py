@@ -94,13 +94,12 @@ class Folder:
         env = {**self.env, "CLOUDHSM_ROLE": "admin", "CLOUDHSM_PIN": f"admin:{password}"}
         return json.loads(run(PROGRAMS / "cloudhsm-cli", *words.split(), *more, env=env))["data"]
 
-    def aws(self, service: str, at: "Folder | None" = None) -> Any:
-        """Returns a client with this deployment's access key. `at` is another machine of it."""
+    def aws(self, service: str) -> Any:
+        """Returns a client with this deployment's access key."""
         env = self.env
         keys = env["AWS_ACCESS_KEY_ID"], env["AWS_SECRET_ACCESS_KEY"]
         session = boto3.Session(*keys, region_name=env["AWS_DEFAULT_REGION"])
-        url = (at or self).env["AWS_ENDPOINT_URL"]
-        return session.client(service, endpoint_url=url, verify=env.get("AWS_CA_BUNDLE"))
+        return session.client(service, endpoint_url=env["AWS_ENDPOINT_URL"], verify=env.get("AWS_CA_BUNDLE"))
 
     def create_kms_key(self, **members: object) -> str:
         return str(self.aws("kms").create_key(**members)["KeyMetadata"]["KeyId"])

@@ -113,18 +113,3 @@ def test_approver_signs_the_clusters_certificate_with_the_given_ca(production: F
     before, after = (next(Path(name).glob("*CustomerHsm*")) for name in ("before", "after"))
     assert before.read_text() != after.read_text()
     run("openssl", "verify", "-CAfile", vault / "ca/customerCA.crt", after)
-
-
-@pytest.mark.parametrize(
-    ("address", "options", "zone", "root"),
-    [("127.0.0.12", "--zone b", "b", "file"), ("127.0.0.13", "--zone c --root-of-trust passphrase", "c", "passphrase")],
-)
-def test_joining_hsm_gets_the_given_zone_and_root_of_trust(
-    production: Folder, empty: Folder, address: str, options: str, zone: str, root: str
-) -> None:
-    token = find(r"(SR1-\S+)", production.run("machine invite"))
-    join = f"join {ADDRESS} --token {token} --machine {zone} --address {address} --no-wait {options}"
-
-    assert "(code " in empty.run(join, stdin=f"{SECRET}\n" * 2, code=1)
-
-    assert [(hsm["zone"], hsm["root_of_trust"]) for hsm in empty.hsms] == [(zone, root)]

@@ -28,7 +28,7 @@ entry() { heading=$1 && echo "== $1 ($SECONDS s)"; }
 block() { # NUMBER…
     local number commands
     for number; do
-        commands=$("$tools/pages.py" "$heading" "$number" | sed -E "s,/(media|mnt|dev|etc/default)/,$work/,g; s, /srv/, $work/srv/,g; s,10\.0\.0,$network,g") || return
+        commands=$("$tools/pages.py" "$heading" "$number" | sed -E "s,/(media|mnt|dev)/,$work/,g; s, /srv/, $work/srv/,g; s,10\.0\.0,$network,g") || return
         typed 'cloudhsm-cli() { approved cloudhsm-cli "$@"; };' "$commands" || return
         "$tools/pages.py" "$heading" "$number" out || return
         echo "$heading $number" >>"${RUN_BLOCKS:-/dev/null}"
@@ -66,8 +66,10 @@ as() { CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=$1:$(cat "secrets/$1") cloudhsm-cl
 hsm() { strongroom status --json | jq -r ".hsms[0].$1" || true; }
 
 # curl needs much less CPU time than the AWS CLI.
-call() { curl -sS --fail-with-body --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:$1" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "${@:2}" "$AWS_ENDPOINT_URL"; }
-kms() { call kms -H "X-Amz-Target: TrentService.$1" -H 'Content-Type: application/x-amz-json-1.1' -d "$2"; }
+kms() { # OPERATION JSON
+    curl -sS --fail-with-body --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+        -H "X-Amz-Target: TrentService.$1" -H 'Content-Type: application/x-amz-json-1.1' -d "$2" "$AWS_ENDPOINT_URL"
+}
 decrypts() { kms Decrypt "$(cat ciphertext)" | jq -e '., .Plaintext == "b3JkZXJz"'; }
 # shellcheck source=/dev/null
 with() { (. "$1" && "${@:2}"); } # FILE-WITH-VARIABLES COMMAND…

@@ -4,7 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>Each way to add an HSM on this machine, and each way to remove one. <see cref="EtcdClusterTests"/> has those for other machines.</summary>
+/// <summary>Each way to add an HSM on this machine, and each way to remove one. The lab has those for other machines.</summary>
 public sealed class ReplacedHsmTests(ReplacedHsmTests.Own own) : IClassFixture<ReplacedHsmTests.Own>
 {
     private const string Admin = "--as-password-file \"$STRONGROOM_DIR/customer/admin.password\"";

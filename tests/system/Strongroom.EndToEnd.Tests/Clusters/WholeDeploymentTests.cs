@@ -2,11 +2,11 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>A backup of any machine restores the whole deployment: in place, at another address, and with mTLS.</summary>
+/// <summary>A backup restores the whole deployment: in place, at another address, and with mTLS.</summary>
 [Trait("Suite", "stories")]
 public sealed class WholeDeploymentTests : IDisposable
 {
-    // A is the first machine, B is a second one, and N replaces the lost site.
+    // A is the deployment, B is an unrelated one, and N replaces the lost site.
     private const string Functions = """
         trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
         a() { "$STRONGROOM" "$@" --dir "$A"; }
@@ -21,7 +21,7 @@ public sealed class WholeDeploymentTests : IDisposable
         field() { grep -oP "\"$1\": ?\"\K[^\"]+" | sed 's/\\u002B/+/g'; }
         encrypt() { key=$(kms "$1" CreateKey | field KeyId) && kms "$1" Encrypt "\"KeyId\":\"$key\",\"Plaintext\":\"aGk=\"" | field CiphertextBlob >blob; }
         decrypts() { kms "$1" Decrypt "\"CiphertextBlob\":\"$(cat blob)\""; }
-        start() { a quickstart "$@" && . "$A/env" && cp -r "$A"/customer/*.password "$A/ceremony" "$A"/hsms/*/root.key . && eventually kms "$A" ListKeys; }
+        start() { a quickstart && . "$A/env" && cp -r "$A"/customer/*.password "$A/ceremony" "$A"/hsms/*/root.key . && eventually kms "$A" ListKeys; }
         admin=(--as-password-file admin.password) keys=(--root-key root.key --ceremony ceremony)
 
         """;
@@ -56,68 +56,6 @@ public sealed class WholeDeploymentTests : IDisposable
             refused NotFound kms "$A" DescribeKey "\"KeyId\":\"$late\""
             fails a iam user delete --user late
             ls "$A"/before-restore-*/{kms/records/kms.db,kms-anchor,endpoint/records.sealed}
-            """
-        );
-
-    [Fact]
-    public void Backups_of_a_machine_without_a_KMS_server_and_of_a_withdrawn_one_restore_everything() =>
-        Run(
-            """
-            start --store etcd
-            cluster=$(basename "$A"/clusters/cluster-*) etcd=$(echo "$A"/clusters/cluster-*/etcd)
-            members=$(grep -oP 'etcd://\K[^/]*' "$A"/hsms/*/hsm.json)
-            store=(--etcd-endpoints "$members" --etcd-ca "$etcd/ca.crt" --etcd-cert "$etcd/hsms.crt" --etcd-key "$etcd/hsms.key")
-            etcdctl() { command etcdctl --endpoints "$members" --cacert "$etcd/ca.crt" --cert "$etcd/hsms.crt" --key "$etcd/hsms.key" "$@"; }
-            sum() { sha256sum "$1" | cut -c -64; }
-            b host enroll --cluster "$cluster" --address "$ADDRESS" "${store[@]}" --out application
-            a host admit --application application --sha256 "$(sum application)" --out admission "${admin[@]}"
-            b host join --admission admission --sha256 "$(sum admission)"
-            cp "$B"/hsms/*/root.key root.key
-
-            encrypt "$A"
-            a vault serve
-            a vault add-secret --mount mariadb --id 1 --key "$key"
-            token=$(a vault create-token --user admin --name db)
-            secret() (. "$1/env" && curl -sS --noproxy '*' --fail --cacert "$AWS_CA_BUNDLE" -H "X-Vault-Token: $token" "${AWS_ENDPOINT_URL%:*}:8200/v1/mariadb/data/1" | field data)
-            eventually secret "$A"
-            first=$(cat attempt)
-            b backup --out no-server.backup
-            b backup --region "$AWS_REGION"
-            b backup test "${admin[@]}" --ceremony ceremony --user crypto_user --password-file crypto_user.password
-
-            n restore --backup no-server.backup "${keys[@]}"
-            refused "kms create" n store accept "${admin[@]}"
-            n kms create "${admin[@]}"
-            eventually decrypts "$N"
-            eventually secret "$N"
-            [ "$(cat attempt)" = "$first" ]
-            cmp {"$A","$N"}/client/endpoint-ca.crt
-            [ "$(n iam key list --json | field access_key_id)" = "$(a iam key list --json | field access_key_id)" ]
-            n cluster delete --yes
-
-            b endpoint create
-            b kms create "${admin[@]}"
-            a iam user create --name leaver
-            eventually sh -c '"$STRONGROOM" iam user list --dir "$B" | grep leaver'
-            a kms withdraw --name "$(field server <"$B/kms/kms.json")" "${admin[@]}"
-            is_refused() { ! decrypts "$B"; }
-            eventually is_refused
-            a iam user delete --user leaver
-            b backup --out withdrawn.backup
-
-            # The HSMs are lost. etcd still has the KMS's records, with a key that is newer than the backup.
-            late=$(kms "$A" CreateKey | field KeyId)
-            b stop
-            a hsm zeroize --hsm "$(ls "$A/hsms")" --yes
-            etcdctl del --prefix "$cluster/"
-            n restore --backup withdrawn.backup "${keys[@]}" --store etcd "${store[@]}" | grep "were in etcd to"
-            etcdctl get --keys-only --prefix "$cluster-kms-before-restore-" | grep "$late"
-            refused "kms create" n store accept "${admin[@]}"
-            n kms create "${admin[@]}"
-            eventually decrypts "$N"
-            refused NotFound kms "$N" DescribeKey "\"KeyId\":\"$late\""
-            n iam user list >users
-            fails grep leaver users
             """
         );
 

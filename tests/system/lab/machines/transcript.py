@@ -4,6 +4,20 @@ The page may leave out lines. Those that it shows must be printed whole and in o
 """
 
 import re
+from textwrap import dedent
+from typing import NamedTuple
+
+
+class Step(NamedTuple):
+    """A block of commands in a runbook. A `text` block directly below it shows its output."""
+
+    commands: str
+    shown: list[str]
+
+
+def read_steps(entry: str) -> list[Step]:
+    found = re.findall(r"^ *```\w*\n(.*?)^ *```$(?:\n *```text\n(.*?)^ *```$)?", entry, re.MULTILINE | re.DOTALL)
+    return [Step(dedent(commands), dedent(shown).splitlines()) for commands, shown in found]
 
 
 def shown_lines(page: str, name: str, beginning: str) -> list[str]:

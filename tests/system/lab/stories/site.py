@@ -11,6 +11,9 @@ from probe.promises import Promises, access_key_of
 from probe.services import Services
 
 ADMIN = "--as admin --as-password-file /media/password"
+ADMIT = f"strongroom host admit {ADMIN} --out /media/admission --application"
+ENDPOINT_CA = "client/endpoint-ca.crt"
+ETCD_FILES = "--etcd-ca /media/ca.crt --etcd-cert /media/all.crt --etcd-key /media/all.key"
 NEW_CERTIFICATE = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3650"
 ORIGIN = "https://app.example"
 RETENTION = {"Type": "DAYS", "Value": "365"}
@@ -21,19 +24,39 @@ PROXY_NAME = "kms.example.com"
 
 
 class Site:
-    def __init__(self, lab: Lab, name: str = BALANCER) -> None:
-        """The certificates of all endpoints must have this name."""
+    def __init__(self, lab: Lab, name: str = BALANCER, members: str = "y") -> None:
+        """The certificates of all endpoints must have this name. `members` are the machines that run etcd."""
         self.lab, self.services, self._name = lab, lab["y"], name
         self.cluster = ""
-        self._store = f"--etcd-endpoints {self.services.address}:2379 --etcd-ca /media/ca.crt --etcd-cert /media/all.crt --etcd-key /media/all.key"
+        self._members = [lab[member] for member in members]
+        endpoints = ",".join(f"{member.address}:2379" for member in self._members)
+
+        # Commands find etcd through these options, or through these variables.
+        self.store = f"--etcd-endpoints {endpoints} {ETCD_FILES}"
+        self.variables = {"ETCDCTL_ENDPOINTS": endpoints, "ETCDCTL_CACERT": "/media/ca.crt", "ETCDCTL_CERT": "/media/all.crt", "ETCDCTL_KEY": "/media/all.key"}
+
+    def etcd_command(self, member: Machine) -> str:
+        clients, peers = f"https://{member.address}:2379", f"http://{member.address}:2380"
+        urls = f"--listen-client-urls {clients} --advertise-client-urls {clients} --listen-peer-urls {peers} --initial-advertise-peer-urls {peers}"
+        cluster = ",".join(f"{one.name}=http://{one.address}:2380" for one in self._members)
+        elections = "--pre-vote --heartbeat-interval 200 --election-timeout 2000"
+        tls = "--client-cert-auth --trusted-ca-file /media/ca.crt --cert-file /media/all.crt --key-file /media/all.key"
+        return f"etcd --name {member.name} --data-dir /srv/etcd {urls} --initial-cluster {cluster} {elections} {tls}"
 
     def start_etcd(self) -> None:
-        clients, peers = f"https://{self.services.address}:2379", f"http://{self.services.address}:2380"
-        urls = f"--listen-client-urls {clients} --advertise-client-urls {clients} --listen-peer-urls {peers} --initial-advertise-peer-urls {peers}"
-        tls = "--client-cert-auth --trusted-ca-file /media/ca.crt --cert-file /media/all.crt --key-file /media/all.key"
-        self.services.boot()
-        self.services.run(f"etcd --data-dir /srv/etcd {urls} --initial-cluster default={peers} {tls} >etcd.log 2>&1 &")
-        self.services.wait_until_succeeds("grep -q 'ready to serve' etcd.log")
+        for member in self._members:
+            member.boot()
+            member.run(f"{self.etcd_command(member)} >etcd.log 2>&1 &")
+        for member in self._members:
+            member.wait_until_succeeds("grep -q 'ready to serve' etcd.log")
+
+    def create_etcd(self) -> None:
+        """The machine a must be on."""
+        a, addresses = self.lab["a"], ",".join(f"IP:{member.address}" for member in self._members)
+        names = f"-addext basicConstraints=CA:FALSE -addext subjectAltName={addresses},DNS:{PROXY_NAME}"
+        a.run(f"cd /media && {NEW_CERTIFICATE} -subj /CN=ca -keyout ca.key -out ca.crt")
+        a.run(f"cd /media && {NEW_CERTIFICATE} -subj /CN=all -CA ca.crt -CAkey ca.key {names} -keyout all.key -out all.crt")
+        self.start_etcd()
 
     def prepare(self) -> None:
         """Boots the client and the machine a, and starts etcd."""
@@ -44,17 +67,14 @@ class Site:
         lab.client.boot()
         a.boot()
         lab.members = "a"
-        names = f"-addext basicConstraints=CA:FALSE -addext subjectAltName=IP:{self.services.address},DNS:{PROXY_NAME}"
-        a.run(f"cd /media && {NEW_CERTIFICATE} -subj /CN=ca -keyout ca.key -out ca.crt")
-        a.run(f"cd /media && {NEW_CERTIFICATE} -subj /CN=all -CA ca.crt -CAkey ca.key {names} -keyout all.key -out all.crt")
-        self.start_etcd()
+        self.create_etcd()
 
     def create(self) -> None:
         """Creates the cluster on the machine a, without servers."""
         a = self.lab["a"]
         self.prepare()
         a.run("strongroom ceremony create --out /media/roots --no-passphrase")
-        created = a.run(f"strongroom cluster create --store etcd {self._store} --address {a.address} --root-of-trust file --ceremony /media/roots --json")
+        created = a.run(f"strongroom cluster create --store etcd {self.store} --address {a.address} --root-of-trust file --ceremony /media/roots --json")
         self.cluster = find(r"(cluster-[a-z2-7]{11,})", created)
         (a.disk / "code").write_text(json.loads(find(r'"activation_code": (".*")', created)))
         a.run("strongroom cluster csr --out csr && openssl x509 -req -in csr -CA /media/ca.crt -CAkey /media/ca.key -days 3600 -out cluster.crt")
@@ -71,10 +91,13 @@ class Site:
         self.lab.client.run("strongroom connect web.bundle")
         return Promises.after_init(self.lab)
 
-    def add_hsm(self, new: Machine) -> None:
+    def enrolment(self, new: Machine) -> str:
+        return f"strongroom host enroll --cluster {self.cluster} --zone {new.name} --address {new.address} {self.store} --out /media/application"
+
+    def add_hsm(self, new: Machine, options: str = "") -> None:
         new.boot()
-        new.run(f"strongroom host enroll --cluster {self.cluster} --zone {new.name} --address {new.address} {self._store} --out /media/application")
-        self.lab["a"].run(f"strongroom host admit --application {with_hash('/media/application')} {ADMIN} --out /media/admission")
+        new.run(f"{self.enrolment(new)} {options}")
+        self.lab["a"].run(f"{ADMIT} {with_hash('/media/application')}")
         new.run(f"strongroom host join --admission {with_hash('/media/admission')} && rm /media/application /media/admission")
         self.lab.members += new.name
 
@@ -92,7 +115,7 @@ class Site:
 
     def call_cloudhsm(self, machine: Machine, operation: str, **members: object) -> Any:
         """Without a KMS, each machine has its own admin and its own CA."""
-        return Services(self.lab, machine.address, machine.file("client/endpoint-ca.crt")).aws(access_key_of(machine), "cloudhsmv2", operation, **members)
+        return Services(self.lab, machine.address, machine.file(ENDPOINT_CA)).aws(access_key_of(machine), "cloudhsmv2", operation, **members)
 
     def find_backup(self, machine: Machine, backup: str) -> dict[str, object] | None:
         return next(iter(self.call_cloudhsm(machine, "describe_backups", Filters={"backupIds": [backup]})["Backups"]), None)
@@ -142,3 +165,7 @@ class Site:
 
 def with_hash(file: str) -> str:
     return f"{file} --sha256 $(sha256sum {file} | cut -c -64)"
+
+
+def server_of(machine: Machine) -> str:
+    return str(json.loads(machine.file("kms/kms.json").read_text())["server"])

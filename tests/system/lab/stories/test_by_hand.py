@@ -63,12 +63,7 @@ def test_printed_commands_work_unchanged_on_each_machine(lab: Lab) -> None:
     for machine in (a, b):
         # The lab's shells would otherwise find the deployment without the printed commands.
         machine.dir = "/srv/missing"
-        machine.variables = {
-            "ETCDCTL_ENDPOINTS": f"{site.services.address}:2379",
-            "ETCDCTL_CACERT": "/media/ca.crt",
-            "ETCDCTL_CERT": "/media/all.crt",
-            "ETCDCTL_KEY": "/media/all.key",
-        }
+        machine.variables = site.variables
     env_of_a = create_cluster(a)
     env_of_b = add_hsm(b, a, env_of_a)
 

@@ -199,6 +199,17 @@ def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshot
     assert list_machines(a) == "a"
 
 
+def test_joining_hsm_gets_the_inviters_root_of_trust_or_the_given_one(lab: Lab, snapshots: Snapshots) -> None:
+    snapshots.start(lab, snapshots.first)
+    for name, root, option, secrets in (("b", "shares", "", lab.shares), ("c", "passphrase", "--root-of-trust passphrase", "correct-horse-battery\n" * 2)):
+        new = lab[name]
+        new.boot()
+
+        new.assert_refuses(f"{lab.invite(new, lab['a'])} --no-wait {option}", REQUEST.pattern, secrets)
+
+        assert [(hsm["zone"], hsm["root_of_trust"]) for hsm in json.loads(new.file("strongroom.json").read_text())["hsms"]] == [(name, root)]
+
+
 def test_credentials_are_replaced_with_an_overlap(scene: Scene) -> None:
     lab, promises, client = scene.lab, scene.promises, scene.lab.client
 

@@ -12,11 +12,7 @@ from probe.probe import assert_kept
 from probe.promises import Promises
 from probe.services import Services
 from snapshots import STARTING
-from stories.site import ADMIN, PROXY_NAME, RETENTION, Site
-
-
-def server_of(machine: Machine) -> str:
-    return str(json.loads(machine.file("kms/kms.json").read_text())["server"])
+from stories.site import ADMIN, PROXY_NAME, RETENTION, Site, server_of
 
 
 def back_up(machine: Machine) -> str:

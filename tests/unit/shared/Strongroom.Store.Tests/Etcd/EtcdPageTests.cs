@@ -38,7 +38,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
             ) // see SharedEtcd
             .Replace("=IP:%s", "=IP:%s,IP:127.0.0.1", StringComparison.Ordinal); // where members on one machine come from
 
-        // EndToEnd: EtcdClusterTests run the blocks that call strongroom.
+        // The suite lab-runbooks runs the blocks that call strongroom.
         string[] forEtcd = [.. Blocks(page, "sh").Where(block => !block.Contains("strongroom ", StringComparison.Ordinal))];
         if (forEtcd is not [var certificates, var health, var replace, var room, var removal] || Blocks(page, "ini") is not [var settings, var joining])
         {
