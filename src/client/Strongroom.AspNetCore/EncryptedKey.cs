@@ -32,13 +32,11 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
 
     public XElement Write() => new(ElementName, new XAttribute("label", Label), new XAttribute("handle", $"0x{Handle:x16}"), Ciphertext);
 
-    /// <summary>
-    /// Decrypts with the key that has the handle. An older element has no handle, and a key that was imported again has a new one. So the
-    /// keys with the label are tried next. The tag of AES-GCM accepts only the key that has encrypted the secret.
-    /// </summary>
+    /// <summary>Tries the key with the handle, then all keys with the label. GCM's tag rejects wrong keys.</summary>
     /// <exception cref="KeyNotFoundException">The user has no key that decrypts the secret.</exception>
     public (HsmAesGcm Key, byte[] Plaintext) Open(ProtectionCalls calls)
     {
+        // The label is needed because older elements have no handle, and a key that was imported again has a new one.
         var ciphertext = Convert.FromBase64String(Ciphertext);
         HsmKeyRefusedException? refusal = null;
         foreach (var key in calls.Run((keys, cancel) => keys.FindAesGcmAsync(Handle, Label, cancel)))

@@ -18,7 +18,7 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
         return new(EncryptedKey.Seal(calls, key, label, plaintext).Write(), new DecryptorWithoutVersion());
     }
 
-    // All applications that share the stored keys can use this AES key, even if they have different users.
+    // Returns the AES key of the newest stored key, or null. Applications with other users can use that AES key too.
     private HsmAesGcm? FindKeyInUse()
     {
         var newest = stored.Read().Where(entry => entry.Secret?.Label == label).MaxBy(entry => (!entry.Key.IsRevoked, entry.Key.CreationDate));
@@ -28,7 +28,7 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
         }
         catch (Exception lost) when (lost is KeyNotFoundException or FormatException && newest!.Key.IsRevoked)
         {
-            return null;
+            return null; // All stored keys with this label are revoked, so their AES key is no longer needed.
         }
     }
 

@@ -42,12 +42,12 @@ internal sealed class KeyRingWatch : IDisposable
                 if (!currentKeys.SetEquals(lastKeys))
                 {
                     lastKeys = currentKeys;
-                    pause = FirstPause / 2;
+                    pause = FirstPause / 2; // It is doubled below.
                     await Interlocked.Exchange(ref _changed, new()).CancelAsync().ConfigureAwait(false);
                 }
 
-                // ASP.NET reads in the background, and answers from the old keys meanwhile. One call starts that, and a later one takes the
-                // result. These must not be the calls for a cookie with the new key.
+                // ASP.NET uses the old keys until one call has started a refresh and a later one has taken its result.
+                // This loop makes these calls, so that they are not the requests with a cookie of the new key.
                 services.GetRequiredService<IKeyRingProvider>().GetCurrentKeyRing();
             }
             catch (Exception)

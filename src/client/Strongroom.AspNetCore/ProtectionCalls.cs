@@ -43,7 +43,7 @@ internal sealed class ProtectionCalls(IServiceProvider services)
         }
     }
 
-    // During an outage, calls fail at once. If the last check of the HSMs has failed, this call starts the next one.
+    // Throws during an outage. If the last background check has failed, starts a new one and waits briefly for it.
     private void RequireNoOutage(HsmKeyStore keys)
     {
         var outage = _outage;

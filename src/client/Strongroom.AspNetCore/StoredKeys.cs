@@ -79,7 +79,7 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
 
     private static Guid IdOf(XElement key) => Guid.TryParse((string?)key.Attribute("id"), out var id) ? id : Guid.Empty;
 
-    // ASP.NET keeps a decrypted key in memory, so it does not notice that the AES key was deleted or is no longer shared.
+    // Throws if the AES key was deleted or is no longer shared. ASP.NET caches decrypted keys and would not notice.
     private void RequireAesKey(EncryptedKey secret, HashSet<ulong> usableHandles)
     {
         var isKnown = _handles.TryGetValue(secret, out var handle);

@@ -60,7 +60,7 @@ public static class StrongroomHosting
         return builder;
     }
 
-    // Invalid files stop the start of the application.
+    // Creates the key store early, so that invalid files stop the start of the application.
     private static void ReadFiles(IServiceProvider services)
     {
         try
@@ -69,7 +69,7 @@ public static class StrongroomHosting
         }
         catch (InvalidDataException unknown) when (unknown.InnerException is SocketException)
         {
-            // An outage of the name servers must not. The first call tries again.
+            // A DNS outage must not stop the start. The first call tries again.
         }
     }
 

@@ -55,7 +55,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
             }
             catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid && attempt < MaxAttempts)
             {
-                compressed = !compressed;
+                compressed = !compressed; // The segment does not exist in this form, so try the other one.
             }
         }
     }
@@ -64,17 +64,14 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     public static FileStream NamelessFile()
     {
         var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
-        var file = PrivateFiles.Open(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.ReadWrite,
-                Share = FileShare.Read | FileShare.Delete,
-            },
-            UnixFileMode.UserRead | UnixFileMode.UserWrite
-        );
-        File.Delete(path);
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.Read | FileShare.Delete,
+        };
+        var file = PrivateFiles.Open(path, options, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        File.Delete(path); // The open stream still works, and nothing is left after a crash.
         return file;
     }
 
@@ -99,7 +96,8 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     {
         try
         {
-            return SegmentReader.Of(await FetchAsync(new WireAuditSegment(segment, 0, Compressed: true, Finished: true, 0, 0), cancel));
+            var finished = new WireAuditSegment { Number = segment, Compressed = true, Finished = true };
+            return SegmentReader.Of(await FetchAsync(finished, cancel));
         }
         catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
         {
@@ -123,7 +121,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
             await to.WriteAsync(part.Data, cancel);
             if (!segment.Finished && !part.Finished && (ulong)to.Length >= segment.Bytes)
             {
-                to.SetLength((long)segment.Bytes);
+                to.SetLength((long)segment.Bytes); // The open segment has grown since it was listed.
                 return;
             }
         } while (part.Data.Length > 0);

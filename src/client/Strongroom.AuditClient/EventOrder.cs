@@ -3,10 +3,7 @@ using Strongroom.Audit;
 
 namespace Strongroom.AuditClient;
 
-/// <summary>
-/// Merges the events of several HSMs into one sequence, in the order of their time. The events of one HSM stay in the order of its log,
-/// even if its clock was set back.
-/// </summary>
+/// <summary>Merges the logs of several HSMs by time. Each keeps its order, even if its clock was set back.</summary>
 public static class EventOrder
 {
     public static async IAsyncEnumerable<AuditEntry> MergeAsync(

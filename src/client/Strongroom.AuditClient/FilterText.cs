@@ -44,7 +44,7 @@ public static class FilterText
             return operation;
         }
 
-        var names = string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1));
+        var names = string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1)); // Skips None.
         throw new FormatException($"--operation: there is no operation {name}. Known operations: {names}");
     }
 

@@ -18,7 +18,7 @@ public sealed record HsmHistory(string Hsm)
     /// <summary>The time by which a former HSM had left. Null for a present HSM, and for one that the cluster has forgotten in a restore.</summary>
     public DateTimeOffset? Left { get; init; }
 
-    /// <summary>Asks a present HSM. After its first failure to answer, it is not asked again, because each attempt can take a whole time limit.</summary>
+    /// <summary>Lists a present HSM's segments. If it stops answering, later downloads fail without waiting.</summary>
     public static async Task<HsmHistory> AskAsync(string hsm, AuditSource source, CancellationToken cancel)
     {
         List<SegmentCopy> segments = [];
@@ -27,7 +27,7 @@ public sealed record HsmHistory(string Hsm)
         {
             foreach (var listed in (await source.ListAsync(cancel)).Segments)
             {
-                // An HSM lists a damaged segment with the number 0.
+                // FirstSequence is 0 if the segment is damaged.
                 (ulong, DateTimeOffset)? start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened));
                 segments.Add(new(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop)) { Start = start });
             }
@@ -75,7 +75,7 @@ public sealed record HsmHistory(string Hsm)
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException)
         {
-            Silence = (failed as HsmUnreachableException)?.Message;
+            Silence = (failed as HsmUnreachableException)?.Message; // Null after a refusal, so the HSM is asked again.
             throw new IOException(failed.Message, failed);
         }
     }

@@ -44,7 +44,8 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
 
         var wanted = await _segments.SelectAsync(first, filter.From, filter.Until, history.Left, cancel);
-        if (wanted is [0, ..] && _segments[0][0].Number > 1)
+        var lacksBeginning = _segments[0][0].Number > 1; // Segments are numbered from 1.
+        if (wanted is [0, ..] && lacksBeginning)
         {
             var start = await _segments.StartAsync(0, cancel);
             if (start is null || start.Value.Sequence > first)
@@ -56,6 +57,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         return wanted;
     }
 
+    // Reads one segment from its copies until a copy is whole, and then notes any gap that follows it.
     private async IAsyncEnumerable<AuditEntry> ReadAsync(int index, [EnumeratorCancellation] CancellationToken cancel)
     {
         EventRecord? last = null;
@@ -97,6 +99,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
     }
 
+    // Notes a gap if events are missing between this segment and the next one.
     private async Task AddGapAfterAsync(int index, EventRecord? last, bool isWhole, bool isEarlyExport, CancellationToken cancel)
     {
         if (isWhole && _segments[index + 1][0].Number == _segments[index][0].Number + 1)
@@ -128,7 +131,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         AddGap(cause, since, until, failure ?? $"segment {_segments[index][0].Number} is damaged or incomplete");
     }
 
-    // For an HSM that has not listed its log.
+    // Notes that the newest events may be missing. Called if the HSM has not listed its log.
     private void AddGapAtEnd()
     {
         var lastEventTime = _outline.Last?.Event.Time;

@@ -22,10 +22,10 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
 
     public SegmentCopy[] this[int index] => _segments[index];
 
-    /// <summary>Returns the indexes of the segments that can have events from a number on and in a period, or report the loss of such events.</summary>
+    /// <summary>Returns the indexes of the segments that can have wanted events, or can report their loss.</summary>
     public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? left, CancellationToken cancel)
     {
-        // An HSM lists the starts of its segments. Each other start costs a download, which a search for recent events avoids.
+        // Only the HSM lists when segments start. For archived ones that costs a download, so skip them if possible.
         var unlistedCount = _segments.TakeWhile(segment => segment[0].Start is null).Count();
         var endOfUnlisted = ListedStart(unlistedCount)?.Time ?? left;
         var firstIndex = first == 0 ? 0 : await FindSegmentWithAsync(first, cancel);
@@ -52,7 +52,8 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
             var startAfterNext = startTimes.ElementAtOrDefault(index + 2);
             var isEarly = nextStart < since && startAfterNext < since;
             var isLate = previousStart - until > ClockMargin && start - until > ClockMargin && nextStart is not null;
-            return nextStart < start || !(isEarly || isLate);
+            var hasClockGoneBack = nextStart < start;
+            return hasClockGoneBack || !(isEarly || isLate);
         }
     }
 
@@ -74,7 +75,7 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
         return _starts[index] = start;
     }
 
-    /// <summary>If fetching fails, this sets <see cref="Failure"/>, and the reader has the bytes that have arrived.</summary>
+    /// <summary>Downloads a copy. After an error, <see cref="Failure"/> is set and the copy is incomplete.</summary>
     public async Task<SegmentReader> OpenAsync(SegmentCopy copy, long neededBytes, CancellationToken cancel)
     {
         var file = AuditSource.NamelessFile();

@@ -2,10 +2,7 @@ using Strongroom.Audit;
 
 namespace Strongroom.AuditClient;
 
-/// <summary>
-/// Finds the newest matching entries of a log that consists of segments. It reads from the newest segment backwards, and reads no more
-/// segments than necessary.
-/// </summary>
+/// <summary>Finds a log's newest matching entries. It reads as few segments as possible, newest first.</summary>
 public static class NewestEntries
 {
     /// <param name="segments">The segments, oldest first.</param>

@@ -25,10 +25,8 @@ internal static class ClusterConfigurationFile
             return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
         }
 
-        return options with
-        {
-            Trust = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust))),
-        };
+        var rereading = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust)));
+        return options with { Trust = rereading };
     }
 
     public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => read(SelectCluster(root, path, cluster)));
@@ -78,11 +76,12 @@ internal static class ClusterConfigurationFile
         var caMember = entry["cluster"] is null ? "ca_file" : "hsm_ca_file";
         return Text(cluster, "cluster_key_sha256") is { } key
             ? ClusterTrust.FromFile(Text(cluster, caMember)!, key, Text(cluster, "next_cluster_key_sha256"))
-            : ClusterTrust.FromFile(Text(cluster, caMember)!, null);
+            : ClusterTrust.FromFile(Text(cluster, caMember)!, clusterKeySha256: null);
     }
 
     private static HsmClientOptions ReadOptions(JsonNode entry)
     {
+        // CloudHSM's form has the values under "cluster", and names some of them differently.
         var (cluster, hsmsMember, hostMember) = entry["cluster"] is { } inner ? (inner, "servers", "hostname") : (entry, "hsms", "address");
         return new()
         {

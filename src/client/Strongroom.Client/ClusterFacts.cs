@@ -43,15 +43,13 @@ public sealed class ClusterFacts
 
     internal bool IsSame(ClusterFacts other) => Key == other.Key && NextKey == other.NextKey && Hsms.SequenceEqual(other.Hsms);
 
-    /// <summary>
-    /// Changes these configured facts to the learned ones. <paramref name="basis"/> was configured when they were learned. A value that has been
-    /// configured since then stays. If that is the key, all values stay, because the former key may be stolen.
-    /// </summary>
+    /// <summary>Applies learned facts to these configured ones. Values that were configured later win.</summary>
+    /// <param name="basis">What was configured when the facts were learned.</param>
     internal ClusterFacts With(ClusterFacts basis, ClusterFacts learned)
     {
         if (Key != basis.Key)
         {
-            return this;
+            return this; // The former key may be stolen, so nothing that was learned under it counts.
         }
 
         var nextKey = NextKey == basis.NextKey ? learned.NextKey : NextKey;
@@ -59,12 +57,13 @@ public sealed class ClusterFacts
         return new(learned.Key, nextKey, hsms);
     }
 
-    /// <summary>If the reply lacks the address that was asked, the client comes through NAT. It then keeps its addresses. Host names are always kept.</summary>
+    /// <summary>Returns the facts that an HSM announces. Host names and addresses behind NAT are kept.</summary>
     internal ClusterFacts After(GetClusterTrustReply reply, IPEndPoint asked)
     {
         var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));
-        var isDirect = listed.Contains(new DnsEndPoint(asked.Address.ToString(), asked.Port)) && Hsms.All(hsm => IPAddress.TryParse(hsm.Host, out _));
-        return new(reply.Key, reply.NextKey, isDirect ? listed : Hsms);
+        var isBehindNat = !listed.Contains(new DnsEndPoint(asked.Address.ToString(), asked.Port));
+        var keepsHsms = isBehindNat || Hsms.Any(hsm => !IPAddress.TryParse(hsm.Host, out _));
+        return new(reply.Key, reply.NextKey, keepsHsms ? Hsms : listed);
     }
 
     private static string ParseKey(string? text) =>

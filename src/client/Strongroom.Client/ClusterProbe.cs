@@ -20,10 +20,7 @@ public sealed record ClusterProbe(string ClusterId, string KeySha256)
     /// <exception cref="HsmNotTrustedException"><paramref name="trust"/> does not accept the certificate.</exception>
     public static Task<ClusterProbe> AskAsync(IPEndPoint hsm, ClusterTrust trust, CancellationToken cancel = default) => AskAsync(hsm, trust, null, cancel);
 
-    /// <summary>
-    /// Like <see cref="AskAsync(IPEndPoint, ClusterTrust, CancellationToken)"/>, but presents a client certificate. Clusters that enforce
-    /// mTLS require it.
-    /// </summary>
+    /// <summary>Like the other overload, but presents a client certificate, as clusters with mTLS require.</summary>
     public static async Task<ClusterProbe> AskAsync(IPEndPoint hsm, ClusterTrust trust, SslStreamCertificateContext? client, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(hsm);

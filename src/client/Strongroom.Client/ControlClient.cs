@@ -66,10 +66,8 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel = default) =>
         CallAsync<UnsealRequest, UnsealReply>(new(passphrase), cancel);
 
-    /// <summary>
-    /// Writes a backup to the HSM's own machine. Meanwhile <see cref="DescribeAsync"/> of another client returns the number of records
-    /// written so far.
-    /// </summary>
+    /// <summary>Writes a backup to the HSM's own machine.</summary>
+    /// <remarks>Meanwhile, <see cref="DescribeAsync"/> of another client counts the records written so far.</remarks>
     /// <param name="path">Absolute path. An existing file is not overwritten.</param>
     public Task<BackupReply> BackupAsync(string path, CancellationToken cancel = default) =>
         CallAsync<BackupRequest, BackupReply>(new(path), cancel, BackupWithin);
@@ -180,10 +178,9 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public async Task<ulong> WithdrawHsmAsync(string hsm, ReadOnlyMemory<byte>? receipt, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<WithdrawHsmRequest, WithdrawHsmReply>(new(hsm, receipt, words), cancel).ConfigureAwait(false)).Epoch;
 
-    /// <summary>Admins approve a repair of the KMS.</summary>
-    /// <param name="statement">what they approve, in one line; second factors sign its SHA-256</param>
-    /// <param name="words">theirs</param>
-    /// <returns>what proves it to the KMS</returns>
+    /// <summary>Checks the admins' approvals of a repair of the KMS, and returns a proof for the KMS.</summary>
+    /// <param name="statement">The repair, in one line. Second factors sign its SHA-256.</param>
+    /// <param name="words">Approvals by admins.</param>
     public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(string statement, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<ApproveRepairRequest, ApproveRepairReply>(new(statement, words), cancel).ConfigureAwait(false)).Approval;
 
@@ -203,7 +200,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<ReadSharedRecordsReply> ReadSharedRecordsAsync(ulong known, string after, CancellationToken cancel = default) =>
         CallAsync<ReadSharedRecordsRequest, ReadSharedRecordsReply>(new(known, after), cancel, DescribeWithin);
 
-    /// <summary>Writes one of these settings if the records still have this version. Returns their new version, or 0 if nothing was written.</summary>
+    /// <summary>Writes a shared setting if the settings have this version. Returns the new version, or 0.</summary>
     public async Task<ulong> WriteSharedRecordAsync(ulong version, WireSharedRecord record, CancellationToken cancel = default) =>
         (await CallAsync<WriteSharedRecordRequest, WriteSharedRecordReply>(new(version, record), cancel).ConfigureAwait(false)).Version;
 
@@ -223,11 +220,11 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<CompareBackupsReply> CompareBackupsAsync(WireBackupProof[] backups, CancellationToken cancel = default) =>
         CallAsync<CompareBackupsRequest, CompareBackupsReply>(new(backups), cancel, DescribeWithin);
 
-    /// <summary>Writes a backup of one side of a fork.</summary>
+    /// <summary>Backs up one side of a forked history, instead of the store that the HSM serves.</summary>
     public Task<BackupCopyReply> BackupCopyAsync(BackupCopyRequest request, CancellationToken cancel = default) =>
         CallAsync<BackupCopyRequest, BackupCopyReply>(request, cancel, BackupWithin);
 
-    /// <summary>Makes the acceptance of a restored backup begin an epoch after this one.</summary>
+    /// <summary>Makes a restored cluster continue with an epoch after the last one of its other backups.</summary>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
 
     /// <summary>Makes the HSM restart into the installed program without being sealed.</summary>

@@ -56,7 +56,7 @@ public sealed class FollowedCluster
             try
             {
                 var stored = ClusterConfigurationFile.Read(_configuration, _cluster, ReadStored) ?? _stored;
-                _facts = stored.IsSame(_stored) ? _facts : stored.Facts;
+                _facts = stored.IsSame(_stored) ? _facts : stored.Facts; // Keeps facts that could not be written.
                 _stored = stored;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -97,7 +97,8 @@ public sealed class FollowedCluster
         }
     }
 
-    // Syncing the folder needs native calls, which this package must not make. If a power cut undoes the rename, the client learns the change again.
+    // Replaces the file atomically. The folder is not synced, because this package must not make native calls.
+    // If a power cut undoes the rename, the client learns the change again.
     private static void Replace(string file, string text)
     {
         var draft = $"{file}.{Guid.NewGuid():N}";
@@ -121,8 +122,8 @@ public sealed class FollowedCluster
         }
     }
 
-    // Programs under a seccomp filter can only overwrite the file, so the folder's writers may write it. Without native
-    // calls, the file has the folder's group only if the folder has the setgid bit.
+    // Returns the write permissions that the file gets from its folder, because programs under a seccomp filter can
+    // only overwrite the file. The group counts only with the setgid bit: changing it would need a native call.
     [UnsupportedOSPlatform("windows")]
     private static UnixFileMode WritersOf(string folder)
     {

@@ -9,7 +9,7 @@ public sealed partial class HsmClient
     /// <summary>Opens a session of this instance. Its session objects exist until it is closed.</summary>
     public async Task<HsmSession> OpenSessionAsync(bool readWrite, CancellationToken cancel = default)
     {
-        var id = (_pool.Connector.NextId() * 2) + (readWrite ? 1UL : 0UL);
+        var id = (_pool.Connector.NextId() * 2) + (readWrite ? 1UL : 0UL); // Odd ids are read-write sessions.
         await CallAsync<OpenSessionRequest, OpenSessionReply>(new(id), cancel).InContext();
         return new HsmSession(this, id);
     }

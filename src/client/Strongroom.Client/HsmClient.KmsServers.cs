@@ -45,9 +45,7 @@ public sealed partial class HsmClient
     public Task WithdrawKeyPartnerAsync(string name, CancellationToken cancel = default) =>
         CallAsync<WithdrawKeyPartnerRequest, WithdrawKeyPartnerReply>(new(name), cancel);
 
-    /// <summary>
-    /// Returns the clusters with which KMS keys can be exchanged, and the public key that identifies this cluster to them. For admins.
-    /// </summary>
+    /// <summary>Returns the partner clusters for KMS keys, and this cluster's public key. For admins.</summary>
     public Task<ListKeyPartnersReply> ListKeyPartnersAsync(CancellationToken cancel = default) =>
         CallAsync<ListKeyPartnersRequest, ListKeyPartnersReply>(new(), cancel);
 }

@@ -28,6 +28,7 @@ public sealed partial class HsmClient
     internal async Task LoginAsync(string user, ReadOnlyMemory<byte> password, ulong number)
     {
         var pin = PinOf(user, password);
+        using var clearedOnExit = new ClearedBytes(pin);
         try
         {
             var type = IsOfKeyStore ? UserType.UnattendedUser : UserType.User;
@@ -35,12 +36,8 @@ public sealed partial class HsmClient
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid)
         {
-            // HSMs before 0.8.0 don't know the type with which all replicas count as one attempt.
+            // HSMs before 0.8.0 don't know UnattendedUser, for which a wrong password of all replicas counts once.
             await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, number).InContext();
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(pin);
         }
     }
 
@@ -68,7 +65,7 @@ public sealed partial class HsmClient
         await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).InContext();
     }
 
-    // The first of two attempts has logged in, but its reply with the ticket was lost.
+    // Gets a new ticket after a login has succeeded but its reply was lost.
     private async Task<LoginReply> FetchLostTicketAsync(CancellationToken cancel)
     {
         var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).InContext();

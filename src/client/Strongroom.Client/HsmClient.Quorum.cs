@@ -21,11 +21,11 @@ public sealed partial class HsmClient
     public async Task<ReadOnlyMemory<byte>> GenerateQuorumTokenAsync(QuorumService service, ulong? key, CancellationToken cancel = default) =>
         (await CallAsync<GenerateQuorumTokenRequest, GenerateQuorumTokenReply>(new((ulong)service, key), cancel).InContext()).ApprovalData;
 
-    /// <summary>A token for one operation, which its approvers see before they sign. It is good in this login only.</summary>
-    /// <param name="operation">what will be done</param>
-    /// <param name="target">name of the user, KMS server or cluster that it changes</param>
-    /// <param name="role">of the user; null if the target is not one</param>
-    /// <returns>the approval data; approvers sign the SHA-256 of it</returns>
+    /// <summary>Creates a token for one operation, which approvers see. It is valid only in this login.</summary>
+    /// <param name="operation">The operation to approve.</param>
+    /// <param name="target">The name of the user, KMS server or cluster that it changes.</param>
+    /// <param name="role">The role of that user. Null if the target is not a user.</param>
+    /// <returns>The approval data. Approvers sign its SHA-256.</returns>
     public async Task<ReadOnlyMemory<byte>> GenerateQuorumTokenAsync(
         ApprovedOperation operation,
         string target,
@@ -44,7 +44,7 @@ public sealed partial class HsmClient
     public async Task<WireQuorumToken[]> ListQuorumTokensAsync(CancellationToken cancel = default) =>
         (await CallAsync<ListQuorumTokensRequest, ListQuorumTokensReply>(new(), cancel).InContext()).Tokens;
 
-    /// <summary>Deletes quorum tokens. For admins.</summary>
+    /// <summary>Deletes the quorum tokens of all users, or only the caller's own. For admins.</summary>
     public Task DeleteQuorumTokensAsync(bool all, CancellationToken cancel = default) =>
         CallAsync<DeleteQuorumTokensRequest, DeleteQuorumTokensReply>(new(all), cancel);
 

@@ -97,6 +97,7 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmUnreachableException e) when (isRepeated && !e.MayHaveTakenEffect)
             {
+                // This attempt had no effect, but the first one may have had.
                 throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: true, e) { IsCertificateRefused = e.IsCertificateRefused };
             }
             catch (HsmRefusedException refusal) when (isRepeated && request is LoginRequest && refusal.Rv == Ckr.UserAlreadyLoggedIn && Login.Ticket is null)

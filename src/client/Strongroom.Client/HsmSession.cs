@@ -67,10 +67,7 @@ public sealed class HsmSession : IAsyncDisposable
     public Task<GetTokenInfoReply> GetTokenAsync(CancellationToken cancel = default) =>
         _client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
 
-    /// <summary>
-    /// Returns the handles of all objects that match, in ascending order. In a search by label or id, the user's own
-    /// come first.
-    /// </summary>
+    /// <summary>Returns all matching handles, ascending. By label or id, the user's own objects come first.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
         var found = new List<ulong>();

@@ -67,6 +67,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         catch (Exception failed)
             when (failed is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked } || (failed is HsmUnreachableException && password is []))
         {
+            // The password was refused or could not be read. Each cause is logged only once in a row.
             if (failed.Message != _failure?.Cause)
             {
                 client.Logger.LoginRefused(user, failed.Message);
@@ -98,6 +99,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         }
     }
 
+    // Sends the password, unless an HSM has refused it before. That one is only checked in a way that does not count.
     private async Task SendAsync(byte[] password, TimeProvider time, Action<string>? noteWrong)
     {
         // The owner clears its password after it has disposed this object.

@@ -23,7 +23,7 @@ public static class PasswordForms
         ArgumentNullException.ThrowIfNull(login);
         if (forms.Length > 1 && await TriesAllFormsAsync(client, cancel).InContext())
         {
-            // Send the form from which the HSM can compute most of the others.
+            // Start with the form that makes the HSM try most of the others, and drop those that it covers.
             bool Covers(byte[] sent, byte[] other) => ContainsAndClear(formsOf(sent), other);
             var best = forms.MaxBy(form => forms.Count(other => Covers(form, other)))!;
             forms = [best, .. forms.Where(other => !Covers(best, other))];
@@ -40,6 +40,7 @@ public static class PasswordForms
         }
     }
 
+    // Since 0.8, an HSM tries the other Unicode forms of a password itself.
     private static async Task<bool> TriesAllFormsAsync(HsmClient client, CancellationToken cancel)
     {
         var info = await client.GetClusterInfoAsync(cancel).InContext();

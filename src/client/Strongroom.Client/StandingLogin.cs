@@ -54,9 +54,7 @@ public sealed class StandingLogin : IAsyncDisposable
         _logins = new(client, user, readPassword) { ChecksAgain = true };
     }
 
-    /// <summary>
-    /// Whether to ignore keys that other users share with this user. Such keys can have any label, even that of one of the user's own keys.
-    /// </summary>
+    /// <summary>Whether to ignore shared keys. They can have any label, even that of one of the user's keys.</summary>
     public bool UsesOwnKeysOnly { get; init; }
 
     /// <summary>The size in bytes that a key must have to encrypt. Keys of other sizes can still decrypt. Null: any size.</summary>
@@ -89,7 +87,7 @@ public sealed class StandingLogin : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ObjectHandleInvalid or Ckr.KeyHandleInvalid)
         {
-            // Without a login, the HSM does not know private objects.
+            // Without a login, private handles look invalid too. The refusal is final only if the login has lasted.
             var opened = await session.InContext();
             if (await opened.IsLoggedInAsync(cancel).InContext() && _logins.Count == loginCount)
             {
@@ -107,12 +105,9 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     /// <summary>Logs in, unless this has succeeded before.</summary>
-    internal Task StartAsync(CancellationToken cancel) => LogInAsync(0, cancel);
+    internal Task StartAsync(CancellationToken cancel) => LogInAsync(countBefore: 0, cancel);
 
-    /// <summary>
-    /// Returns the cluster's settings. Only users may read them, so this also checks that the login is valid. It leaves no entry in the
-    /// audit log.
-    /// </summary>
+    /// <summary>Returns the cluster's settings. This also checks the login, and leaves no audit log entry.</summary>
     /// <exception cref="HsmRefusedException">The user can't log in.</exception>
     /// <exception cref="HsmUnreachableException">No HSM answers.</exception>
     public Task<GetSettingsReply> GetSettingsAsync(CancellationToken cancel = default) => AskAsync(_ => _client.GetSettingsAsync(cancel), cancel);
@@ -126,13 +121,13 @@ public sealed class StandingLogin : IAsyncDisposable
         var loginCount = _logins.Count;
         var found = await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
 
-        // Without a login the HSM returns no private objects, and does not report that they are missing. So check the login if nothing was
-        // found. Search again even if the login exists now, because another call may have logged in after the first search.
         if (found.Count > 0)
         {
             return found;
         }
 
+        // Without a login, the HSM silently omits private objects. Search again even if the login exists now,
+        // because another call may have logged in after the first search.
         if (!await AskAsync(session => session.IsLoggedInAsync(cancel), cancel).InContext())
         {
             await LogInAsync(loginCount, cancel).InContext();
@@ -152,12 +147,8 @@ public sealed class StandingLogin : IAsyncDisposable
         return [.. found.Where((_, index) => isOwn[index])];
     }
 
-    /// <summary>
-    /// Returns the handle of the only secret key with a label, or null. The user's own key is preferred to keys that other users share with
-    /// it.
-    /// </summary>
-    /// <exception cref="HsmRefusedException">Several keys have this label. One of them can't decrypt what another one has
-    /// encrypted.</exception>
+    /// <summary>Returns the only secret key with a label, or null. An own key is preferred to shared ones.</summary>
+    /// <exception cref="HsmRefusedException">Several keys have the label, and they are not interchangeable.</exception>
     public Task<ulong?> FindOneAsync(string label, CancellationToken cancel = default) =>
         FindOneAsync(SecretKeys(label), $"secret keys with the label {label}", cancel);
 
@@ -187,8 +178,7 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     /// <summary>Uses the secret key with a label. Returns null if there is no such key.</summary>
-    /// <param name="request">Id of the request that needs this operation, for the audit log, or null. HSMs of older releases do not log
-    /// it.</param>
+    /// <param name="request">The id of the causing request for the audit log, or null. Older HSMs ignore it.</param>
     /// <param name="use">The operation, such as encrypting.</param>
     /// <param name="mechanism">The mechanism with its parameter.</param>
     /// <param name="label">The key's label.</param>
@@ -236,7 +226,7 @@ public sealed class StandingLogin : IAsyncDisposable
             }
             catch (HsmRefusedException refusal) when (request is not null && refusal.Rv == Ckr.FunctionNotSupported)
             {
-                request = null;
+                request = null; // Older HSMs can't log the request's id, so repeat the call without it.
             }
             catch (HsmRefusedException refusal) when (!hasLookedUpAgain && refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
             {

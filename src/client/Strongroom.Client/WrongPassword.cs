@@ -19,7 +19,7 @@ internal sealed class WrongPassword(ulong request, string cause, TimeProvider ti
 
     public bool HasBecomeRight => _check is { IsCompletedSuccessfully: true, Result: true };
 
-    /// <summary>Waits only briefly, because the HSM delays its answer to a wrong password. The check then continues in the background.</summary>
+    /// <summary>Starts a check if one is due. Waits only briefly, because the HSM delays a refusal.</summary>
     public async Task CheckIfDueAsync(HsmClient client, string user, byte[] password)
     {
         if (_check.IsCompleted && !HasBecomeRight && time.GetElapsedTime(_checkedAt) >= _pause.Length)
@@ -29,7 +29,7 @@ internal sealed class WrongPassword(ulong request, string cause, TimeProvider ti
         }
     }
 
-    // LoginAsync copies the password before its first wait.
+    // Returns whether the login succeeds now. The caller may clear the password meanwhile, as LoginAsync copies it.
     private async Task<bool> CheckAsync(HsmClient client, string user, byte[] password)
     {
         var login = client.LoginAsync(user, password, request);

@@ -62,24 +62,23 @@ public sealed class StrongroomProcess : IAsyncDisposable
         using var process = Interlocked.Exchange(ref _process, null);
         if (process is not null)
         {
-            process.StandardInput.Close();
+            process.StandardInput.Close(); // This ends the script, and with it `strongroom dev`.
             await process.WaitForExitAsync().ConfigureAwait(false);
         }
     }
 
     private static Process Launch(string program, IEnumerable<string> options)
     {
+        var start = new ProcessStartInfo(program, ["dev", .. options, "--", "sh", "-c", Script])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["STRONGROOM_DEV_PORT"] = "0" }, // Any free port.
+        };
         try
         {
-            return Process.Start(
-                new ProcessStartInfo(program, ["dev", .. options, "--", "sh", "-c", Script])
-                {
-                    RedirectStandardInput = true,
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                    Environment = { ["STRONGROOM_DEV_PORT"] = "0" },
-                }
-            )!;
+            return Process.Start(start)!;
         }
         catch (Win32Exception error)
         {

@@ -41,7 +41,7 @@ public sealed class StrongroomServer(Uri endpoint)
 
     private async Task DownloadAsync(string path, string file, CancellationToken cancel)
     {
-        var text = await SendAsync(path, null, cancel).ConfigureAwait(false);
+        var text = await SendAsync(path, body: null, cancel).ConfigureAwait(false);
         await File.WriteAllTextAsync(file, text, cancel).ConfigureAwait(false);
     }
 

@@ -103,8 +103,7 @@ internal sealed class Connection : IAsyncDisposable
     public long UnansweredBytes => _outbox.UnansweredBytes;
 
     /// <summary>Sends a request and waits for its reply.</summary>
-    /// <param name="id">Not used by any other pending call of this connection. A repeated request keeps its id, so that the HSM recognises
-    /// it.</param>
+    /// <param name="id">Unique among the pending calls. A repeated request keeps it, so the HSM recognises it.</param>
     /// <param name="within">How long to wait for the reply.</param>
     /// <exception cref="HsmRefusedException">The HSM refused the request, or it is too long to be sent.</exception>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
@@ -193,7 +192,7 @@ internal sealed class Connection : IAsyncDisposable
         }
     }
 
-    // The token is not disposed, because calls may still use it. It has no handle and no timer.
+    // _closed is not disposed, because calls may still use its token. It has no handle and no timer.
     public async ValueTask DisposeAsync()
     {
         Close();
@@ -232,7 +231,7 @@ internal sealed class Connection : IAsyncDisposable
 
     private void Deliver(FrameReader reader, ref ReadOnlySequence<byte> received)
     {
-        // The first woken caller must not send while the others are still being woken.
+        // Hold new requests back until all these replies are delivered, so that the woken callers share one write.
         BlockedCaller.WakerOfThread = _outbox;
         _outbox.Waking();
         try
@@ -279,7 +278,7 @@ internal sealed class Connection : IAsyncDisposable
 
     private void Break(Exception cause)
     {
-        // Closing also ends the reader. Its "cancelled" must not reach the calls in place of the first cause.
+        // Only the first cause counts. Closing cancels the reading loop, which then calls this method again.
         if (Interlocked.CompareExchange(ref _breakCause, cause, null) is not null)
         {
             return;

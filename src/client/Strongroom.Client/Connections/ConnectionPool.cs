@@ -93,8 +93,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     }
 
     /// <summary>Makes another HSM home, if there is one.</summary>
-    /// <param name="moves">The value of <see cref="Moves"/> before the call. If several calls fail together, only the first one changes the
-    /// home.</param>
+    /// <param name="moves"><see cref="Moves"/> before the call, so that calls that fail together move once.</param>
     public void LeaveHome(int moves)
     {
         if (_hsms.Home is { } home && _hsms.Moves == moves && _hsms.All.Length > 1)
@@ -114,6 +113,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // Cancels on another thread. CancelAsync would need the thread pool.
         await OwnThreads
             .Start(() =>
             {
@@ -133,7 +133,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             ? Lane.AsymmetricKms
             : Lane.General;
 
-    // Returns null if the home is the best choice. If the home has no connection, one call goes there to open it.
+    // Returns a connection to an HSM that is expected to answer sooner than the home, or null to use the home.
     private Connection? PickAway(Lane lane)
     {
         if (_hsms.All.Length < 2 || _hsms.Home is not { } home)
@@ -144,7 +144,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         var isConnected = home.Connections.Pick() is not null;
         if (!isConnected && !_home.Changing.IsHeld)
         {
-            return null;
+            return null; // No call is connecting to the home yet, so this one must.
         }
 
         var (connected, unconnected) = Spreading.Choose(_hsms, home, isHomeAway: !isConnected || home.Connections.IsSilent, static hsm => hsm.Connections.Load);
@@ -156,6 +156,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return connected is null ? null : _scouts.Pick(connected, lane);
     }
 
+    // Sends a call to an HSM other than the home. If it fails there, the home gets it.
     private async Task<TReply> CallAwayAsync<TRequest, TReply>(Connection away, ulong id, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -177,7 +178,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         catch (HsmUnreachableException e) when (e.InnerException is not OutageException)
         {
-            // Perhaps the HSM has only closed an idle connection. The next scout finds out.
+            // Perhaps the HSM has only closed an idle connection. The next attempt to connect finds out.
         }
 
         var reply = await CallStatelessAtHomeAsync<TRequest, TReply>(id, request, new Deadline(_options.ReachWithin), cancel).InContext();
@@ -278,7 +279,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    // The other HSMs delete the old login a minute after their last connection has closed.
+    // Records a login or logout, and disconnects from the other HSMs. They delete the old login a minute later.
     private void ChangeLogin(LoginTicket? ticket, Connection connection)
     {
         Connector.Login.Change(ticket, connection.Visit);
@@ -303,6 +304,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return isReady ? new(connection!) : new(ConnectAsync(connection, mayRepeat, giveUp, cancel));
     }
 
+    // Returns an open connection to the home. If the call can't be repeated, an idle connection is pinged first.
     private async Task<Connection> ConnectAsync(Connection? connection, bool mayRepeat, Deadline giveUp, CancellationToken cancel)
     {
         using var cancelOrDispose = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
@@ -335,11 +337,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         catch (HsmUnreachableException e) when (connection.IsOpen)
         {
-            throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: false, e);
+            throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: false, e); // Only the ping was sent.
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmBehindException)
         {
-            // Some functions are served even by an HSM that is behind.
+            // A broken connection gives false below. An HSM that is behind still serves some functions.
         }
 
         return connection.IsOpen;

@@ -19,8 +19,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     private readonly SeenPosition _seen = new();
     private readonly CurrentTrust _trust = new(options.Trust);
 
-    // If an instance key is used again after a restart, its numbers must be new, because the HSM treats a known number as a repeated
-    // request.
+    // An instance key that is reused after a restart needs new numbers, or the HSM would see repeated requests.
     private ulong _lastId = options.InstanceKey is null ? 0 : (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() << 20;
 
     public InstanceKeyPair InstanceKey => _key;
@@ -35,9 +34,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
 
-    /// <summary>
-    /// Returns a number that this instance has not used yet, for a request, a creation or a session. A repeated request keeps its number.
-    /// </summary>
+    /// <summary>Returns an unused number for a request, creation or session. A repeated request keeps it.</summary>
     public ulong NextId() => Interlocked.Increment(ref _lastId);
 
     /// <summary>Whether the HSM's machine has refused the TCP connection. Then the HSM's process has ended, and is not just busy.</summary>
@@ -64,14 +61,11 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 throw;
             }
 
-            connection.Retire();
+            connection.Retire(); // It has only closed the old login. The next connection presents the ticket.
         }
     }
 
-    /// <summary>
-    /// Returns a further connection to an HSM that has the login. It presents no ticket, because the ticket could arrive after a logout on
-    /// another connection, and would undo it.
-    /// </summary>
+    /// <summary>Returns a further connection to an HSM that already has the login.</summary>
     public async Task<Connection> OpenBesideAsync(KnownHsm hsm, HsmVisit visit, TimeSpan within, CancellationToken cancel)
     {
         var (connection, hello) = await GreetAsync(hsm, within, isTimed: false, cancel).InContext();
@@ -79,7 +73,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         {
             if (connection.Visit == visit)
             {
-                var isLoggedIn = await AttachAsync(connection, hello, null, within, cancel).InContext();
+                // No ticket is presented, because it could arrive after a logout on another connection and undo it.
+                var isLoggedIn = await AttachAsync(connection, hello, ticket: null, within, cancel).InContext();
                 if (isLoggedIn || Login.Ticket is null)
                 {
                     return connection;
@@ -109,13 +104,13 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         }
     }
 
-    /// <summary>Returns an attached connection that leaves the login as it is.</summary>
+    /// <summary>Returns an attached connection that presents no ticket, and so does not change the login.</summary>
     public async Task<Connection> OpenWithoutTicketAsync(KnownHsm hsm, ClusterTrust trust, TimeSpan within)
     {
         var (connection, hello) = await GreetAsync(hsm, trust, within, isTimed: false, CancellationToken.None).InContext();
         try
         {
-            await AttachAsync(connection, hello, null, within, CancellationToken.None).InContext();
+            await AttachAsync(connection, hello, ticket: null, within, CancellationToken.None).InContext();
             return connection;
         }
         catch
@@ -218,7 +213,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         };
     }
 
-    // Returns false if the HSM had old sessions or an old login. They are closed now, but a connection can present a ticket only once.
+    // Presents the ticket. If the HSM has old sessions or an old login, closes these instead and returns false.
+    // The caller then needs a new connection, because each connection has only one chance to present a ticket.
     private async Task<bool> PresentLoginAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
     {
         var visit = connection.Visit!;

@@ -29,7 +29,7 @@ internal static class Following
                 return;
             }
 
-            // The open connection may lead to the thief of a key that is no longer trusted. So only a new connection counts.
+            // The open connection may use a stolen key that is no longer trusted, so confirm on a new connection.
             newConnection = await connector.OpenWithoutTicketAsync(hsm, ClusterTrust.FromKeys(announced.Key, null), Within).InContext();
             var confirmed = await AskAsync(newConnection).InContext();
             if (confirmed.Key == announced.Key)

@@ -55,7 +55,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
-    /// <summary>Called before each call of a client that follows the cluster. It never waits.</summary>
+    /// <summary>Before each call, moves to a better HSM or starts the search for one, if due. Never waits.</summary>
     public void Tend()
     {
         if (_better is { } better && Changing.TryEnter())
@@ -100,7 +100,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
-    // HSMs of older releases refuse these requests. Then the options are used. If the connection broke, the next call notices it.
+    // Asks again soon, except after a refusal: older HSMs always refuse, and the configured addresses then apply.
     private void PlanRetry(Exception failure)
     {
         if (failure is not HsmRefusedException)
@@ -116,7 +116,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
             var connection = state.MayMove && better != hsms.Home ? better.Connections.Pick() : null;
             if (connection is null || state.TryMove(() => Settle(connection)))
             {
-                _better = null;
+                _better = null; // Done or no longer possible. Otherwise calls are running, and a later one tries again.
             }
         }
         finally

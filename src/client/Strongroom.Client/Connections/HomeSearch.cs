@@ -33,7 +33,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
         catch (HsmUnreachableException e) when (!e.IsCertificateRefused)
         {
-            // Look-ups have their own time limit. The time that was spent on outdated addresses does not count.
+            // Search again if a DNS name has a new address. The time that was spent on old addresses does not count.
             if (!await HasAnyMovedAsync(cancel).InContext())
             {
                 throw;
@@ -98,7 +98,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         Exception? failure = null;
         var hasListed = false;
 
-        // If no HSM has answered, the network may have failed. Then the home still has its state.
+        // If no HSM answered in the last round, the network may have failed. So try a home with state first.
         var homeWithState = !isFirstRound && state.Exists ? hsms.Home : null;
         for (var hsm = homeWithState ?? hsms.Next(tried); hsm is not null; hsm = hsms.Next(tried))
         {
@@ -161,7 +161,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         return (null, failure);
     }
 
-    // Called when another HSM has answered. This machine's network may have returned only after the last attempt at the home.
+    // Gives the home a last chance after another HSM has answered, because the network may just have returned.
     private async Task<Connection?> TryHomeAgainAsync(CancellationToken cancel)
     {
         try
@@ -198,7 +198,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
     }
 
-    // The call reports the failure that says most about the cause.
+    // Ranks the failures of a search. The highest one says most about the cause, and is reported.
     private static int Significance(Exception failure) =>
         failure switch
         {

@@ -31,7 +31,7 @@ internal sealed class HomeState
     /// <summary>Whether the client may leave a home that works.</summary>
     public bool MayMove => !_isManaging && !Exists;
 
-    /// <summary>Keeps the home from now on unless it fails. Management tools compare several answers of one HSM.</summary>
+    /// <summary>From now on, changes the home only if it fails. Management tools compare answers of one HSM.</summary>
     public void Stay()
     {
         lock (_lock)
@@ -72,7 +72,7 @@ internal sealed class HomeState
         }
     }
 
-    /// <summary>Records that another HSM has become home.</summary>
+    /// <summary>Forgets all state, because another HSM has become home or all sessions were closed.</summary>
     public void Forget()
     {
         lock (_lock)
@@ -133,10 +133,15 @@ internal sealed class HomeState
                     _operations.Remove((call.Session, call.Use));
                     break;
                 case CloseSessionRequest { Session: var session }:
-                    CloseSession(session);
+                    _operations.RemoveWhere(operation => operation.Session == session);
+                    foreach (var (handle, _) in _objects.Where(entry => entry.Value == session))
+                    {
+                        _objects.Remove(handle);
+                    }
+
                     break;
                 case LoginWithMfaRequest:
-                    _hasApprovals = false;
+                    _hasApprovals = false; // The challenge is used up.
                     break;
                 case LogoutRequest:
                     // Public session objects outlive the login, so all objects count until their session is closed.
@@ -169,15 +174,6 @@ internal sealed class HomeState
         if (Spreading.IsSessionObject(handle))
         {
             _objects[handle] = session;
-        }
-    }
-
-    private void CloseSession(ulong session)
-    {
-        _operations.RemoveWhere(operation => operation.Session == session);
-        foreach (var (handle, _) in _objects.Where(entry => entry.Value == session))
-        {
-            _objects.Remove(handle);
         }
     }
 }

@@ -63,6 +63,7 @@ internal sealed class HsmConnections
     /// <summary>Whether data has arrived recently on any connection.</summary>
     public bool IsHeardWithin(TimeSpan time) => _all.Any(connection => connection.SinceHeard < time);
 
+    /// <summary>Adds a connection, and retires all that are no longer usable.</summary>
     /// <param name="beside">If this connection was retired meanwhile, the new one is retired too. Null: no condition.</param>
     public void Add(Connection added, Connection? beside = null)
     {

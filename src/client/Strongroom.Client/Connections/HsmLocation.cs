@@ -48,7 +48,7 @@ internal sealed class HsmLocation(IPEndPoint first)
         return _tried = _last;
     }
 
-    /// <summary>Waits for a late answer of the name server. Returns whether it has an address that no connection has tried yet.</summary>
+    /// <summary>Waits for the running DNS look-up. Returns whether it has found an address that is untried.</summary>
     public async Task<bool> HasMovedAsync(CancellationToken cancel)
     {
         var tried = _tried;

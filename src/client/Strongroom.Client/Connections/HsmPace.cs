@@ -6,6 +6,8 @@ internal sealed class HsmPace
     // Older measurements are ignored. Otherwise an HSM that was slow once would never get a call again.
     private const long ValidMilliseconds = 10_000;
 
+    private const int Smoothing = 8;
+
     // In milliseconds: the shortest round trip, and the smoothed time that each call in flight adds to it.
     private volatile float _roundTrip;
     private volatile float _service;
@@ -26,9 +28,9 @@ internal sealed class HsmPace
         var isKnown = IsKnown;
         _roundTrip = isKnown ? Math.Min(_roundTrip, time) : time;
 
-        // The first reply shows no difference between distance and work. Assume work, so that a burst of calls does not pile up here.
+        // One sample can't separate network delay from work. Count it all as work, so that calls don't pile up here.
         var measuredService = (time - _roundTrip) / inFlight;
-        _service = isKnown ? _service + ((measuredService - _service) / 8) : time / inFlight;
+        _service = isKnown ? _service + ((measuredService - _service) / Smoothing) : time / inFlight;
         Volatile.Write(ref _validUntil, Environment.TickCount64 + ValidMilliseconds);
     }
 }

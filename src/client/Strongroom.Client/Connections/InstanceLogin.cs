@@ -62,7 +62,8 @@ internal sealed class InstanceLogin
         }
     }
 
-    /// <summary>Returns what a new connection presents. Null if the HSM's old sessions and login must be closed first.</summary>
+    /// <summary>Returns the ticket for a new connection, with the number of its login.</summary>
+    /// <returns>Null if the HSM has sessions or a login from before, which must be closed first.</returns>
     public (LoginTicket? Ticket, int Number)? Present(HsmVisit at)
     {
         lock (_lock)
@@ -77,7 +78,7 @@ internal sealed class InstanceLogin
         }
     }
 
-    /// <summary>Records that the HSM has answered what <see cref="Present"/> returned.</summary>
+    /// <summary>Records that an HSM knows of the login with this number, unless that is outdated by now.</summary>
     public void Confirm(HsmVisit at, int number)
     {
         lock (_lock)
@@ -93,7 +94,7 @@ internal sealed class InstanceLogin
     public void Abandon(HsmVisit at) => Reset(at, HsmVisit.Outdated);
 
     /// <summary>Records that the HSM has closed all sessions and the login.</summary>
-    public void Cleared(HsmVisit at) => Reset(at, null);
+    public void Cleared(HsmVisit at) => Reset(at, presented: null);
 
     private void Reset(HsmVisit at, int? presented)
     {

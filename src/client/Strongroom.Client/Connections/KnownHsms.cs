@@ -78,6 +78,7 @@ internal sealed class KnownHsms
                 return home;
             }
 
+            // Prefers HSMs that are not avoided, then those that are up, then the one that was lost earliest.
             return _all.Except(tried).MinBy(hsm => (IsLost(hsm), hsm.IsDown, IsLost(hsm) ? hsm.LostAt : TimeSpan.Zero, OrderOf(hsm)));
         }
     }
@@ -118,7 +119,7 @@ internal sealed class KnownHsms
         }
     }
 
-    /// <summary>Like <see cref="Lose"/>, for failures that must not cost the session objects at home.</summary>
+    /// <summary>Like <see cref="Lose"/>, but spares the home, because its session objects would be lost.</summary>
     public void LoseUnlessHome(KnownHsm lost)
     {
         lock (_lock)

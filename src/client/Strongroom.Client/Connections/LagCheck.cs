@@ -44,7 +44,7 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
         Volatile.Write(ref _isRunning, 0);
     }
 
-    // The home is asked last, because the store may return during the check.
+    // Whether another HSM serves while the home is behind. The home is asked last, as the store may return meanwhile.
     private async Task<bool> LagsAsync(KnownHsm home)
     {
         for (List<KnownHsm> asked = [home]; hsms.Next(asked) is { } other; asked.Add(other))

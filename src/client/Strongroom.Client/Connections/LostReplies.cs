@@ -16,10 +16,11 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
             _ => false,
         };
 
+    /// <summary>Whether a lost reply must be fetched from the HSM, because the request can't be sent again.</summary>
     public static bool AreKept(Function function, Connection connection) =>
         connection.Version >= 3 && function != Function.ZeroizeAsAdmin && !ProtocolRepeats.MayRepeat(function) && !IsRecognised(function, connection);
 
-    /// <summary>HSMs before 0.10.0 answer a repeated request for a key pair with only the handle of its token key.</summary>
+    /// <summary>Throws if a key pair lacks its session key. HSMs before 0.10.0 omit it for repeated requests.</summary>
     public static void RequireWhole<TReply>(TReply reply)
     {
         if (reply is GenerateKeyPairReply pair && (pair.PublicHandle == 0 || pair.PrivateHandle == 0))

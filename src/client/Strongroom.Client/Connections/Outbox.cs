@@ -51,6 +51,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         StartSending(onThisThread: OwnThreads.IsBlockingCaller);
     }
 
+    /// <summary>Holds requests back until a caller that is being woken runs, so that they share a write.</summary>
     public void Waking()
     {
         if (hasOwnThread)
@@ -64,14 +65,14 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
 
     public void Awake()
     {
-        // This thread has its reply, so it should not wait for a full socket.
+        // Sends the requests that were held back, but only a few bytes: this thread has its reply and must not block.
         if (EndWaking())
         {
             _ = SendAllAsync(onlyFewBytes: true);
         }
     }
 
-    /// <summary>Like <see cref="Awake"/>, for the thread that reads the replies. If it blocked in a write, the HSM could block too.</summary>
+    /// <summary>Like <see cref="Awake"/>, but sends on another thread. A blocked reader could block the HSM.</summary>
     public void Delivered()
     {
         if (EndWaking())
@@ -94,7 +95,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
-    // If this returns false, the thread that is writing or the last one that wakes up sends the frames.
+    // Returns whether the caller must send now. Otherwise the thread that is writing, or the last to wake, does it.
     private bool TryBeginSending()
     {
         var isDue = !_isSending && (_wakingCallers == 0 || _queuedRequests >= FullBatch) && !_next.Written.IsEmpty;
@@ -114,8 +115,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
         else
         {
-            // Queued behind the work that already waits for a thread. On a busy machine that work adds more frames, and all leave in the
-            // same write.
+            // Queued behind waiting work. On a busy machine that work adds more frames, which share the write.
             ThreadPool.UnsafeQueueUserWorkItem(static outbox => _ = outbox.SendAllAsync(), this, preferLocal: false);
         }
     }
@@ -136,7 +136,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         catch (WireFormatException tooLong)
         {
             CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(_next.Written[frameStart..]).Span);
-            _next.Advance(frameStart - _next.Written.Length);
+            _next.Advance(frameStart - _next.Written.Length); // A negative count removes the frame.
             throw new HsmRefusedException(TRequest.Function.ToString(), Ckr.ArgumentsBad, $"the request is too long and was not sent ({tooLong.Message})");
         }
     }
@@ -156,7 +156,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
 
                 if (onlyFewBytes && UnansweredBytes + _next.Written.Length > FewBytes)
                 {
-                    break;
+                    break; // The write could block, so another thread takes over below.
                 }
 
                 (_next, _underWay) = (_underWay, _next);

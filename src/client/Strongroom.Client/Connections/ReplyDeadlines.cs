@@ -6,7 +6,7 @@ namespace Strongroom.Client.Connections;
 internal sealed class ReplyDeadlines : IDisposable
 {
     // When a paused program continues, its timers fire before it has read the replies that arrived meanwhile.
-    private const long LastReadMilliseconds = 250;
+    private const long GraceMilliseconds = 250;
 
     private readonly ConcurrentDictionary<ulong, PendingCall> _pending;
     private readonly ITimer _timer;
@@ -23,6 +23,7 @@ internal sealed class ReplyDeadlines : IDisposable
 
     public static long DueAfter(TimeSpan time) => time == Timeout.InfiniteTimeSpan ? long.MaxValue : Environment.TickCount64 + (long)time.TotalMilliseconds;
 
+    /// <summary>Moves the timer forward if this call is due before the next check.</summary>
     /// <param name="call">It must already be among the pending calls.</param>
     public void Watch(PendingCall call)
     {
@@ -53,7 +54,7 @@ internal sealed class ReplyDeadlines : IDisposable
                 var call = entry.Value;
                 if (call.DueAt <= now && !call.IsLate)
                 {
-                    call.DueAt = now + LastReadMilliseconds;
+                    call.DueAt = now + GraceMilliseconds; // Its reply may have arrived, but not have been read yet.
                     call.IsLate = true;
                 }
 

@@ -16,7 +16,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     // One entry for each further connection that is being opened, or has just failed.
     private readonly List<(KnownHsm Hsm, Lane Lane)> _widening = [];
 
-    /// <summary>Makes sure that another HSM than the home has a connection and the login. If this fails, the HSM is lost.</summary>
+    /// <summary>Connects and logs in to an HSM other than the home. False: it has failed, and is avoided.</summary>
     public Task<bool> ReachAsync(KnownHsm hsm)
     {
         lock (_lock)

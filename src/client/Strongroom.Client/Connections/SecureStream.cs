@@ -40,8 +40,7 @@ internal static class SecureStream
                 ClientCertificateContext = client,
                 LocalCertificateSelectionCallback = client is null && asked is not null ? NoteCertificateRequest : null,
 
-                // Without this policy, .NET would trust the machine's roots and download certificates from URLs in the server's
-                // certificate.
+                // Otherwise .NET would trust the machine's roots and fetch URLs from the server's certificate.
                 CertificateChainPolicy = trust.ChainPolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => (refusalReason = trust.Refuse(certificate as X509Certificate2)) is null,
             };

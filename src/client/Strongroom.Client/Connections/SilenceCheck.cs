@@ -70,7 +70,7 @@ internal sealed class SilenceCheck(
                     }
                     else if (connector.Hellos.Timeout(AnswerWithin) < 2 * within && IsSilent())
                     {
-                        // Skipped if the other HSM was slow too, because this machine is busy. Then the next round waits longer.
+                        // Skipped if the other HSM was so slow that the timeout has doubled: this machine is busy.
                         excusedSilence ??= connection.Silence;
                         await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excusedSilence >= patience).InContext();
                     }
@@ -91,7 +91,7 @@ internal sealed class SilenceCheck(
 
     private async Task PingAsync(Connection connection) => await connector.PingAsync(connection, PingLifetime, disposed).InContextQuietly();
 
-    // The firewall may have forgotten the idle connections too, so all are replaced.
+    // Gives up a connection that stays silent although its HSM works. A firewall may have dropped the others too.
     private void ReplaceIfForgotten(Connection connection)
     {
         if (connection.Silence >= patience + TimeSpan.FromSeconds(connection.UnansweredBytes / MinBytesPerSecond))
@@ -101,6 +101,7 @@ internal sealed class SilenceCheck(
         }
     }
 
+    // Gives up a silent HSM. A home with state is kept while it may recover, and only its stateless calls move.
     private async Task LeaveAsync(Connection silent, Exception failure, KnownHsm other, bool isOverdue)
     {
         const string Cause = "the HSM no longer answers";
@@ -119,7 +120,7 @@ internal sealed class SilenceCheck(
         }
     }
 
-    // Asks the other HSMs, the best one first, until one answers.
+    // Returns the best other HSM that answers, or null. A probe returns null if it succeeds.
     private async Task<KnownHsm?> FindOtherAsync(KnownHsm silent, TimeSpan within)
     {
         for (List<KnownHsm> asked = [silent]; hsms.Next(asked) is { } other; asked.Add(other))

@@ -96,6 +96,6 @@ internal sealed class SilenceWatch : IAsyncDisposable
     private async Task ExamineAsync(Connection connection)
     {
         await _examine(connection).InContextQuietly();
-        _connections.TryUpdate(connection, false, true);
+        _connections.TryUpdate(connection, false, true); // It is no longer being examined.
     }
 }

@@ -23,10 +23,8 @@ internal static class Spreading
             _ => false,
         };
 
-    /// <summary>
-    /// Returns the request for another HSM than the home. HSMs open a session when it is first used, and only the home learns that it was
-    /// closed. So all calls at other HSMs share one session.
-    /// </summary>
+    /// <summary>Returns the request with the one session that all calls share at HSMs other than the home.</summary>
+    /// <remarks>HSMs open a session at its first use, and only the home would learn that it was closed.</remarks>
     public static TRequest InSession<TRequest>(TRequest request, ulong session) =>
         request switch
         {

@@ -39,7 +39,8 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
     {
         ArgumentNullException.ThrowIfNull(otherPartyPublicKey);
         var point = otherPartyPublicKey.ExportParameters().Q;
-        var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: (byte[])[4, .. point.X!, .. point.Y!], Hash: Ckd.Null);
+        byte[] uncompressedPoint = [0x04, .. point.X!, .. point.Y!];
+        var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: uncompressedPoint, Hash: Ckd.Null);
         return await _key.DeriveSecretAsync(mechanism, (ulong)(KeySize + 7) / 8, cancel).InContext();
     }
 

@@ -106,7 +106,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
 
                 finished = await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, Decrypt), cancel).InContext();
                 AppendPlaintext(finished.Data);
-            } while (finished.Again);
+            } while (finished.Again); // The HSM has verified a long input, and decrypts it in a second pass.
 
             return plaintext.Written.ToArray();
         }
@@ -119,7 +119,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         void AppendPlaintext(ReadOnlyMemory<byte> output) => System.Buffers.BuffersExtensions.Write(plaintext, output.Span);
     }
 
-    // The caller does not wait for this, because it takes long during an outage.
+    // Closes a session and ignores failures. The caller does not wait, because it takes long during an outage.
     private static async Task CloseAsync(HsmSession session) => await session.DisposeAsync().AsTask().InContextQuietly();
 
     private static byte[] CopyAndClear(ReadOnlyMemory<byte> output)
@@ -145,7 +145,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
             }
         });
 
-    // Released programs catch CryptographicException and look at its inner exception, so all of these have both.
+    // Wraps a failure in a kind of CryptographicException. Released programs catch that and read its inner exception.
     private static CryptographicException Explain(Exception failed, bool isAuthenticated) =>
         failed switch
         {

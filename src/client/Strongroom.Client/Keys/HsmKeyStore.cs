@@ -198,7 +198,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     private static HsmClient ClientFor(HsmClientOptions options) =>
         new((options ?? throw new ArgumentNullException(nameof(options))) with { HasOwnThreads = true });
 
-    // A file that is being replaced can be empty for a moment. That must not count as a wrong attempt.
+    // Refuses an empty password, so that it does not count as a wrong attempt. A replaced file can briefly be empty.
     private static async ValueTask<byte[]> ReadPasswordAsync(Func<CancellationToken, ValueTask<string>> readPassword, CancellationToken cancel)
     {
         var password = await readPassword(cancel).InContext();

@@ -24,7 +24,7 @@ internal sealed class KeyCertificates(StandingLogin login)
 
         foreach (var search in searches)
         {
-            // Programs that store at the same time can leave several. Then all programs choose the same one.
+            // Concurrent writers can leave several certificates. All programs then choose the same, newest one.
             var found = await FindAsync(search, publicKey, cancel).InContext();
             if (found.Count > 0)
             {
@@ -35,7 +35,7 @@ internal sealed class KeyCertificates(StandingLogin login)
         throw new KeyNotFoundException($"The key with the label {key.Label} has no certificate. Store one with SetCertificateAsync.");
     }
 
-    /// <summary>The new certificate is stored before the old ones are deleted, so the key always has one.</summary>
+    /// <summary>Stores the certificate and then deletes the old ones, so the key always has one. Always true.</summary>
     public async Task<bool> SetAsync(HsmKey key, X509Certificate2 certificate, CancellationToken cancel)
     {
         var (publicKey, id) = await ReadPublicKeyAndIdAsync(key, cancel).InContext();

@@ -20,7 +20,7 @@ internal sealed class KeyCreation(StandingLogin login)
         }
         catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
         {
-            return await TryInStepsAsync(template, cancel).InContext();
+            return await TryInStepsAsync(template, cancel).InContext(); // HSMs before 0.7.0 can't check the label.
         }
     }
 
@@ -39,7 +39,7 @@ internal sealed class KeyCreation(StandingLogin login)
         }
         catch (OperationCanceledException)
         {
-            // If the key already exists, it must stay, because another program may be using it.
+            // Ask the HSM to cancel. If it has already created the key, return it, since others may be using it.
             using var deadline = new CancellationTokenSource(CancelWithin, OwnThreads.Time);
             var cancelling = session.Client.CallAsync<CancelCreationRequest, CancelCreationReply>(new(request.Creation), deadline.Token);
             await cancelling.InContextQuietly();
@@ -81,7 +81,7 @@ internal sealed class KeyCreation(StandingLogin login)
 
     private static async Task<ulong[]> GenerateUnusableAsync(HsmSession session, KeyTemplate template)
     {
-        var mechanism = new WireMechanism(template.Mechanism, 0);
+        var mechanism = new WireMechanism(template.Mechanism, (ulong)Shape.None);
         var key = template.OfKey(isUsable: false);
         if (template.OfPublicKey is [])
         {

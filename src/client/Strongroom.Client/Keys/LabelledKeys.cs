@@ -54,7 +54,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         );
     }
 
-    /// <summary>Ignores shared keys. Otherwise another user could choose the program's key by sharing one first.</summary>
+    /// <summary>Returns the user's own key, or creates it. A shared key is ignored: anybody could plant one.</summary>
     public async Task<ulong> GetOrCreateAsync(KeyTemplate template, CancellationToken cancel)
     {
         RequireLabel(template.Name.Label);
@@ -154,7 +154,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     private async Task<bool> PermitsAnyAsync(ulong key, ulong[] uses, CancellationToken cancel) =>
         await login.TryReadAsync(key, uses, cancel).InContext() is { } flags && flags.Any(flag => flag is [not 0]);
 
-    // The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.
+    // Deletes the key before its public key and certificates, so that these stay if the HSM refuses.
     private async Task DestroyAsync(ulong key, IEnumerable<ulong> companions, CancellationToken cancel)
     {
         await login.DestroyAsync(key, cancel).InContext();

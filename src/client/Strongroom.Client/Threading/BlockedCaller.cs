@@ -41,7 +41,7 @@ internal sealed class BlockedCaller
         waker?.Waking();
         if (Interlocked.Exchange(ref _meeting, waker) == HasLeft)
         {
-            waker?.Awake();
+            waker?.Awake(); // The caller was interrupted and has stopped waiting, so it can't report this itself.
         }
         else if (_poolSignal is null)
         {
@@ -53,7 +53,7 @@ internal sealed class BlockedCaller
         }
     }
 
-    /// <summary>It can return too early if the thread's previous wait was interrupted.</summary>
+    /// <summary>Blocks until <see cref="Wake"/>. It can return early if the last wait was interrupted.</summary>
     public void Wait()
     {
         try

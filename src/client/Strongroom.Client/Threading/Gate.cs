@@ -48,7 +48,7 @@ internal sealed class Gate
             {
                 if (next.TrySetResult(true))
                 {
-                    return;
+                    return; // The gate stays held, now by this waiter. Waiters that have given up are skipped.
                 }
             }
 

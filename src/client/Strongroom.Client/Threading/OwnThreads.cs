@@ -163,13 +163,13 @@ internal sealed class OwnThreads : SynchronizationContext
         }
     }
 
-    // Returns false if no work has come for a long time.
+    // Waits for one item of work and runs it. Returns false if none has come for IdleLifetime.
     private bool RunNext(bool isNewThread)
     {
         (SendOrPostCallback Run, object? State) next;
         lock (_work)
         {
-            _isWaking &= !isNewThread;
+            _isWaking &= !isNewThread; // The start of a new thread completes a wake-up.
             var isWoken = true;
             while (!_work.TryDequeue(out next))
             {

@@ -81,7 +81,7 @@ internal sealed class OwnTimers : TimeProvider
             }
         }
 
-        /// <summary>Returns when the timer is due next.</summary>
+        /// <summary>Queues the callback if the timer is due. Returns when it is due next.</summary>
         public long FireIfDue(long now)
         {
             if (_due <= now)

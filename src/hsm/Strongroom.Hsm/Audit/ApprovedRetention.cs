@@ -5,7 +5,7 @@ internal sealed class ApprovedRetention(ClusterView state)
 {
     private volatile Parsed _last = new(null, AuditRetention.Default);
 
-    /// <returns>Null if the cluster has no quorum.</returns>
+    /// <summary>Returns the retention that admins have approved. Null if the cluster needs no approvals.</summary>
     public AuditRetention? Find()
     {
         if (state.Quorum.Cluster < 2)

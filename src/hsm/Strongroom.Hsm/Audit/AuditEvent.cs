@@ -25,9 +25,7 @@ public ref struct AuditEvent
     /// <summary>SHA-256 of the signed or verified data, or empty; see <see cref="AuditLog.DigestOf"/>.</summary>
     public ReadOnlySpan<byte> Digest { get; init; }
 
-    /// <summary>
-    /// The user that the operation changes. Never log a typed name that does not exist, because people sometimes type passwords there.
-    /// </summary>
+    /// <summary>The user that is changed. Never an unknown name, because it may be a mistyped password.</summary>
     public string? TargetUser { get; init; }
 
     public Role TargetRole { get; init; }

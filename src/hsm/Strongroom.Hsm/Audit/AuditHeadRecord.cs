@@ -30,15 +30,14 @@ internal static class AuditHeadRecord
     /// <exception cref="FormatException">The record is not an audit head.</exception>
     public static AuditHead Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, Fields, Format, reader =>
         {
-            var head = new AuditHead(
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadUInt32(),
-                reader.ReadUInt64(),
-                default,
-                AuditTime.FromMicroseconds(reader.ReadInt64()),
-                default
+            return new AuditHead(
+                Cluster: reader.ReadTextString(),
+                Hsm: reader.ReadTextString(),
+                Reboot: reader.ReadUInt32(),
+                Sequence: reader.ReadUInt64(),
+                Time: AuditTime.FromMicroseconds(reader.ReadInt64()),
+                Chain: AuditDigest.From(reader.ReadByteString()),
+                Signature: reader.ReadByteString()
             );
-            return head with { Chain = AuditDigest.From(reader.ReadByteString()), Signature = reader.ReadByteString() };
         });
 }

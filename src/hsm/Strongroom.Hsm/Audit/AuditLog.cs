@@ -79,10 +79,7 @@ public sealed class AuditLog : IAsyncDisposable
     /// <summary>Whether the log has space for all requests. Fast enough for each use of a key.</summary>
     public bool Admits => _writer.Admits;
 
-    /// <summary>
-    /// The keys that an earlier release used to encrypt with CKM_AES_GCM, with the time of the last use. The log is read for this once, at
-    /// the first call.
-    /// </summary>
+    /// <summary>Returns the result of <see cref="EarlierGcmKeys.Read"/>. Only the first call reads the log.</summary>
     public Task<IReadOnlyDictionary<ulong, DateTimeOffset>> FindEarlierGcmKeysAsync() => _earlierGcmKeys.Value;
 
     /// <summary>
@@ -110,8 +107,7 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     /// <summary>Appends an event. It is logged when <see cref="SettleAsync()"/> has completed.</summary>
-    /// <exception cref="AuditFailedException">There is no space, not even in the reserve. The reply to the operation must not be
-    /// sent.</exception>
+    /// <exception cref="AuditFailedException">Not even the reserve has space. No reply may be sent.</exception>
     public void Append(in AuditEvent e) => _writer.Append(e);
 
     /// <summary>Appends an event that is not the use of a key.</summary>
@@ -185,8 +181,6 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     /// <summary>Reads a part of a segment. For the open segment, it returns what is already in the kernel.</summary>
-    /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
-    /// <param name="offset">Offset in the file, in bytes.</param>
     /// <returns>At most 256 KiB. Null if the segment does not exist, or not in this form.</returns>
     public AuditPart? Read(uint number, bool compressed, long offset) => _reader.Read(number, compressed, offset);
 
@@ -330,7 +324,7 @@ public sealed class AuditLog : IAsyncDisposable
         }
     }
 
-    // The record about the deletion is durable and signed before anything is deleted. So a log with a gap always contains the reason.
+    // Deletes old segments. A signed record is fsynced first, so a log with a gap always contains the reason.
     private async Task CutAsync(CutRecord cut)
     {
         _writer.Append(cut, (to, at, _, r) => RecordWriter.Cut(to.AsSpan(at), r));

@@ -5,10 +5,7 @@ namespace Strongroom.Hsm.Audit;
 /// <summary>Defines when an event counts as written, so that its reply may be sent.</summary>
 public enum AuditMode
 {
-    /// <summary>
-    /// After write(2) has returned. The event survives if the HSM is killed, but not a power loss. Management events are fsynced in this
-    /// mode too.
-    /// </summary>
+    /// <summary>After write(2), which survives a kill but not a power loss. Management events are fsynced.</summary>
     Kernel,
 
     /// <summary>After fsync. The event survives a power loss. Several operations share one fsync.</summary>
@@ -29,8 +26,7 @@ public enum AuditFull
 }
 
 /// <summary>Settings of an HSM's audit log.</summary>
-/// <param name="Directory">The folder of the log. It is created if it is missing. It must be on the HSM's own disk, in its state
-/// directory.</param>
+/// <param name="Directory">The log's folder, in the state directory on the HSM's own disk. Created if missing.</param>
 public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
 {
     private readonly AuditRetention _configured = AuditRetention.Default;
@@ -52,10 +48,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>The last event that all receivers of the log have. If possible, only segments up to this event are deleted to make space.</summary>
     public Func<ulong> Forwarded { get; init; } = () => ulong.MaxValue;
 
-    /// <summary>
-    /// The maximum size of the whole log in bytes, with compressed segments at their compressed size. 8 GiB are enough for more than 100
-    /// million signatures.
-    /// </summary>
+    /// <summary>Maximum size of the log in bytes, after compression. 8 GiB hold over 100 million signatures.</summary>
     public long Capacity
     {
         get => InEffect.Capacity;
@@ -69,9 +62,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
         init => _configured = _configured with { SegmentBytes = value };
     }
 
-    /// <summary>
-    /// Segments whose last event is older are deleted, and a signed record says so. Null: no segment is deleted because of its age.
-    /// </summary>
+    /// <summary>Segments whose last event is older are deleted, with a signed record. Null: no age limit.</summary>
     public TimeSpan? Keep
     {
         get => InEffect.Keep;
@@ -81,7 +72,6 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>Measures how much time has passed, for <see cref="Keep"/>. If it is null, the time is not stored, as in tests.</summary>
     public PassedTime? Passed { get; init; }
 
-    /// <summary>Whether finished segments are compressed.</summary>
     public bool Compress { get; init; } = true;
 
     /// <summary>How often a head is signed if there are new events. This also limits what a power loss can lose in <see cref="AuditMode.Kernel"/>.</summary>
@@ -118,6 +108,6 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     internal AuditOptions AtLeast(ApprovedRetention approved)
     {
         AuditOptions bound = this with { Approved = approved };
-        return bound with { OpenedSegmentBytes = bound.InEffect.SegmentBytes };
+        return bound with { OpenedSegmentBytes = bound.InEffect.SegmentBytes }; // Fixed while the log is open.
     }
 }

@@ -11,7 +11,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
 
     public static AuditRetention Default { get; } = new(null, null, 8192 * MiB, 32 * MiB);
 
-    /// <param name="audit">The member "audit" of hsm.json.</param>
+    /// <summary>Parses the member "audit" of hsm.json. Missing values get their defaults.</summary>
     public static AuditRetention Of(JsonNode? audit) =>
         new(
             (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
@@ -20,7 +20,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             Math.Max(MiB, ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes) // No HSM has checked the record.
         );
 
-    /// <summary>Whether a log with these settings can lack an event that it would have with the others.</summary>
+    /// <summary>Whether these settings can lose an event that the other settings would keep.</summary>
     public bool KeepsLessThan(AuditRetention other)
     {
         if (Keep < (other.Keep ?? TimeSpan.MaxValue))
@@ -28,7 +28,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             return true;
         }
 
-        // Such a log loses no event, however small it is.
+        // A log that refuses operations when it is full loses no event, however small it is.
         if (WhenFull == AuditFull.Refuse)
         {
             return false;
@@ -39,7 +39,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
         return !losesSameEvents || Capacity < other.Capacity || SegmentBytes > other.SegmentBytes;
     }
 
-    /// <summary>Replaces the values that keep less. The capacity never shrinks, so another machine's edit can't fill a running log.</summary>
+    /// <summary>Returns these settings, with the approved value wherever they would keep less.</summary>
     public AuditRetention AtLeast(AuditRetention approved)
     {
         if (!KeepsLessThan(approved))
@@ -50,7 +50,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
         return new(
             Keep is null || Keep > approved.Keep ? Keep : approved.Keep,
             WhenFull == AuditFull.Refuse ? WhenFull : approved.WhenFull,
-            Math.Max(Capacity, approved.Capacity),
+            Math.Max(Capacity, approved.Capacity), // Never shrinks, so another machine can't fill a running log.
             Math.Min(SegmentBytes, approved.SegmentBytes)
         );
     }

@@ -51,7 +51,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
 
     private static bool IsOfSession(AuditOperation operation) => operation is AuditOperation.OpenSession or AuditOperation.CloseSession;
 
-    // After the listed results, a key was used, a password was tried, or a change may have been made.
+    // Whether the request had no effect. With the listed results, a key, a password or a change may have been tried.
     private static bool IsRefusal(Rv result) =>
         result
             is not (
@@ -65,6 +65,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
                 or Rv.GeneralError
             );
 
+    // Counts a refusal if its user has used up the daily allowance. Returns false if it must be logged.
     private bool TryCountRefusal(string user, AuditOperation operation)
     {
         bool isKmsUse = operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken;
@@ -102,6 +103,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         return IsNearlyFull || room.IsFull || !allowance.TryTake();
     }
 
+    // For a full log: whether the event is only counted, to save the reserve.
     private bool IsCountedInReserve(in AuditEvent e)
     {
         if (e.Operation is AuditOperation.Login or AuditOperation.Logout or AuditOperation.ResumeLogin or AuditOperation.AuditRead)

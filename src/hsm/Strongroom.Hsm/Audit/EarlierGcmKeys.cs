@@ -9,10 +9,7 @@ internal static class EarlierGcmKeys
 {
     private const int MaxKeys = 10_000;
 
-    /// <summary>
-    /// Returns the keys that encrypted or wrapped data with CKM_AES_GCM, each with the time of the last use. It reads the log up to the
-    /// first start with a version number, because starts logged by earlier releases have no version.
-    /// </summary>
+    /// <summary>Returns the keys that encrypted or wrapped with CKM_AES_GCM, and the time of the last use.</summary>
     public static IReadOnlyDictionary<ulong, DateTimeOffset> Read(string directory, CancellationToken cancel)
     {
         var keys = new Dictionary<ulong, DateTimeOffset>();
@@ -21,7 +18,7 @@ internal static class EarlierGcmKeys
             cancel.ThrowIfCancellationRequested();
             if (e.Operation == AuditOperation.Start && e.Detail.Length > 0)
             {
-                break;
+                break; // This start has a version number, which the affected releases did not log.
             }
 
             if (e is not { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key })

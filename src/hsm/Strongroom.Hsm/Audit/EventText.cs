@@ -12,7 +12,7 @@ internal static class EventText
         byte[] buffer = new byte[RecordLayout.MaxTextLength];
         while (text.Length > 0)
         {
-            Utf8.FromUtf16(text, buffer, out int length, out _);
+            Utf8.FromUtf16(text, buffer, out int length, out _); // Finds how many characters fit into one event.
             int lastSpace = length < text.Length ? text.LastIndexOf(' ', length - 1) : -1;
             if (lastSpace > length / 2)
             {

@@ -86,14 +86,12 @@ internal sealed class Journal(AuditLog? log)
     public void KmsUse(AuditSubject who, AuditOperation operation, KmsCall call, Rv result) =>
         log?.Append(new DetailEvent(operation).Of(who, result, call.ToString()));
 
-    /// <summary>
-    /// Logs that a session was opened or closed, or that a ticket resumed a login. Like uses of keys, this is not fsynced: some
-    /// applications open a session for each signature, and after a restart of the HSM all applications reconnect at once.
-    /// </summary>
+    /// <summary>Logs that a session was opened or closed, or that a ticket resumed a login.</summary>
+    /// <remarks>No fsync: some programs open a session per signature, and all reconnect after a restart.</remarks>
     public void Session(AuditSubject who, AuditOperation operation, SessionId session, Rv result) =>
         log?.Append(new DetailEvent(operation).Of(who, result) with { Session = session });
 
-    /// <summary>Logs all other events. They are fsynced before the reply is sent.</summary>
+    /// <summary>Logs a management event, in parts if its detail is long. It is fsynced before the reply.</summary>
     public void Management(CallingInstance caller, in AuditEvent e)
     {
         if (log is null)
@@ -109,7 +107,7 @@ internal sealed class Journal(AuditLog? log)
         _managementEvents++;
     }
 
-    /// <summary>Logs a request that can't end the caller's login, so the acting user is still known after the work.</summary>
+    /// <summary>Logs a management event for the caller's user. Only for requests that can't end the login.</summary>
     public void Management(CallingInstance caller, DetailEvent kind, string? detail, Rv result) => Management(caller, kind.Of(caller.Subject, result, detail));
 
     /// <summary>Logs an action of the HSM itself or of its control socket. Completes when the event is durable.</summary>
@@ -128,11 +126,11 @@ internal sealed class Journal(AuditLog? log)
         }
     }
 
-    /// <summary>Call it before any reply is sent.</summary>
+    /// <summary>Writes the pending events, and fsyncs the caller's management events. Call it before a reply.</summary>
     /// <param name="caller">Null until an instance is attached.</param>
     public ValueTask SettleAsync(CallingInstance? caller) => log is null ? ValueTask.CompletedTask : log.SettleAsync(caller?.MustBeDurable ?? 0);
 
-    /// <summary>Whether the event of this use contains the digest of the data.</summary>
+    /// <summary>Whether this use signs or verifies. Its event then contains the digest of the data.</summary>
     public static bool IsSigned(Use use) => use is Mechanisms.Use.Sign or Mechanisms.Use.Verify or Mechanisms.Use.SignRecover or Mechanisms.Use.VerifyRecover;
 
     private static AuditOperation OperationOf(Use use) =>

@@ -25,7 +25,7 @@ internal sealed class LogChain(AuditDigest start)
             var isMark = RecordReader.KindOf(record) == RecordKind.Mark;
             if (isMark)
             {
-                RecordWriter.PatchMark(record, _value);
+                RecordWriter.PatchMark(record, _value); // A mark contains the chain's value before it.
             }
 
             Step(record);
@@ -42,7 +42,7 @@ internal sealed class LogChain(AuditDigest start)
     public bool TryFollow(ReadOnlySpan<byte> record)
     {
         Span<byte> copy = stackalloc byte[RecordLayout.MaxSize];
-        record.CopyTo(copy);
+        record.CopyTo(copy); // Step overwrites the tag.
         copy = copy[..record.Length];
         var before = _value;
         Step(copy);
@@ -55,6 +55,7 @@ internal sealed class LogChain(AuditDigest start)
         return false;
     }
 
+    // Advances the chain over a record, and writes the record's tag.
     private void Step(Span<byte> record)
     {
         ((ReadOnlySpan<byte>)_value).CopyTo(_input);

@@ -11,7 +11,6 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     private volatile AuditHead? _newest;
     private volatile AuditHead? _kept = keeper.Newest;
 
-    /// <summary>The newest signed head.</summary>
     public AuditHead? Newest => _newest;
 
     /// <summary>The newest head in the cluster's store.</summary>

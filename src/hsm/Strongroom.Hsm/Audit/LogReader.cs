@@ -34,12 +34,9 @@ internal sealed class LogReader(string directory, LogWriter writer)
 
         try
         {
-            using var file = File.OpenHandle(
-                Path.Combine(directory, LogFiles.NameOf(number, compressed)),
-                FileMode.Open,
-                FileAccess.Read,
-                FileShare.ReadWrite | FileShare.Delete
-            );
+            var path = Path.Combine(directory, LogFiles.NameOf(number, compressed));
+            const FileShare WithWriter = FileShare.ReadWrite | FileShare.Delete;
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, WithWriter);
             var end = number == current ? written : RandomAccess.GetLength(file);
             var part = new byte[Math.Clamp(end - offset, 0, MaxPart)];
             var read = RandomAccess.Read(file, part, offset);
@@ -51,7 +48,7 @@ internal sealed class LogReader(string directory, LogWriter writer)
         }
     }
 
-    // Returns null if the segment was deleted meanwhile.
+    // Returns null if the segment was deleted or can't be parsed. written is null unless it is the open segment.
     private AuditSegment? Describe(uint number, long? written)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
@@ -66,7 +63,7 @@ internal sealed class LogReader(string directory, LogWriter writer)
                     ? new AuditSegment(number, bytes, compressed, written is null, opening.FirstSequence, opening.Time)
                     : new AuditSegment(number, bytes, compressed, written is null, 0, default); // damaged, but readers should see it anyway
             }
-            catch (FileNotFoundException) { }
+            catch (FileNotFoundException) { } // It may just have been compressed, so look again.
             catch (AuditFormatException)
             {
                 return null;

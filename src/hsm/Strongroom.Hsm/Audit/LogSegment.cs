@@ -10,10 +10,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
 
     private readonly string? _openedPath = PresentPathOf(File);
 
-    /// <summary>
-    /// Size of the reserve of a full log, in bytes. It is for operations in progress, management events and the number of refused
-    /// operations.
-    /// </summary>
+    /// <summary>The bytes that a full log reserves for running operations, management and refusal counts.</summary>
     public static long MarginOf(long segmentBytes) => Math.Min(1 << 20, segmentBytes / 8);
 
     /// <summary>The reason why events written to this file would be lost (it was removed, renamed or truncated); null if the file is intact.</summary>
@@ -28,9 +25,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
     }
 
     /// <summary>Whether the file is shorter than the written data.</summary>
-    /// <remarks>
-    /// Avoids fstat. After each fstat, Linux 6.13 and later give the next write a new timestamp, which the file system must record.
-    /// </remarks>
+    /// <remarks>Avoids fstat: after it, Linux 6.13 and later must record a new timestamp at the next write.</remarks>
     public bool IsCut(long written) => lseek(File, 0, FromEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).

@@ -115,7 +115,7 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Returns null if the log has no space for a request with this claim.</summary>
+    /// <summary>Reserves space for a request's events. Returns null if there is none for this claim.</summary>
     public EventRoom? Reserve(RoomClaim claim, int textBytes)
     {
         if (_options.WhenFull == AuditFull.Continue)
@@ -145,7 +145,6 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Sets <see cref="CountedEvents.IsNearlyFull"/>.</summary>
     public void SetNearlyFull(bool isNearlyFull)
     {
         lock (_queue.Gate)
@@ -230,8 +229,7 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Writes all appended events to the kernel.</summary>
-    /// <exception cref="AuditFailedException">The log can't be written.</exception>
+    /// <inheritdoc cref="AuditLog.Flush"/>
     public void Flush()
     {
         var target = Appended;
@@ -353,6 +351,7 @@ internal sealed class LogWriter : IDisposable
     // Call it with _writing held. Takes the queued records, adds them to the hash chain and writes them to the kernel.
     private void WriteOut()
     {
+        // After a failed write, its bytes are still here and must be written first.
         if (_unwrittenLength == 0)
         {
             (_unwritten, _unwrittenLength, _unwrittenEnd) = _queue.Exchange(_unwritten);
@@ -378,7 +377,7 @@ internal sealed class LogWriter : IDisposable
         }
         catch (AuditFailedException) when (_files.Failure is not null)
         {
-            _admits = _options.WhenFull == AuditFull.Continue;
+            _admits = _options.WhenFull == AuditFull.Continue; // Otherwise refuse operations until a write works.
             throw;
         }
 
@@ -391,7 +390,7 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    // Call it with both locks held and empty buffers. Ends the segment and starts the next one.
+    // Ends the segment and starts the next one; false if there is none. Needs both locks and empty buffers.
     private bool Rotate()
     {
         if (!_files.PrepareNext(_queue.Room.Taken))

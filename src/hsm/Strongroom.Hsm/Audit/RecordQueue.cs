@@ -99,8 +99,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         }
     }
 
-    /// <summary>Counts an operation that is not logged.</summary>
-    /// <returns><see cref="Appended"/>.</returns>
+    /// <summary>Counts an operation that is not logged, and returns <see cref="Appended"/>.</summary>
     public long CountUnlogged()
     {
         lock (Gate)
@@ -136,6 +135,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     private void Encode(in AuditEvent e, long time)
     {
         AuditSubject subject = e.Subject == AuditSubject.Hsm ? _hsm : e.Subject;
+        // Each segment defines a subject (user and address) once, and its events refer to it by number.
         if (!ReferenceEquals(subject.Segment, _segmentMark))
         {
             subject.Segment = _segmentMark;

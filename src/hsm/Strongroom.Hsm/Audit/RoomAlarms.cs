@@ -3,8 +3,7 @@ using Strongroom.Audit;
 
 namespace Strongroom.Hsm.Audit;
 
-// Reports when the log is nearly full, and how many operations were refused or not logged because of it. Only for the background loop of
-// the log.
+// Reports a nearly full log, and how many operations were refused or not logged. Only for the log's background loop.
 internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
 {
     // `strongroom evidence create` recognises this alarm. The count of such operations is lost if the HSM stops before there is space again.
@@ -48,7 +47,7 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
         }
     }
 
-    /// <summary>When there is space again, logs how many operations were not logged.</summary>
+    /// <summary>Unless the log is full, logs the counts of events that were refused, lost or only counted.</summary>
     /// <param name="refused">Number of operations that were refused since the start.</param>
     public void LogRefusals(long refused)
     {
@@ -58,7 +57,8 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
             return;
         }
 
-        if (_fullSince != default || options.Clock.GetElapsedTime(_lastSummary) >= SummaryInterval)
+        bool wasFull = _fullSince != default;
+        if (wasFull || options.Clock.GetElapsedTime(_lastSummary) >= SummaryInterval)
         {
             _lastSummary = options.Clock.GetTimestamp();
             writer.AppendSummary();

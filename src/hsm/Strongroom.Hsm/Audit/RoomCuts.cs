@@ -9,7 +9,7 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
     // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
     private const double MaxTaken = 0.75;
 
-    /// <returns>Null if nothing must or may be deleted now.</returns>
+    /// <summary>Chooses the next segments to delete. Null if nothing must or may be deleted now.</summary>
     public CutRecord? FindNext()
     {
         long excess = writer.ReadUsage().Used - (long)(options.Capacity * MaxTaken);
@@ -19,12 +19,14 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
             return null;
         }
 
-        // Until the limit, the log waits for its receivers and for the repository.
+        // Prefer segments that the receivers and the backup repository have. At the limit, any oldest one will do.
         uint? lastInRepository = StoredReceipt.Read(options.Directory);
         CutRecord? early = FindOldest(excess, options.Forwarded(), lastInRepository, mayLose: lastInRepository is null);
-        return early is null && isAtLimit ? FindOldest(1, ulong.MaxValue, lastInRepository, mayLose: true) : early;
+        bool mustFree = early is null && isAtLimit;
+        return mustFree ? FindOldest(bytes: 1, lastEvent: ulong.MaxValue, lastInRepository, mayLose: true) : early;
     }
 
+    // mayLose: whether segments that the backup repository lacks may be deleted too.
     private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? lastInRepository, bool mayLose)
     {
         DateTimeOffset now = options.Clock.GetUtcNow();

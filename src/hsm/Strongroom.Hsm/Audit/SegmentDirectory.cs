@@ -65,10 +65,7 @@ internal sealed class SegmentDirectory : IDisposable
         }
     }
 
-    /// <summary>
-    /// Writes the newest segments to the disk again, because after a failed fsync a part of them may be only in the kernel. At most two
-    /// segments were open for writing.
-    /// </summary>
+    /// <summary>Rewrites the two segments that may have been open, in case an fsync has failed to store them.</summary>
     public void WriteNewestAgain()
     {
         foreach (var segment in LogFiles.Segments(_options.Directory).Where(file => !file.Compressed).TakeLast(2))
@@ -162,11 +159,7 @@ internal sealed class SegmentDirectory : IDisposable
         }
     }
 
-    /// <summary>
-    /// Compresses the oldest uncompressed finished segment. It writes a temporary file, fsyncs and renames it, and then deletes the
-    /// uncompressed file.
-    /// </summary>
-    /// <returns>False if there is no such segment.</returns>
+    /// <summary>Compresses the oldest finished segment that is uncompressed. False if there is none.</summary>
     public bool CompressOne()
     {
         if (ListClosed().FirstOrDefault(closed => !closed.File.Compressed) is not { } next)
@@ -191,13 +184,11 @@ internal sealed class SegmentDirectory : IDisposable
         File.Move(temporary, target, overwrite: true);
         DiskSync.Directory(_options.Directory);
         File.Delete(next.File.Path);
-        Add(next.File.Number);
+        Add(next.File.Number); // Counts its new size.
         return true;
     }
 
-    /// <summary>
-    /// Returns the last finished segment whose newest event is too old, with the value of the hash chain after it. Null if there is none.
-    /// </summary>
+    /// <summary>Returns the record for deleting the leading segments whose events are all too old, or null.</summary>
     public CutRecord? Expired(Predicate<DateTimeOffset> isOld, DateTimeOffset now)
     {
         Closed? last = null;
@@ -217,11 +208,7 @@ internal sealed class SegmentDirectory : IDisposable
             : null;
     }
 
-    /// <summary>
-    /// Selects the oldest finished segments until they have this many bytes together. Returns the last of them, with the value of the hash chain after it. Null
-    /// if there is none to delete.
-    /// </summary>
-    /// <param name="bytes">Number of bytes that are needed.</param>
+    /// <summary>Returns the record for deleting the oldest segments that free this many bytes, or null.</summary>
     /// <param name="through">Events after this one must not be deleted.</param>
     /// <param name="lastSegment">Segments after this one must not be deleted.</param>
     public CutRecord? Oldest(long bytes, ulong through, uint lastSegment, DateTimeOffset now)

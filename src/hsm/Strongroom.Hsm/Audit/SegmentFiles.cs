@@ -46,7 +46,7 @@ internal sealed class SegmentFiles : IDisposable
     {
         _damage.ThrowIfFound();
 
-        // If a truncated file were written again, it would have a hole that later checks of its length can't find.
+        // Check for truncation first. A write would restore the file's length and hide the hole.
         if (Current.IsCut(Position) && Current.Damage(Position) is { } damage)
         {
             _damage.Report(damage);
@@ -68,9 +68,7 @@ internal sealed class SegmentFiles : IDisposable
         Writes++;
     }
 
-    /// <summary>
-    /// Reserves the space of the next segment on the disk, if it is not reserved yet. It needs no lock, so others can write meanwhile.
-    /// </summary>
+    /// <summary>Reserves the disk space of the next segment, if needed. Others can write meanwhile.</summary>
     /// <param name="bytesInUse">The number of bytes that the open segment will have used; null: all its space.</param>
     /// <returns>Whether there is a next segment.</returns>
     public bool PrepareNext(long? bytesInUse = null)

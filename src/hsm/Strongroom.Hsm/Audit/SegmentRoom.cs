@@ -64,7 +64,7 @@ internal sealed class SegmentRoom(long segmentBytes)
         SetFullAt(hasNext);
     }
 
-    /// <summary>Sets whether the next segment could be created.</summary>
+    /// <summary>Records whether the next segment exists. Without it, the log is full at the reserve.</summary>
     public void SetNext(bool hasNext)
     {
         IsFull = !hasNext && Taken >= _fullAt;
@@ -77,8 +77,9 @@ internal sealed class SegmentRoom(long segmentBytes)
     private void SetFullAt(bool hasNext)
     {
         _fullAt = hasNext ? long.MaxValue : _room - LogSegment.MarginOf(segmentBytes);
-        IsFull &= Taken >= _fullAt;
+        IsFull &= Taken >= _fullAt; // This can only end the full state.
     }
 
+    // Whether this many eighths of the reserve are still free after these further bytes.
     private bool LeavesOfReserve(int eighths, int afterBytes) => _room - Taken - _reserved - afterBytes >= LogSegment.MarginOf(segmentBytes) * eighths / 8;
 }

@@ -50,7 +50,7 @@ public sealed class TrailAnchors
     {
         var reader = new CborReader(record.Content, CborConformanceMode.Canonical);
         reader.ReadStartArray();
-        reader.ReadInt32();
+        reader.ReadInt32(); // The format.
         return new(
             record.Path[Prefix.Length..],
             reader.ReadTextString(),
@@ -85,7 +85,7 @@ public sealed class TrailAnchors
 
         if (last is not null && last.Mark == mark)
         {
-            return Proposal.Refuse<Outcome<Anchor>>(last);
+            return Proposal.Refuse<Outcome<Anchor>>(last); // A repeated mark succeeds without a write.
         }
 
         if (last is null && All.Count() >= MaxLogs)

@@ -46,11 +46,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return created.WithoutValue();
     }
 
-    /// <summary>
-    /// Deletes a user who owns no keys. It takes two commits. The first one ends the user's logins, so that no more keys can be created.
-    /// The second one checks again and deletes the user. If the second one is refused, the logins stay ended, because credentials that
-    /// became invalid never become valid again.
-    /// </summary>
+    /// <summary>Deletes a user who owns no keys, in two commits.</summary>
     public async ValueTask<Outcome> DeleteAsync(Mandate mandate, string name, Role role, CancellationToken cancel)
     {
         if (_users.FindTyped(role, name) is not { } user || !IsManaged(role))
@@ -58,6 +54,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.UserUnknown;
         }
 
+        // First end the logins, so that no more keys appear. They stay ended even if the deletion is refused.
         Outcome<UserRecord> loginsEnded = await committer.TryAsync(
             mandate,
             view => ProposeChange(user, current => RefuseLastAdmin(view, current) ?? RefuseOwner(current) ?? NeededForQuorum(view, current), EndLogins),
@@ -68,7 +65,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return loginsEnded.Cause;
         }
 
-        // The permission was needed for the first commit. That commit may have ended the caller's own login.
+        // Then check again and delete. The mandate is not checked, because the caller's own login may just have ended.
         Outcome<UserRecord> deleted = await committer.TryAsync(
             view =>
                 ProposeChange(
@@ -142,10 +139,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
     }
 
-    /// <summary>
-    /// Turns the unactivated admin of a new cluster into an admin. This needs the one-time code of the cluster. The code has 160 random
-    /// bits, so guesses need not be counted.
-    /// </summary>
+    /// <summary>Turns the unactivated admin of a new cluster into an admin, if the one-time code is right.</summary>
     public async ValueTask<Outcome> ActivateAsync(ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
         if (_users.Find(Role.UnactivatedAdmin, UserNames.FirstAdmin) is not { } unactivated)
@@ -155,7 +149,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         if (!await PasswordHash.VerifyAsync(code, unactivated.PasswordHash, cancel))
         {
-            return Refusals.CodeWrong;
+            return Refusals.CodeWrong; // The code has 160 random bits, so guesses need not be counted.
         }
 
         if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } badPassword)
@@ -269,7 +263,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     public Proposal<Outcome<UserRecord>> ProposeNew(ISealedView view, UserRecord user)
     {
-        view.Version(UserRecord.PathOf(Role.Admin, user.Name));
+        view.Version(UserRecord.PathOf(Role.Admin, user.Name)); // Makes the commit depend on these two records.
         view.Version(UserRecord.PathOf(Role.Auditor, user.Name));
         if (RefuseNew(user.Name, user.Role) is { } refusal)
         {
@@ -281,12 +275,13 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return WriteWithKey(view, user);
         }
 
+        // Auditors need a newer record format, which every HSM must be able to read.
         return FormRecord.Demand(state.Membership, view) is { } form
             ? Proposal.Write<Outcome<UserRecord>>(user, [.. Write(user).Changes, .. form])
             : Refuse(Refusals.ProgramTooOld);
     }
 
-    /// <summary>Every change that gives a user an approval key is proposed here.</summary>
+    /// <summary>Writes a user unless another has its approval key. All changes of such keys must call this.</summary>
     public Proposal<Outcome<UserRecord>> WriteWithKey(ISealedView view, UserRecord user) =>
         user.Approves && Approvers.WouldShareKey(user, _users, view) ? Refuse(Refusals.ApprovalKeyInUse) : Write(user);
 
@@ -306,6 +301,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = RandomNumber.Draw() });
 
+    /// <summary>Returns why a quorum can't do without this user, or null if it can.</summary>
     public Cause? NeededForQuorum(ISealedView view, UserRecord user)
     {
         if (!Approvers.AreEnoughWithout(user, state, view))

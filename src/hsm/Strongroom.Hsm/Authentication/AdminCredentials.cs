@@ -18,10 +18,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     // A refusal quotes the text that a second factor must sign, and has at most 1024 bytes.
     private const int MaxQuotedLength = 920;
 
-    /// <summary>
-    /// Returns a permission if enough different admins approve a statement: as many as changes of the cluster need. If fewer give their credentials, it
-    /// opens a request, and permits the statement when that is approved.
-    /// </summary>
+    /// <summary>Permits a statement if the cluster's quorum of admins approves it, or else opens a request.</summary>
     /// <param name="credentials">The admins' credentials. A single one without a name stands for the approvals of a request.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
     /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
@@ -47,7 +44,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
         if (!isRenewal && credentials.Count > 0 && !MayApprove(QuorumService.Cluster))
         {
-            return await RequestAsync(statement, isFinal, tooFew: null, cancel);
+            return await RequestAsync(statement, isFinal, tooFew: null, cancel); // Passwords don't count here.
         }
 
         if (RefuseTooFew(admins.Value.Length, QuorumService.Cluster) is not { } refusal)
@@ -63,7 +60,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         return credentials.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
     }
 
-    /// <summary>Whether passwords can approve the operations of a service. Without a quorum, one password permits the operation in a login too.</summary>
+    /// <summary>Whether passwords count as approvals. Without a quorum they do, as a login suffices.</summary>
     public bool MayApprove(QuorumService service) => state.Settings.PasswordApprovals || state.Quorum.Of(service) < 2;
 
     /// <summary>Checks all credentials, and returns each admin once. A wrong one is logged as a failed login.</summary>
@@ -101,7 +98,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         return admins.Values.ToArray();
     }
 
-    /// <summary>Counts authenticated admins in the transaction, because an admin may have been deleted, or may have got a new password.</summary>
+    /// <summary>Returns a permission that recounts the admins at commit time, as they may have changed since.</summary>
     public Mandate MandateOf(UserRecord[] admins, QuorumService service) =>
         new(view =>
         {
@@ -115,7 +112,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         });
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
-    /// <param name="isDone">Whether the operation was permitted. With too few admins, a request has permitted it.</param>
+    /// <param name="isDone">Whether the operation was permitted. Too few names then mean that a request did.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
         if (IsRequest(credentials))
@@ -130,14 +127,15 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     private static bool IsRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
 
-    // Anybody can list the admins. An unknown name is not repeated, because it may be a mistyped password.
+    // Adds an existing admin's name, which is public. An unknown name is left out: it may be a mistyped password.
     private Cause WithAdminName(string admin, Cause refusal) =>
         refusal.Rv is Rv.PinIncorrect or Rv.PinLocked && state.Users.Find(Role.Admin, admin) is not null ? AdminRefusals.OfAdmin(admin, refusal) : refusal;
 
     private bool IsUnchanged(UserRecord admin) =>
         state.Users.Find(admin.Id) is { Locked: false } current && current.Role == admin.Role && current.Generation == admin.Generation;
 
-    // tooFew is the refusal that asks for more passwords. It is null if the caller has given none.
+    // Permits a statement whose request is approved, or else opens that request and refuses for now.
+    // tooFew is the refusal that asks for more passwords, or null if passwords were not tried.
     private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
     {
         // The approvers of a request see only its text. Admins who type their passwords also see what the command has printed.

@@ -15,10 +15,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     private readonly UserTable _users = state.Users;
     private readonly TokenObjects _objects = state.Objects;
 
-    /// <summary>
-    /// Deletes a crypto-user and gives its objects to another one, in one transaction. If there are too many objects for one transaction, the others change
-    /// owner in earlier transactions. The user's logins end first, so that the user can't create more.
-    /// </summary>
+    /// <summary>Deletes a crypto-user and gives its objects to another, in one transaction if they fit.</summary>
     /// <returns>How many objects the new owner got.</returns>
     public async ValueTask<Outcome<int>> DeleteUserAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
     {
@@ -41,6 +38,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
             }
         }
 
+        // End the user's logins first, so that the user can't create more objects.
         Outcome<UserRecord> loginsEnded = await committer.TryAsync(
             mandate,
             view => accounts.ProposeChange(user, current => accounts.NeededForQuorum(view, current), Accounts.EndLogins),
@@ -71,7 +69,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
 
     private Proposal<Outcome<(int Given, bool IsDeleted)>> ProposeNewOwner(ISealedView view, UserRecord user, UserRecord heir, ObjectHandle[] handles)
     {
-        // The new owner must not be deleted at the same time.
+        // Makes the commit depend on the new owner's record, so that it can't be deleted at the same time.
         view.Version(heir.Path);
         if (_users.Current(user) is not { } current)
         {
@@ -120,13 +118,13 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
             changes.Add(Change.Delete(current.Path));
         }
 
-        // Without changes, something was created meanwhile, so the caller looks again.
+        // Without changes, the user has got new objects since the handles were listed. The caller lists them again.
         return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Refuse((0, false));
 
         static Proposal<Outcome<(int, bool)>> Refuse(Outcome<(int, bool)> answer) => Proposal.Refuse(answer);
     }
 
-    // Returns the object with its new owner, whose share is no longer needed. As many users as before must be able to approve its use.
+    // Returns the object with its new owner. Refuses if too few users would remain to approve its use.
     private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
     {
         HsmObject given = item with { Owner = heir.Id, SharedWith = [.. item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null)] };

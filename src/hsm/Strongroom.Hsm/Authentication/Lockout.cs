@@ -63,10 +63,7 @@ internal sealed class Lockout(UserTable users, Clock clock)
         return Proposal.Write<Outcome<UserRecord>>(isCorrect ? counted : Refusals.PinWrong, Change.Put(counted.Path, counted.Write()));
     }
 
-    /// <summary>
-    /// Whether this is the only admin who can log in. The change then depends on the records of the other admins, so that two admins can't
-    /// be locked or deleted at the same time.
-    /// </summary>
+    /// <summary>Whether this is the only admin who can log in.</summary>
     public bool IsLastAdmin(ISealedView view, UserRecord user)
     {
         if (user.Role != Role.Admin)
@@ -75,13 +72,10 @@ internal sealed class Lockout(UserTable users, Clock clock)
         }
 
         bool othersAreLocked = true;
-        foreach (UserRecord other in users.All)
+        foreach (UserRecord other in users.All.Where(other => other.Role == Role.Admin && other.Id != user.Id))
         {
-            if (other.Role == Role.Admin && other.Id != user.Id)
-            {
-                view.Version(other.Path);
-                othersAreLocked &= other.Locked;
-            }
+            view.Version(other.Path); // The commit depends on it, so two admins can't be locked or deleted at once.
+            othersAreLocked &= other.Locked;
         }
 
         return othersAreLocked;

@@ -33,7 +33,7 @@ internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
         name.CopyTo(attempt, InstanceKey.Size + sizeof(ulong));
         Span<byte> code = stackalloc byte[HmacSha256.Size];
         HmacSha256.Compute(_key.Span, attempt, code, password);
-        return BinaryPrimitives.ReadUInt64BigEndian(code) | 1;
+        return BinaryPrimitives.ReadUInt64BigEndian(code) | 1; // Never 0, which means "no tag".
     }
 
     public void Dispose() => _key.Dispose();

@@ -25,10 +25,7 @@ internal sealed partial class LoginService
         return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normal.Value), clock.Now.SinceBoot);
     }
 
-    /// <summary>
-    /// Logs an instance in with "user:password" and a signature over a challenge of this instance. The challenge is valid only once, even
-    /// if the login fails.
-    /// </summary>
+    /// <summary>Logs an instance in with "user:password" and a signature over one of its challenges.</summary>
     public async ValueTask<Outcome<Ticket>> LoginWithMfaAsync(
         CallingInstance caller,
         LoginType type,
@@ -56,12 +53,11 @@ internal sealed partial class LoginService
 
         await caller.LoginGate.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
-        bool isChallengeValid = caller.Challenges.Take(
-            ChallengePurpose.MfaLogin,
-            UserRecord.PathOf(role, split.Value.Name),
-            challenge.Span,
-            clock.Now.SinceBoot
-        );
+
+        // Taking the challenge uses it up, even if the login then fails.
+        string path = UserRecord.PathOf(role, split.Value.Name);
+        TimeSpan now = clock.Now.SinceBoot;
+        bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.MfaLogin, path, challenge.Span, now);
         return await LogInAsync(caller, role, pin, SecondFactor.Of(isChallengeValid ? challenge : default, signature), request: 0, cancel);
     }
 

@@ -113,7 +113,7 @@ internal sealed partial class LoginService(
         return !changed.IsOk && logins.HasChangedPin(caller, changeNumber) ? default(Outcome?) : changed;
     }
 
-    // A request with the same number and other PINs is not a repetition. The result is 0 if the request has no number.
+    // Identifies a PIN change by its request and both PINs, to recognise a repetition. 0 if the request has no number.
     private ulong NumberOfPinChange(CallingInstance caller, ulong request, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin) =>
         attempts.TagOf(caller.Instance, request, "old", oldPin.Span) ^ attempts.TagOf(caller.Instance, request, "new", newPin.Span);
 

@@ -15,13 +15,9 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     private readonly Dictionary<string, Source> _sources = [];
     private readonly Dictionary<(string Address, string User), LoginLock> _locks = [];
 
-    /// <summary>
-    /// Runs an attempt after the delays of earlier attempts for the same user. Delays the answer if the password was
-    /// wrong.
-    /// </summary>
+    /// <summary>Runs an attempt after the user's earlier delays. Delays the answer to a wrong password.</summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
-    /// <param name="tag">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none. A repeated attempt
-    /// causes no delay.</param>
+    /// <param name="tag">From <see cref="LoginAttempts"/>, or 0. A repeated tag causes no delay.</param>
     /// <param name="attempt">Checks the password.</param>
     public async ValueTask<Outcome<UserRecord>> TryAsync(
         string address,
@@ -113,7 +109,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
                 source.Tags = [.. source.Tags.TakeLast(UserRecord.MaxAttempts - 1), tag];
             }
 
-            // Clients can invent any number of names, so only a limited number is counted separately.
+            // Clients can invent any number of names, so those beyond a limit share one count under "".
             string name = source.FailuresByUser.Count < LoginLimits.NamesOfAddress ? user : "";
             source.LastFailure = now;
             source.FailuresByUser[name] = source.FailuresByUser.GetValueOrDefault(name) + 1;
@@ -165,8 +161,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
 
     private sealed class LoginLock
     {
-        // A server's workers can use all of the HSM's capacity for passwords, but other users don't wait behind all of
-        // them.
+        // A server's workers can use all of the HSM's capacity for passwords, but other users don't queue behind them.
         public SemaphoreSlim Gate { get; } = new(PasswordHash.AtATime);
 
         // The delay of the last wrong password. Attempts inside the gate write and read it.

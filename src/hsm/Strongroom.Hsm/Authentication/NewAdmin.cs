@@ -32,7 +32,7 @@ internal sealed class NewAdmin(byte[] password, byte[] key) : IDisposable
         password.CopyTo(content.Span[HeadLength..]);
         key.CopyTo(content.Span[(HeadLength + password.Length)..]);
         using var sealer = new Sealer(keys, Purpose);
-        return sealer.Seal(name, 0, content.Span);
+        return sealer.Seal(name, version: 0, content.Span);
     }
 
     public static Outcome<NewAdmin> Open(ClusterKeys keys, string name, ReadOnlyMemory<byte> encrypted, DateTimeOffset now)

@@ -28,10 +28,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         PasswordHash.CreateAsync("nobody has this password"u8.ToArray(), cost, mode == ClusterMode.Fips).AsTask()
     );
 
-    /// <summary>
-    /// Checks a password, and a signature if the user has a second factor. Counts failures. The answer does not reveal which of the two was
-    /// wrong.
-    /// </summary>
+    /// <summary>Checks a password and any second factor, without revealing which was wrong. Counts failures.</summary>
     /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
     public async ValueTask<Outcome<UserRecord>> AuthenticateAsync(
         Role role,
@@ -44,7 +41,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
     {
         if (_users.Find(role, name) is not { } user)
         {
-            await MatchesAsync(password, await _dummyHash.Value, cancel);
+            await MatchesAsync(password, await _dummyHash.Value, cancel); // Takes as long as for an existing user.
             return Refusals.PinWrong;
         }
 
@@ -86,7 +83,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         }
         catch (DllNotFoundException)
         {
-            return await PasswordHash.VerifyAsync(password, hash, cancel);
+            return await PasswordHash.VerifyAsync(password, hash, cancel); // libunistring is not installed.
         }
         finally
         {
@@ -105,7 +102,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             return away.Cause;
         }
 
-        if (isCorrect && FindWithoutFailures(user) is { } unchanged)
+        if (isCorrect && FindIfUpToDate(user) is { } unchanged)
         {
             return unchanged;
         }
@@ -133,12 +130,12 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             _uncounted.TryRemove(user.Id, out _);
         }
 
-        // Nobody was logged in, and a repeated attempt is counted only once.
+        // Invite a retry if the commit's result is unknown. Nobody was logged in, and a tagged attempt counts once.
         return counted.Cause == Refusals.CommitUnknown && isTagged ? Refusals.StoreBusy : counted;
     }
 
-    // Returns the user if its record has no failures that a correct password would clear.
-    private UserRecord? FindWithoutFailures(UserRecord tried)
+    // Returns the user if a correct password needs no commit: nothing to clear, and the last login time is recent.
+    private UserRecord? FindIfUpToDate(UserRecord tried)
     {
         if (_uncounted.ContainsKey(tried.Id) || FindUnchanged(tried) is not { Failures: 0, Locked: false, NotBefore: null } user)
         {

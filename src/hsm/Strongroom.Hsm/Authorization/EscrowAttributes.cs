@@ -33,7 +33,7 @@ internal static class EscrowAttributes
     /// <param name="key">The trusted secret key itself, or a private half.</param>
     public static bool CanRecover(HsmObject key, HsmObject trusted)
     {
-        if (!key.Has(ObjectFlags.Unwrap | ObjectFlags.Modifiable))
+        if (!key.Has(ObjectFlags.Unwrap | ObjectFlags.Modifiable)) // Has neither flag.
         {
             return false;
         }
@@ -47,7 +47,7 @@ internal static class EscrowAttributes
         return ReadTemplate(key, AttributeType.UnwrapTemplate).All(required => FitsEveryKey(required.Key, required.Value.Span, ofWrapped));
     }
 
-    // Any other attribute of an unwrap template could refuse a wrapped key, or make its copy useless.
+    // Whether an unwrap template's attribute suits every wrapped key. Others could refuse a key or make it useless.
     private static bool FitsEveryKey(AttributeType type, ReadOnlySpan<byte> value, Dictionary<AttributeType, ReadOnlyMemory<byte>> ofWrapped) =>
         type switch
         {

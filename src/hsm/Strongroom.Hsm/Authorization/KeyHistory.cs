@@ -14,7 +14,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
     /// <param name="item">The object as it would be stored.</param>
     public Cause? RefuseMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
 
-    /// <summary>Names each trusted key that could not become trusted now.</summary>
+    /// <summary>Returns the handles of trusted keys that today's rules would not allow to become trusted.</summary>
     public IEnumerable<string> FindOlderTrustedKeys() =>
         from key in objects.TrustedKeys
         where settings().WrapWithTrusted
@@ -23,6 +23,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
 
     private Cause? FindFlaw(HsmObject item) => FindFlawOfPast(item) ?? FindFlawOfRecovery(item);
 
+    // Refuses a key if the cluster has keys that unwrap for it, but none can recover everything that it wraps.
     private Cause? FindFlawOfRecovery(HsmObject item)
     {
         HsmObject[] unwrapping = objects.UnwrappingKeysOf(item);

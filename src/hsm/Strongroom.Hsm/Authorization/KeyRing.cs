@@ -54,7 +54,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return rule.Unknown;
         }
 
-        if ((Judge(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause)
+        if ((RefuseByRule(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause)
         {
             return cause;
         }
@@ -78,15 +78,10 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return Lease(item, caller, approval);
     }
 
-    /// <summary>
-    /// Returns the time since this HSM last used a key from <see cref="Describe"/>. Returns null if it has not used the key since it started.
-    /// </summary>
+    /// <summary>Returns the time since this HSM last used a key. Null if it has not since its start.</summary>
     public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.Since(key.Handle);
 
-    /// <summary>
-    /// Returns a key that will be wrapped with a wrapping key from <see cref="Use"/>. Only the owner of the key can get it, not users with
-    /// whom it is shared.
-    /// </summary>
+    /// <summary>Returns a key to be wrapped under a key from <see cref="Use"/>. Only its owner may get it.</summary>
     public Outcome<KeyLease> Export(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
     {
         Login? login = logins.Current(caller);
@@ -276,10 +271,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
     public HeldKey Hold(ObjectHandle handle, CallingInstance caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
 
-    /// <summary>
-    /// Whether an operation may continue to use a key. This is the case if the caller may still use the key in this way, or could when the
-    /// key was destroyed.
-    /// </summary>
+    /// <summary>Checks that an operation may continue with its key. A destroyed key counts as it last was.</summary>
     public Outcome GoOn(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
     {
         if (UseRules.Of(use) is not { } rule)
@@ -299,7 +291,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return rule.Unknown;
         }
 
-        if ((Judge(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause)
+        if ((RefuseByRule(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause)
         {
             return cause;
         }
@@ -332,7 +324,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return tokenObjects.TryGet(handle, out HsmObject? item) ? item : Refusals.ObjectUnknown;
     }
 
-    private static Cause? Judge(HsmObject item, Standing standing, UseRule rule, ulong? mechanism)
+    private static Cause? RefuseByRule(HsmObject item, Standing standing, UseRule rule, ulong? mechanism)
     {
         if (!item.IsKey)
         {
@@ -378,7 +370,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return KeyRefusals.ArenaFull;
         }
 
-        // The object was destroyed while its key was being opened. Remove the key from the cache.
+        // If the object was destroyed while its key was being opened, the key must not stay in the cache.
         if (!TryFind(caller, item.Handle, out _))
         {
             lease.Dispose();

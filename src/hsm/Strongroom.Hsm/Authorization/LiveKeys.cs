@@ -2,9 +2,7 @@ using Strongroom.Hsm.Keys;
 
 namespace Strongroom.Hsm.Authorization;
 
-/// <summary>
-/// A limited number of open keys of objects. All other keys stay encrypted in memory, and are opened when they are used (6 to 18 µs).
-/// </summary>
+/// <summary>A limited cache of open keys. Others stay encrypted in memory, and opening one takes 6 to 18 µs.</summary>
 internal sealed class LiveKeys(int capacity) : IDisposable
 {
     private readonly OpenedCache<ObjectHandle, LiveKey> _live = new(capacity);

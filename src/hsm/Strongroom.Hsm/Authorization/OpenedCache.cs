@@ -6,7 +6,6 @@ namespace Strongroom.Hsm.Authorization;
 /// A cache for a limited number of open keys. If it is full, keys that were not used since the last pass are closed first. (This is the
 /// CLOCK algorithm, an approximation of least-recently-used, in which a cache hit only sets a flag.)
 /// </summary>
-/// <typeparam name="TName">Identifies a key in the cache.</typeparam>
 /// <typeparam name="TValue">An open key with its data. The cache has one reference to it.</typeparam>
 internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     where TName : notnull
@@ -27,7 +26,7 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
             return null;
         }
 
-        // A write would take the entry out of the caches of the other cores.
+        // Write only if needed, because each write invalidates the CPU caches of the other cores.
         if (!entry.Touched)
         {
             entry.Touched = true;
@@ -41,7 +40,7 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     {
         var entry = new Entry(name, value);
 
-        // Only the thread that takes an entry out may release it. The callback of AddOrUpdate also sees entries that another thread then removes.
+        // Only the thread that takes an entry out may release it. AddOrUpdate can't tell which thread that is.
         while (!_entries.TryAdd(name, entry))
         {
             if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, entry, old))

@@ -19,7 +19,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
     // When all failures of a user will have expired, in ticks of the clock. The number of users limits the size of this table.
     private readonly ConcurrentDictionary<string, long> _forgivenAt = new();
 
-    /// <summary>Checks whether such a decryption is allowed.</summary>
+    /// <summary>Refuses PKCS#1 v1.5 decryption if it is off, and padding oracles after too many failures.</summary>
     public Outcome Admit(Mechanism mechanism, Use use, string user)
     {
         if (mechanism.IsPkcs1Decryption(use) && !settings().Pkcs1Decryption)
@@ -40,7 +40,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
         return Outcome.Ok;
     }
 
-    /// <summary>Counts a failed decryption.</summary>
+    /// <summary>Counts a failed decryption. Each one takes one more <see cref="Refill"/> to be forgiven.</summary>
     public void Note(Mechanism mechanism, Use use, string user, Rv result)
     {
         if (result == Rv.EncryptedDataInvalid && mechanism.IsOracle(use))

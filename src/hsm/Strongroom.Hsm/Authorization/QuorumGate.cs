@@ -49,8 +49,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     }
 
     /// <summary>Like <see cref="Admit(CallingInstance, Permission, NamedOperation?)"/>, but opens a request if approvals are missing.</summary>
-    /// <param name="operationText">Used if <paramref name="operation"/> is null. It completes the sentence
-    /// "ADMIN may", with everything that it changes.</param>
+    /// <param name="operationText">Without an operation: completes "ADMIN may" with all that is changed.</param>
     public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, Permission permission, NamedOperation? operation, string? operationText)
     {
         Login? login = logins.Current(caller);
@@ -84,7 +83,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return AdminRefusals.Requested(requested.Cause);
         }
 
-        // No request could be opened. Without the setting, a token still works.
+        // No request could be opened. Unless named approvals are required, the caller can still use a token.
         return state.Settings.NamedApprovals ? requested.Cause : admitted;
     }
 
@@ -109,13 +108,9 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return admitted;
         }
 
-        Outcome<Mandate> requested = await requests.PermitOrOpenAsync(
-            $"{login!.Name} may {operationText}",
-            Permissions.ServiceOf(permission),
-            isFinal,
-            cancel,
-            caller.Subject
-        );
+        string text = $"{login!.Name} may {operationText}";
+        QuorumService service = Permissions.ServiceOf(permission);
+        Outcome<Mandate> requested = await requests.PermitOrOpenAsync(text, service, isFinal, cancel, caller.Subject);
         if (requested.IsOk)
         {
             return BindToLogin(login, requested.Value);
@@ -124,9 +119,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return requested.Rv == Rv.FunctionRejected ? new Cause(Rv.FunctionRejected, $"Quorum Failed: {requested.Cause.Text}") : requested.Cause;
     }
 
-    /// <summary>
-    /// Returns the permission for one change to a key, with the approvals that the key needs. The user must be allowed to make this change.
-    /// </summary>
+    /// <summary>Takes the approvals for one change to a key. The user must already be allowed to make it.</summary>
     public Outcome<Mandate> Admit(CallingInstance caller, Login login, HsmObject key)
     {
         Outcome passed = Pass(caller, login, QuorumService.KeyManagement, key, judgeOnly: false, out TakenApproval? approval);
@@ -181,7 +174,6 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     }
 
     /// <summary>Takes an approved token for an operation on a key, if the key needs approvals.</summary>
-    /// <param name="service">The quorum service to which the operation belongs.</param>
     /// <param name="key">Null for the admins' services.</param>
     /// <param name="judgeOnly">Only check: the operation does not start yet, so the token is not taken.</param>
     /// <param name="approval">The token that was taken; report the operation's end to it. Null if none was needed.</param>
@@ -201,7 +193,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return required < 2 ? Outcome.Ok : TakeToken(caller, login, service, key, operation, required, judgeOnly, out approval);
     }
 
-    // This is a separate method, because its closure would otherwise be allocated at every use of a key.
+    // Takes a token with enough valid signers. Inside Pass, the closure would be allocated at every use of a key.
     private Outcome TakeToken(
         CallingInstance caller,
         Login? login,
@@ -252,10 +244,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return token.IsOk ? (ReadOnlyMemory<byte>)token.Value.ApprovalData : token.Cause;
     }
 
-    /// <summary>
-    /// Adds the approvals to a token. Every signature must be valid and from a different user. If there are enough, the operation can be
-    /// done once.
-    /// </summary>
+    /// <summary>Verifies signatures for a token. With enough different signers, it permits one operation.</summary>
     public Outcome<IReadOnlyList<string>> Approve(CallingInstance caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
     {
         if (logins.Current(caller) is not { } login)
@@ -322,7 +311,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     private static string OperationTextOf(Login login, NamedOperation named) =>
         OperationTexts.Operation(login.Name, named.Operation.ToString(), (int)named.Role, named.SignedTarget);
 
-    // Anybody can list requests, and a name that no user has may be a mistyped password.
+    // Refuses a request for a user name that is invalid or unknown (or taken, for a new user). Anybody can list
+    // requests, and such a name may be a mistyped password. The target of a change begins with the user's name.
     private Cause? FindFault(NamedOperation named)
     {
         if (named.Role == Role.None)
@@ -347,6 +337,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
     private bool IsAccepted(QuorumToken token) => token.Key != ObjectHandle.None || !IsRefusedAsUnnamed(token.Operation);
 
+    // Whether a token is refused because the cluster requires tokens to name their operation and its public key.
     private bool IsRefusedAsUnnamed(NamedOperation? operation) => state.Settings.NamedApprovals && operation is null or { LacksKey: true };
 
     private Cause? RefuseOwnChange(Login proven)
@@ -354,14 +345,14 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         UserRecord? user = state.Users.Find(proven.User);
         Cause? replaced = user is not null && proven.IsOf(user) ? null : Refusals.PasswordReplaced;
 
-        // A lock ends no login, and a new password would end the lock.
+        // A locked user can still be logged in, and must not end the lock by setting a new password.
         return user is { Locked: true } ? Refusals.UserLocked : replaced;
     }
 
     private Mandate BindToLogin(Login login, Mandate requested) =>
         new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp);
 
-    // Checks in the transaction whether a permission is still valid.
+    // Checks at commit time that a permission is still valid. view.Version makes the commit depend on a record.
     private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));
@@ -395,8 +386,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return required < 2 || (token is not null && IsAccepted(token) && CountValidSigners(token, key) >= required) ? null : Refusals.QuorumNeeded;
     }
 
-    // Admins approve operations of the admins' services. Operations with a key are approved by its owner and by users with whom it is
-    // shared.
+    // Admins approve the admins' services. Operations with a key are approved by its owner and by those who share it.
     private static bool MayApprove(UserRecord user, HsmObject? key) =>
         user.Approves && (key is null ? user.Role == Role.Admin : key.Owner == user.Id || key.SharedWith.Contains(user.Id));
 

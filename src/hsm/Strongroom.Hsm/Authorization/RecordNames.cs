@@ -28,7 +28,7 @@ internal sealed class RecordNames(UserTable users, LastingKeys keys)
 
     private static bool IsPlain(char letter) => letter is >= ' ' and <= '~' and not '"';
 
-    // Requests can be listed without a login. A plain hash would let anybody test guesses of a short secret.
+    // Uses an HMAC, because anybody can list requests and could test guesses of a short secret against a plain hash.
     private string Fingerprint(ReadOnlySpan<byte> record, ReadOnlySpan<byte> secret)
     {
         using SecretBuffer shared = keys.Open(LastingKeys.Replica);

@@ -33,7 +33,7 @@ internal sealed class SealedKeys : IDisposable
     public byte[] Seal(ObjectHandle handle, KeyMaterial material)
     {
         using SecretBuffer components = material.Encode();
-        return SealerOf(handle).Seal(PathOf(handle), 0, components.Span);
+        return SealerOf(handle).Seal(PathOf(handle), version: 0, components.Span);
     }
 
     /// <summary>Opens the key of an object. The caller must dispose it.</summary>

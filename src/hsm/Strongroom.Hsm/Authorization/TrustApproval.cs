@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Authorization;
 /// <summary>Gets the admins' approvals for a key's mark as trusted. They approve one key in one state, because its owner can change or replace it while they sign.</summary>
 internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView state, RecordNames names)
 {
-    /// <param name="marked">The object as it would be stored.</param>
+    /// <summary>Gets the approvals to store an object's new mark. They end if the object changes meanwhile.</summary>
     public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, HsmObject marked)
     {
         if (!state.Objects.TryGet(marked.Handle, out HsmObject? shown))
@@ -18,7 +18,7 @@ internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView s
         string verb = marked.Has(ObjectFlags.Trusted) ? "trust" : "stop trusting";
         string operationText = $"{verb} {names.Of(shown, [])}{Describe(caller, shown)}";
         Outcome<Mandate> admitted = await gate.AdmitAsync(caller, Permission.SetTrusted, operation: null, operationText);
-        if (!admitted.IsOk || gate.Required(QuorumService.Cluster, null) < 2)
+        if (!admitted.IsOk || gate.Required(QuorumService.Cluster, key: null) < 2)
         {
             return admitted;
         }

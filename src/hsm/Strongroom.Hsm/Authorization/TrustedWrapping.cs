@@ -119,7 +119,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return null;
     }
 
-    /// <summary>Returns why the owner can't destroy an object, or null if the owner can. Without the trusted key, its copies could decrypt.</summary>
+    /// <summary>Refuses to destroy a trusted key or its private half, as copies of it could then decrypt.</summary>
     public Cause? RefuseDestruction(HsmObject item)
     {
         if (settings().WrapWithTrusted && IsEscrow(item))
@@ -130,7 +130,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return null;
     }
 
-    // A wrapped key does not contain its quorum values. So only the key that unwraps it can require approvals for each further copy.
+    // Whether every key that can unwrap the item needs as many approvals. A wrapped key has no quorum values itself.
     private bool KeepsQuorum(HsmObject item, HsmObject wrapping) =>
         wrapping.Has(ObjectFlags.Trusted) && Array.TrueForAll(tokenObjects.UnwrappingKeysOf(wrapping), key => key.HighestQuorum >= item.HighestQuorum);
 
@@ -144,11 +144,12 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa;
     }
 
-    // Such a key must not unwrap with OAEP. That would give its owner the temporary AES key of a blob of CKM_RSA_AES_KEY_WRAP.
+    // Whether this is the private key of a trusted RSA key. It must not unwrap with OAEP, because that would
+    // reveal the temporary AES key of a CKM_RSA_AES_KEY_WRAP blob.
     private bool IsPrivateHalf(HsmObject item) => Array.Exists(tokenObjects.TrustedKeys, item.IsPrivateHalfOf);
 
-    // Other uses of a public key reveal nothing about the keys that it wraps.
-    // Values are compared, because a copy has no link to its original. It can also be a session object, or an unwrapped or imported key.
+    // Refuses a trusted secret key, a key with the same value, and the private half of a trusted key. A public key
+    // reveals nothing. Values are compared, because copied, unwrapped or imported keys have no link to the original.
     private Cause? RefuseTrustedValue(HsmObject item, Cause refusal)
     {
         if (item.Class != ObjectClass.SecretKey)

@@ -10,12 +10,11 @@ namespace Strongroom.Hsm.Authorization;
 /// <param name="Service">The service whose approvals are needed, if the key needs approvals.</param>
 internal sealed record UseRule(Use Use, ObjectFlags Flag, Cause Unknown, Standing Least, QuorumService Service)
 {
-    /// <summary>
-    /// Returns the service that must approve this use of a key. A key's hash can replace the key, because HMAC hashes long keys. So can
-    /// HKDF's extracted key. Both need as many approvals as an export. Other derivations reveal no more than a MAC or an encryption.
-    /// </summary>
+    /// <summary>Returns the service that must approve this use of a key.</summary>
     public QuorumService ServiceFor(HsmObject key, bool onlyExtracts)
     {
+        // A key's hash can replace it in HMAC, and so can HKDF's extracted key. So both count as an export.
+        // Other derivations reveal no more than a MAC or an encryption.
         bool canCopy = onlyExtracts || Use is Use.Digest;
         return canCopy && key.UseQuorum < key.HighestQuorum ? QuorumService.KeyManagement : Service;
     }

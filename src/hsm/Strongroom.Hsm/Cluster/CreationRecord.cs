@@ -9,7 +9,7 @@ internal sealed record CreationRecord(ClusterMode Mode, DateTimeOffset Created)
 
     private const int Format = 1;
 
-    public byte[] Write() => RecordCbor.Write(3, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(length: 3, Format, writer =>
         {
             writer.WriteInt32((int)Mode);
             writer.WriteInt64(Created.ToUnixTimeMilliseconds());

@@ -50,7 +50,7 @@ internal sealed class CurrentView(SealedStore store, ClusterView state, BootCloc
 
         try
         {
-            // The client can try another HSM.
+            // Don't wait for a store that is away, because the client can try another HSM.
             return await _freshness.TryReadAsync(state.Settings.RevocationWithin, patience: TimeSpan.Zero, cancel) && store.Position >= wanted;
         }
         catch (StoreException away) when (!away.Fatal)

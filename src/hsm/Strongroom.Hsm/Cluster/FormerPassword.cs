@@ -17,6 +17,7 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
 
     public const string Prefix = ModuleRecord.Prefix + "passwords/";
     private const int Format = 1;
+    private const int Fields = 5;
 
     /// <returns>Null if the user has no former password that is still valid.</returns>
     public static FormerPassword? Of(UserRecord user, ClusterView state, DateTimeOffset now)
@@ -27,7 +28,7 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
         }
 
         var reader = new CborReader(record.Content, CborConformanceMode.Canonical);
-        if (reader.ReadStartArray() != 5 || reader.ReadInt32() != Format)
+        if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
         {
             return null;
         }
@@ -44,7 +45,7 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
 
     public Change Put(string user)
     {
-        byte[] content = RecordCbor.Write(5, Format, writer =>
+        byte[] content = RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteByteString(Hash.Span);
             writer.WriteUInt64(Generation);

@@ -15,9 +15,5 @@ internal static class GcmUnwrapRecord
     /// <summary>An unknown format counts as off, which is the safe value.</summary>
     public static bool IsOn(ModuleRecord record) => record.Content.Span is [Format, 1];
 
-    public static Change Put(bool isOn)
-    {
-        byte[] content = [Format, Convert.ToByte(isOn)];
-        return Change.Put(Path, content);
-    }
+    public static Change Put(bool isOn) => Change.Put(Path, new byte[] { Format, Convert.ToByte(isOn) });
 }

@@ -20,7 +20,7 @@ internal sealed record SharedRecordSet(ImmutableSortedDictionary<string, SharedR
             now
         );
 
-    // The lowest bit is 0, so that no version is 0.
+    // 0 for no record. Hashes are even, so a version, which starts at 1 and is XORed with them, is never 0.
     private static ulong HashOf(SharedRecord? record) =>
         record is { Content.IsEmpty: false }
             ? BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData([.. Encoding.ASCII.GetBytes(record.Name), 0, .. record.Content.Span])) << 1

@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Cluster;
 /// <summary>Recognizes the records of a cluster that nobody has initialized or activated.</summary>
 public static class UnusedCluster
 {
-    /// <param name="records">All records of the store.</param>
+    /// <summary>Whether all records of a store show no activated user and no certificate.</summary>
     /// <exception cref="StoreDamagedException">The records are incomplete, or are encrypted under other keys.</exception>
     public static async Task<bool> MatchesAsync(IReadOnlyList<StoredRecord> records, ClusterKeys keys, CancellationToken cancel)
     {

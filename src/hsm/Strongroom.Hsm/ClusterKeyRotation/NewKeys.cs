@@ -38,7 +38,7 @@ internal sealed class NewKeys(
     private DateTimeOffset Now => passed.Look().Wall;
 
     /// <summary>Begins the next epoch. Its key is random, and only the members' own wrapping keys decrypt it.</summary>
-    /// <param name="isOrdered">Whether a person has ordered it. Then the old key may have leaked, with the next TLS key.</param>
+    /// <param name="isOrdered">Whether a person has ordered it. Then the old key may have leaked.</param>
     /// <param name="changed">A member whose record the same commit replaces.</param>
     public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
     {
@@ -53,21 +53,23 @@ internal sealed class NewKeys(
             MinTokenEpoch = state.Kms.NewestEpoch + 1,
         };
         Change[] changes = [EpochRecord.Put(key, sealedUnder: view.Position.Epoch), RotationRecord.Put(next)];
-        return isOrdered ? [.. changes, Change.Delete(NextKeyRecord.Path)] : changes;
+        return isOrdered ? [.. changes, Change.Delete(NextKeyRecord.Path)] : changes; // It may have leaked too.
     }
 
     public Change[] Schedule(int days) => [RotationRecord.Put(lasting.RecordOrFirst(Now) with { Days = days })];
 
-    /// <summary>Reports that this HSM has stored the key of an epoch. An epoch from a removal or an acceptance also restarts the schedule.</summary>
+    /// <summary>Records that this HSM has stored the key of an epoch, and forgets HSMs that were removed.</summary>
     public Change[] Confirm(ulong epoch)
     {
         RotationRecord rotation = lasting.RecordOrFirst(Now);
+
+        // Removing an HSM or accepting a store begins an epoch outside this record. It restarts the schedule too.
         rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
         IEnumerable<string> removed = rotation.Holders.Keys.Except(_membership.Members.Keys);
         return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(removed).SetItem(hsm, epoch) })];
     }
 
-    /// <summary>Ends the tickets that the owner of a leaked key could create.</summary>
+    /// <summary>Soon after an ordered rotation, ends older login tickets, which a leaked key could forge.</summary>
     public Change[] EndOldTickets()
     {
         if (_membership.Rotation is not { } rotation || rotation.TicketEpoch >= rotation.OrderedEpoch)

@@ -39,11 +39,13 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
         bool hasOldKeys = newest > Math.Max(1, rotation.OldestEpoch);
         if (hasOldKeys && !rotation.Retiring.Exists(old => old.Before == newest) && IsReached(newest))
         {
+            // Begins the first waiting period.
             return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Add(new(newest, now.Wall, IsUnused: false)) })];
         }
 
         if (rotation.Retiring is [{ IsUnused: true } unused, ..] && IsOver(unused) && records.CountBefore(unused.Before) == 0)
         {
+            // The second period is over, so the HSMs may destroy the keys.
             return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.RemoveAt(0), OldestEpoch = unused.Before })];
         }
 
@@ -52,7 +54,7 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
             return [];
         }
 
-        // The epoch records also state which tickets have ended. This must stay known without them.
+        // Deletes the epoch records, then begins the second period. TicketEpoch keeps their note of ended tickets.
         Change[] deleted = [.. EpochsUpTo(waiting.Before).Take(Committer.ChangesPerProposal - 1).Select(EpochRecord.PathOf).Select(Change.Delete)];
         return deleted.Length > 0
             ? [RotationRecord.Put(rotation with { TicketEpoch = state.Membership.OldestTicketEpoch }), .. deleted]
@@ -65,7 +67,8 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
 
     private bool IsDue(ulong oldest) => keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any();
 
-    // A confirmation is a commit in that epoch. So the head, and the records of all later epochs, need no earlier key either.
+    // Whether all records are re-encrypted and all members have confirmed the epoch's key. A confirmation is a commit
+    // in that epoch, so the store's head and the records of later epochs need no earlier key either.
     private bool IsReached(ulong epoch) => records.CountBefore(epoch) == 0 && !Lacking(epoch).Any();
 
     private IEnumerable<ulong> EpochsUpTo(ulong last) => state.Membership.Epochs.Where(epoch => epoch <= last);

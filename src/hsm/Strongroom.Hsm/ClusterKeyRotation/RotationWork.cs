@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Settings;
 using Strongroom.Store;
@@ -47,6 +48,7 @@ internal sealed class RotationWork(
     public async Task FollowAsync(CancellationToken cancel)
     {
         await _working.WaitAsync(cancel);
+        using var releasedOnExit = new EnteredSemaphore(_working);
         try
         {
             if (newKeys.IsSupported)
@@ -66,10 +68,6 @@ internal sealed class RotationWork(
         {
             notice($"the rotation of the cluster key waits: {passing.Message}");
         }
-        finally
-        {
-            _working.Release();
-        }
     }
 
     public void Dispose() => _working.Dispose();
@@ -85,7 +83,7 @@ internal sealed class RotationWork(
     private async Task ConfirmAsync(CancellationToken cancel)
     {
         ulong epoch = keys.CurrentEpoch;
-        if (newKeys.MustConfirm && keepClusterKeys(0))
+        if (newKeys.MustConfirm && keepClusterKeys(0)) // Stores the keys of all epochs. False if the disk is full.
         {
             await CommitAsync(_ => newKeys.Confirm(epoch), cancel);
         }
@@ -100,7 +98,7 @@ internal sealed class RotationWork(
         }
     }
 
-    // The first evaluation only avoids waiting for the store when nothing is due. The one in the transaction decides.
+    // Commits a step if it is due. The first call of step only saves a wait for the store, and the second one decides.
     private async Task<bool> StepAsync(Func<Change[]> step, CancellationToken cancel) => step().Length > 0 && await CommitAsync(_ => step(), cancel);
 
     private async Task<bool> CommitAsync(Func<ISealedView, Change[]> step, CancellationToken cancel)
@@ -108,7 +106,7 @@ internal sealed class RotationWork(
         CommitResult<bool> result = await store.Committer.CommitAsync(
             view =>
             {
-                view.Version(ClusterSettings.Path);
+                view.Version(ClusterSettings.Path); // Makes the commit depend on the settings.
                 return Proposal.Write(true, step(view));
             },
             cancel

@@ -28,7 +28,6 @@ public readonly record struct InstanceKey
         _d = BinaryPrimitives.ReadUInt64BigEndian(publicKey[24..]);
     }
 
-    /// <summary>The 32 bytes.</summary>
     public byte[] ToArray()
     {
         var bytes = new byte[Size];

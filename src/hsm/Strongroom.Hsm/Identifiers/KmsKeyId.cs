@@ -6,10 +6,7 @@ namespace Strongroom.Hsm.Identifiers;
 /// <summary>The id of a KMS key, in AWS's format: a UUID, or <c>mrk-</c> and 32 hexadecimal digits for a multi-Region key.</summary>
 public sealed record KmsKeyId
 {
-    /// <summary>
-    /// Length of the binary form in bytes. It is 0 for a UUID or 1 for a multi-Region key, followed by the 128 bits in the order of the
-    /// text.
-    /// </summary>
+    /// <summary>Bytes of the binary form: 0 (UUID) or 1 (multi-Region), then 128 bits in the text's order.</summary>
     public const int Size = 17;
 
     private const string MultiRegionPrefix = "mrk-";

@@ -29,15 +29,12 @@ internal sealed partial class KeyMaker
         RawAttribute[] raw,
         KeyTerms terms,
         CancellationToken cancel
-    ) =>
-        MakeOneAsync(
-            caller,
-            session,
-            creation,
-            () => MakeWith(Use.Unwrap, unwrappingKey, caller, call, (mechanism, key) => Unwrap(mechanism, call, key, wrapped, raw)),
-            terms,
-            cancel
-        );
+    )
+    {
+        Outcome<NewObject> UnwrapWith(Mechanism mechanism, KeyLease key) => Unwrap(mechanism, call, key, wrapped, raw);
+        Outcome<NewObject> Make() => MakeWith(Use.Unwrap, unwrappingKey, caller, call, UnwrapWith);
+        return MakeOneAsync(caller, session, creation, Make, terms, cancel);
+    }
 
     /// <summary>C_DeriveKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
@@ -48,15 +45,12 @@ internal sealed partial class KeyMaker
         ObjectHandle baseKey,
         RawAttribute[] raw,
         CancellationToken cancel
-    ) =>
-        MakeOneAsync(
-            caller,
-            session,
-            creation,
-            () => MakeWith(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw)),
-            KeyTerms.None,
-            cancel
-        );
+    )
+    {
+        Outcome<NewObject> DeriveWith(Mechanism mechanism, KeyLease key) => Derive(caller, mechanism, call, key, raw);
+        Outcome<NewObject> Make() => MakeWith(Use.Derive, baseKey, caller, call, DeriveWith);
+        return MakeOneAsync(caller, session, creation, Make, KeyTerms.None, cancel);
+    }
 
     /// <summary>Derives a generic secret and returns its value, in pinned memory that the caller must clear. No object is created.</summary>
     /// <param name="name">An unused session handle that names the secret in the audit log.</param>
@@ -105,14 +99,9 @@ internal sealed partial class KeyMaker
                     mechanism.Encapsulate(call, key.Material, TargetOf(template), mode, out ciphertext).Then(material => NewObject.Of(template, material))
                 );
 
-        Outcome<RecentCreations.Result> made = await MakeAsync(
-            caller,
-            session,
-            creation,
-            () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate).Then<NewObject[]>(key => new[] { key }),
-            KeyTerms.None,
-            cancel
-        );
+        Outcome<NewObject> MakeKey() => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate);
+        Outcome<NewObject[]> Make() => MakeKey().Then<NewObject[]>(key => new[] { key });
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, Make, KeyTerms.None, cancel);
         if (!made.IsOk)
         {
             return made.Cause;
@@ -158,7 +147,7 @@ internal sealed partial class KeyMaker
 
     private Outcome<NewObject> Unwrap(Mechanism mechanism, MechanismCall call, KeyLease key, ReadOnlyMemory<byte> wrapped, RawAttribute[] raw) =>
         Merge(raw, AttributeType.UnwrapTemplate, key.Object)
-            .Then(merged => CheckedTemplate.From(merged, Origin.Unwrap, null))
+            .Then(merged => CheckedTemplate.From(merged, Origin.Unwrap, expected: null))
             .Then<NewObject>(template =>
             {
                 if (ring.Unwrapped(template.Flags) is { IsOk: false } refusal)
@@ -176,7 +165,7 @@ internal sealed partial class KeyMaker
     private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw) =>
         mechanism.OtherKeyOf(call) is { } handle
             ? MakeWith(Use.Derive, handle, caller, call, (_, other) => Derive(mechanism, call with { OtherKey = other.Material }, key, other.Object, raw))
-            : Derive(mechanism, call, key, null, raw);
+            : Derive(mechanism, call, key, other: null, raw);
 
     private Outcome<NewObject> Derive(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw) =>
         mechanism.DerivesData
@@ -186,8 +175,7 @@ internal sealed partial class KeyMaker
                     mechanism.Derive(call, key.Material, TargetOf(template), mode).Then(material => NewObject.Derived(template, material, key.Object))
                 );
 
-    // The template of the data object states the length of the value. If a key has a derive template, it can't derive data objects, because
-    // the derive template is for keys.
+    // Derives a data object whose length the template states. Keys with a derive template can only derive keys.
     private Outcome<NewObject> DeriveData(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)
     {
         if (key.Object.Attributes.TryGet(AttributeType.DeriveTemplate, out _) || other?.Attributes.TryGet(AttributeType.DeriveTemplate, out _) == true)

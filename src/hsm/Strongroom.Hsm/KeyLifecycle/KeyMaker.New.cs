@@ -46,7 +46,7 @@ internal sealed partial class KeyMaker
             return made.Cause;
         }
 
-        // The store has no record of a session key that an earlier attempt has made at another HSM.
+        // If an earlier attempt ran at another HSM, a half that is a session key is lost, and its handle is None.
         (ObjectHandle publicKey, ObjectHandle privateKey) = made.Value;
         if (privateKey == ObjectHandle.None)
         {
@@ -58,6 +58,7 @@ internal sealed partial class KeyMaker
             return new KeyPairHandles(publicKey, privateKey);
         }
 
+        // A lost public key can be rebuilt from the private key.
         Outcome<HsmObject> stored = ring.Own(privateKey, caller, Permission.MakeObjects);
         Outcome<NewObject> rebuilt = stored.Then(item => MakeWithinArena(() => PublicHalfOf(item, call, rawPublic)));
         if (!rebuilt.IsOk)
@@ -95,7 +96,7 @@ internal sealed partial class KeyMaker
     private Outcome<NewObject> Create(RawAttribute[] raw) =>
         Template
             .DecodeNew(raw)
-            .Then(given => CheckedTemplate.From(given, Origin.Create, null))
+            .Then(given => CheckedTemplate.From(given, Origin.Create, expected: null))
             .Then(template =>
                 template.KeyType is { } keyType
                     ? KeyImport.FromTemplate(template.Class, keyType, raw, mode).Then(material => NewObject.Of(template, material))
@@ -147,7 +148,7 @@ internal sealed partial class KeyMaker
 
     private static Outcome<NewObject[]> PairOf(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
     {
-        // The key that must be released if the other half is refused or throws.
+        // NewObject.Generated takes over the half that it gets. So after a failure, only the other half is released.
         IDisposable? toRelease = pair.Private;
         try
         {

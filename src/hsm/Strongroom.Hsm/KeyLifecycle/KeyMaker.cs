@@ -79,8 +79,8 @@ internal sealed partial class KeyMaker(
             [
                 .. made.Value.Select(item => (item.IsToken, item.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
             ];
-            Cause? needsTokenKeys = parts.Any(part => !part.Token) ? RefuseSessionKey() : null;
-            Outcome<RecentCreations.Result> stored = needsTokenKeys
+            Cause? sessionRefusal = parts.Any(part => !part.Token) ? RefuseSessionKey() : null;
+            Outcome<RecentCreations.Result> stored = sessionRefusal
                 ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
             Array.ForEach(made.Value, item => item.End(stored.Cause));
             return stored;
@@ -101,7 +101,7 @@ internal sealed partial class KeyMaker(
         }
     }
 
-    // As in CloudHSM: 2 to 8, and at most the number of users of the key.
+    // 0 means no quorum. Otherwise as in CloudHSM: 2 to 8, and at most the owner plus the users with a share.
     private static bool IsValidQuorum(int quorum, int shares) => quorum == 0 || (quorum is >= 2 and <= 8 && quorum <= 1 + shares);
 
     private static Outcome<T> MakeWithinArena<T>(Func<Outcome<T>> make)
