@@ -6,17 +6,16 @@ internal static class VolumeContent
     private const string EncryptedDirectory = "data";
 
     /// <summary>
-    /// Creates the file system. It is durable when this returns. Discarding unused blocks is turned off, now and for later mounts, because
-    /// a volume file would lose its reserved space.
+    /// Creates the file system of a volume that has none. It is durable when this returns. Discarding unused blocks is
+    /// turned off, now and for later mounts, because a volume file would lose its reserved space.
     /// </summary>
-    /// <param name="volume">the volume, which has no file system yet</param>
     /// <param name="device">the device that shows the encrypted part</param>
     /// <param name="key">64 bytes</param>
     /// <exception cref="VolumeException">The file system was not created.</exception>
     public static Task FormatAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
         volume.Kind == VolumeKind.Luks2 ? FormatLuksAsync(volume, device, key) : FormatExt4Async(device, key);
 
-    /// <param name="volume">the volume, which has a file system</param>
+    /// <summary>Mounts a volume that has a file system.</summary>
     /// <param name="device">the device that shows the encrypted part</param>
     /// <param name="key">64 bytes</param>
     /// <param name="at">an empty directory</param>

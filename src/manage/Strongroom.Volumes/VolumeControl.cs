@@ -102,7 +102,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         {
             if (!volume.IsFormatted)
             {
-                // Write this before anybody can create files, because a volume without this mark is formatted again.
+                // Mark it as formatted before anybody can create files, because an unmarked volume is formatted again.
                 await VolumeContent.FormatAsync(volume, device, key);
                 (volume with { IsFormatted = true }).Write(file.SafeFileHandle, path);
             }
@@ -140,7 +140,7 @@ public sealed class VolumeControl(VolumeKeys kms)
             {
                 await VolumeContent.CloseAsync(volume);
             }
-            catch (VolumeException failed) when (failed.Remedy is null)
+            catch (VolumeException failed) when (failed.Remedy is null) // cryptsetup is installed, but has failed
             {
                 throw new VolumeException(failed.Message, $"{HowToFree(VolumeContent.Mapped(volume))} Then run this command again.");
             }
@@ -202,7 +202,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         && File.Exists(path)
         && Directory.Exists($"/sys/class/block/{Path.GetFileName(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path)}");
 
-    // If a device contains other data, this is visible in its first MiB.
+    // Whether the first MiB has only zeros. Any other data on a device would show there.
     private static bool IsEmpty(string device)
     {
         var start = new byte[VolumeHeader.ContentAt];

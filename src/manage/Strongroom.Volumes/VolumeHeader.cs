@@ -56,7 +56,7 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
 
         try
         {
-            var length = bytes.AsSpan().IndexOf((byte)0);
+            var length = bytes.AsSpan().IndexOf((byte)0); // zeros follow the JSON
             var members = JsonNode.Parse(bytes.AsSpan(0, Math.Max(length, 0)), documentOptions: new JsonDocumentOptions { MaxDepth = 2 })?.AsObject();
             if (members?[VersionMember] is not JsonValue version)
             {

@@ -59,8 +59,7 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
         return (answer["KeyId"]!.GetValue<string>(), Convert.FromBase64String(answer["CiphertextBlob"]!.GetValue<string>()));
     }
 
-    /// <summary>Creates a grant to decrypt the data key of this volume only.</summary>
-    /// <returns>id of the grant</returns>
+    /// <summary>Creates a grant to decrypt the data key of this volume only, and returns its id.</summary>
     internal async Task<string> GrantAsync(VolumeHeader volume, string grantee, CancellationToken cancel)
     {
         var input = new JsonObject

@@ -10,7 +10,6 @@ namespace Strongroom.AdminCli;
 /// <summary>Runs one command line, logs it in the trail, and prints a refusal with its next step.</summary>
 internal static class CommandRun
 {
-    /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(RootCommand root, string[] args, CancellationToken cancel)
     {
         args = TypedCommand.Arrange(root, TypedCommand.ExpandFiles(args));
@@ -20,7 +19,7 @@ internal static class CommandRun
             return 1;
         }
 
-        // Scripts look for the options that they use. People see only the present ones.
+        // Scripts search the help for the options that they use, so piped help also lists the earlier spellings.
         if (parsed.Action is ExampleHelp help && Console.IsOutputRedirected)
         {
             var helpCode = help.Invoke(parsed);

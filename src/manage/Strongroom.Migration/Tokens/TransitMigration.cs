@@ -11,6 +11,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     private readonly string _recipient = RecipientPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
     private ImportKeyPair? _importKeyPair;
 
+    /// <summary>Moves all keys. A refusal with an inner exception (Vault did not answer) ends the run.</summary>
     public async Task RunAsync()
     {
         var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true"))["keys"] as JsonArray ?? [];
@@ -39,12 +40,13 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         }
     }
 
+    // Whether a transit key is the temporary wrapping key of this migration or of an earlier one.
     private bool IsRecipient(string name) =>
         name.StartsWith(RecipientPrefix, StringComparison.Ordinal)
         && name.Length == _recipient.Length
         && name[RecipientPrefix.Length..].All(char.IsAsciiHexDigitLower);
 
-    // The use that Vault's min_encryption_version takes from older versions.
+    // Returns the operation that Vault forbids for versions below min_encryption_version.
     private static Ck.Attribute WritingUseOf(ObjectAttributes key) => key.KeyType == Ck.KeyType.Aes ? Encrypt : Sign;
 
     private static ObjectAttributes? TemplateOf(string type) =>
@@ -164,7 +166,8 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         return new(outcome, $"verified by {verification}{limit}", NeedsOriginal: !canWrite && !isRetired);
     }
 
-    // Vault can't check a key that may not encrypt or sign. So Vault checks a temporary copy, and the HSM compares the two.
+    // Whether the HSM's key equals Vault's, if it may not encrypt or sign. Vault can't check such a key,
+    // so it checks a temporary copy, and the HSM compares the two.
     private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
     {
         var probe = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));

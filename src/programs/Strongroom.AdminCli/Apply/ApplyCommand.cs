@@ -29,20 +29,15 @@ internal static class ApplyCommand
         var layout = parsed.Layout();
         var file = Path.GetFullPath(parsed.GetValue(Description)!);
         using var approvals = new CommandApprovals(parsed);
-        var credentials = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>(); // IsAgreed fills it before the plan's steps run
         var hasRunStep = false;
         try
         {
             var wanted = WantedDeployment.Read(file);
             approvals.ClusterId = wanted.Cluster?.Id;
-            var planner = new DeploymentPlan(
-                layout,
-                new TerminalHsmCommands(),
-                Screen.Progress,
-                TimeProvider.System,
-                Path.GetDirectoryName(file)!,
-                credentials
-            );
+            var hsms = new TerminalHsmCommands();
+            var folder = Path.GetDirectoryName(file)!;
+            var planner = new DeploymentPlan(layout, hsms, Screen.Progress, TimeProvider.System, folder, credentials);
             var plan = new AgreedPlan(
                 async () => await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel),
                 () => planner.ReadAsync(wanted, cancel),

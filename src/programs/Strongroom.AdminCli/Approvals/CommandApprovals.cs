@@ -26,7 +26,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <summary>For commands whose cluster does not serve, so that only passwords work.</summary>
     public static Option[] PasswordOptions => AdminCredentialsInput.Options;
 
-    /// <summary>For commands that call <see cref="RunAsync"/> or <see cref="RunProcedureAsync"/>.</summary>
+    /// <summary>For commands that call <see cref="RunAsync"/> or <c>RunProcedureAsync</c>.</summary>
     public static Option[] Options => [.. OptionsWithoutWait, Wait];
 
     /// <summary>For commands that wait unless they get <c>--no-wait</c>.</summary>
@@ -87,7 +87,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <inheritdoc cref="TypedCredentials.Ask"/>
     public WireAdminWord[] AskAdmins(string purpose) => Credentials.Ask(purpose);
 
-    /// <summary>Like <see cref="AskAdmins"/>, for operations that need no admin if the setting auto-join is on.</summary>
+    /// <summary>Returns no credentials unless <see cref="AreChosen"/>. The setting auto-join needs none.</summary>
     public WireAdminWord[] AskAdminsIfChosen(string purpose) => AreChosen ? AskAdmins(purpose) : [];
 
     /// <summary>
@@ -104,7 +104,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         return TokenPath is { } file ? RepeatAsync(action, request => Approver.ApproveByFileAsync(request, file, answer: "", cancel), cancel) : action();
     }
 
-    /// <summary>Runs an operation after <see cref="LoginAsync"/>, for which the HSM itself opens a request.</summary>
+    /// <summary>Runs an operation after <see cref="LoginAsync"/>. The HSM opens any approval request.</summary>
     public async Task RunRequestedAsync(Func<Task> action, CancellationToken cancel)
     {
         try
@@ -113,12 +113,16 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
-            throw Approver.Leave(await Approver.ReadAwaitedAsync(refused, cancel));
+            throw Approver.Leave(await Approver.ReadAwaitedAsync(refused, cancel)); // shows the open request
         }
     }
 
+    /// <summary>Runs a repeatable procedure that opens its own requests, which ask for no certificates.</summary>
+    public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, CancellationToken cancel) =>
+        RunProcedureAsync(purpose, procedure, answer: "", cancel);
+
     /// <summary>Runs a repeatable procedure that opens its own requests.</summary>
-    /// <param name="procedure">Its argument says whether it may wait for admins who use <c>strongroom approve</c>.</param>
+    /// <param name="procedure">Gets true if it may wait for admins who use <c>strongroom approve</c>.</param>
     /// <param name="answer">The certificates that its request asks for; or empty.</param>
     public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, string answer, CancellationToken cancel)
     {
@@ -142,6 +146,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
         Task ApproveByPasswordsAsync(WirePendingRequest request)
         {
+            // The requester's own password is the only one here, so other admins must approve the request.
             if (HasRequesterLoggedIn && request.Missing > 1)
             {
                 throw PendingRequests.Waiting(PendingRequests.WaitOf(request)!);
@@ -152,7 +157,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     }
 
     /// <summary>Runs a job. It waits for the approvals of a quorum. Without a quorum, it asks for one admin's password.</summary>
-    /// <inheritdoc cref="RunProcedureAsync" path="/param[@name='answer']"/>
+    /// <param name="answer">Returns the certificates that the job's request asks for; or an empty text.</param>
     public Task RunJobAsync(Func<Task> job, bool hasQuorum, Func<Task<string>> answer, CancellationToken cancel)
     {
         RefusePasswordsWithTokenFile();
@@ -218,7 +223,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             var request = await Approver.OpenAsync(login.Service, change, cancel);
             if (waits && IsRepeating && PendingRequests.WaitOf(request) is { } text)
             {
-                throw PendingRequests.Waiting(text, request);
+                throw PendingRequests.Waiting(text, request); // RepeatAsync waits, and then starts the work again
             }
 
             await (waits ? Approver.AwaitAsync(request, cancel) : Approver.SendPasswordsAsync(request, Credentials.Known, answer: "", cancel));
@@ -253,6 +258,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
+    // Runs the action. If it is refused because a request waits, has that request approved, and runs it again.
     // An operation can need several requests, one after the other. Each is approved only once, so the loop ends.
     private async Task RepeatAsync(Func<Task> action, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
     {

@@ -39,32 +39,25 @@ internal static class QuorumCommands
         var clusters = new ClusterControl(parsed.Layout());
         await using var client = await clusters.ConnectAsync(clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
         var quorum = await client.GetQuorumSettingsAsync(cancel);
-        var approvers = (await client.ListUsersAsync(cancel))
-            .Where(user => user is { Role: (ulong)Role.Admin, Approves: true })
-            .Select(user => user.Name)
-            .ToArray();
+        var users = await client.ListUsersAsync(cancel);
+        var approvingAdmins = users.Where(user => user is { Role: (ulong)Role.Admin, Approves: true });
+        var approvers = approvingAdmins.Select(user => user.Name).ToArray();
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["user"] = quorum.User,
-                    ["cluster"] = quorum.Cluster,
-                    ["quorum"] = quorum.Quorum,
-                    ["approvers"] = new JsonArray([.. approvers.Select(name => (JsonNode)name)]),
-                }
-            );
+            var document = new JsonObject
+            {
+                ["user"] = quorum.User,
+                ["cluster"] = quorum.Cluster,
+                ["quorum"] = quorum.Quorum,
+                ["approvers"] = new JsonArray([.. approvers.Select(name => (JsonNode)name)]),
+            };
+            Results.Print(document);
             return;
         }
 
-        Screen.Table(
-            ["service", "approvals"],
-            [
-                ["user", $"{quorum.User}"],
-                ["cluster", $"{quorum.Cluster}"],
-                ["quorum", $"{quorum.Quorum}"],
-            ]
-        );
+        static Cell[] Row(string service, ulong count) => [service, $"{count}"];
+        Cell[][] rows = [Row("user", quorum.User), Row("cluster", quorum.Cluster), Row("quorum", quorum.Quorum)];
+        Screen.Table(["service", "approvals"], rows);
         Screen.Line(approvers is [] ? "No admin has an approval key." : $"These admins can approve: {string.Join(", ", approvers)}");
     }
 

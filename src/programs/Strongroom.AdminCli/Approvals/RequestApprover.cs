@@ -48,9 +48,9 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
         await AwaitSignaturesAsync((int)request.Missing, path, async () =>
         {
             var updatedRequest = await _requests.AddSignaturesAsync(request, file.SignaturesIn(QuorumTokenFile.Read(path), path), answer, cancel);
-            if (PendingRequests.WaitOf(updatedRequest) is { } text)
+            if (PendingRequests.WaitOf(updatedRequest) is { } stillWaiting)
             {
-                throw new InvalidDataException($"The {text}.");
+                throw new InvalidDataException($"The {stillWaiting}."); // makes AwaitSignaturesAsync ask again
             }
         });
     }
@@ -77,21 +77,21 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
         return new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
     }
 
+    /// <summary>Opens an approval request for a change, in a form that HSMs of earlier releases accept too.</summary>
     public async Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
     {
         var adapted = await new EarlierHsms(new ClusterControl(parsed.Layout()), cluster).AdaptAsync(change, cancel);
-        return await _requests.OpenAsync(adapted.OperationTextOf(AdminCredentialsInput.NamesOf(parsed)[0]), "", service, cancel);
+        var requester = AdminCredentialsInput.NamesOf(parsed)[0];
+        return await _requests.OpenAsync(adapted.OperationTextOf(requester), question: "", service, cancel);
     }
 
-    public static Task AwaitSignaturesAsync(int needed, string file, Func<Task> useSignatures) =>
-        SignedFile.AwaitAsync(
-            needed > 1 ? $"{needed} admins must approve this" : "An admin must approve this",
-            file,
-            "NAME",
-            "the approvals were complete",
-            useSignatures
-        );
+    public static Task AwaitSignaturesAsync(int needed, string file, Func<Task> useSignatures)
+    {
+        var prompt = needed > 1 ? $"{needed} admins must approve this" : "An admin must approve this";
+        return SignedFile.AwaitAsync(prompt, file, signer: "NAME", "the approvals were complete", useSignatures);
+    }
 
+    /// <summary>Runs an operation whose request was approved. Explains the refusal if the approval is gone.</summary>
     public static async Task RunApprovedAsync(WirePendingRequest request, Func<Task> operation)
     {
         try

@@ -48,6 +48,7 @@ internal static class RightsCommands
         }
     }
 
+    // Runs a guarded command, and runs it again when its request in the KMS's cluster is approved.
     private static async Task<int> RunAsync(AsynchronousCommandLineAction action, ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
@@ -56,13 +57,14 @@ internal static class RightsCommands
             approvals.ClusterId = new KmsFiles(parsed.Layout()).Read()?.Cluster;
         }
 
-        var exitCode = 1;
         if (approvals.AreChosen && NeedsApprovals(parsed.Layout()))
         {
             await approvals.ProveRequesterAsync(cancel);
         }
 
-        await approvals.RunProcedureAsync("to approve this", async _ => exitCode = await action.InvokeAsync(parsed, cancel), answer: "", cancel);
+        var exitCode = 1;
+        async Task InvokeAsync(bool mayWait) => exitCode = await action.InvokeAsync(parsed, cancel);
+        await approvals.RunProcedureAsync("to approve this", InvokeAsync, cancel);
         return exitCode;
     }
 

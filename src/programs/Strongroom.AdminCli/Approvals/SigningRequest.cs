@@ -17,7 +17,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     /// <summary>Null unless the file is for a request that waits in the cluster.</summary>
     private RequestFile? Waiting { get; init; }
 
-    /// <summary>Reads a token file, and checks that the bytes to sign belong to the operation that is shown.</summary>
+    /// <summary>Reads any kind of token file, and checks that the bytes to sign belong to what is shown.</summary>
     /// <exception cref="InvalidDataException">The file is not a valid token file.</exception>
     public static SigningRequest Read(string path)
     {
@@ -108,6 +108,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
     private void AddTo(JsonObject file, string user, string signature)
     {
+        // The file of a login or a registration takes only one signature.
         if (request is null && Waiting is null)
         {
             QuorumTokenFile.Only(file, path)["signed"] = signature;

@@ -36,18 +36,11 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
         var name = AdminCredentialsInput.NamesOf(parsed)[0];
         AdminCredentialsInput.Wipe(_credentials);
         _credentials.Clear();
-        byte[][]? actorPasswordForms = null;
+        byte[][]? loginPasswordForms = null;
         AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
         await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
-        var client = await UserLogin.LoginAsync(
-            new ClusterControl(parsed.Layout()),
-            cluster,
-            role,
-            name,
-            actorPasswordForms!,
-            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
-            cancel
-        );
+        var clusters = new ClusterControl(parsed.Layout());
+        var client = await UserLogin.LoginAsync(clusters, cluster, role, name, loginPasswordForms!, SignAsync, cancel);
 
         try
         {
@@ -65,19 +58,24 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
             throw;
         }
 
+        Task<ReadOnlyMemory<byte>> SignAsync(ReadOnlyMemory<byte> challenge)
+        {
+            return SecondFactorLogin.SignAsync(parsed, name, challenge, cancel);
+        }
+
         byte[] ReadPassword(string user, string? file)
         {
-            if (actorPasswordForms is not null)
+            if (loginPasswordForms is not null)
             {
                 return SecretInput.Read(file, $"Password of {user}, to approve this");
             }
 
-            actorPasswordForms = SecretInput.ReadExisting(file, $"Password of {user}");
-            return [.. actorPasswordForms[0]];
+            loginPasswordForms = SecretInput.ReadExisting(file, $"Password of {user}");
+            return [.. loginPasswordForms[0]];
         }
     }
 
-    /// <summary>A second factor signs one request. For the next, its signature would count as a wrong password.</summary>
+    /// <summary>Drops the second factors' signatures. In another request they would count as wrong passwords.</summary>
     public void ForgetSignatures()
     {
         for (var i = 0; i < _credentials.Count; i++)

@@ -62,8 +62,9 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         }
 
         var clusters = new ClusterControl(layout);
-        await using var localClient = await clusters.ConnectAsync(clusters.Find(null), cancel);
-        return await AskAsync(localClient, clusters.Find(null).Cluster, cancel) ? 0 : 1;
+        var onlyCluster = clusters.Find(id: null);
+        await using var localClient = await clusters.ConnectAsync(onlyCluster, cancel);
+        return await AskAsync(localClient, onlyCluster.Cluster, cancel) ? 0 : 1;
     }
 
     public void Dispose()
@@ -122,8 +123,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         {
             Show(request, cluster);
             const string Prompt = "Does the requester see the same code, and do you approve?";
-            var isNamed = codes is not [];
-            if (isNamed || (!Console.IsInputRedirected && Question.Confirm(Prompt, "")))
+            var isApprovedByCode = codes is not [];
+            if (isApprovedByCode || (!Console.IsInputRedirected && Question.Confirm(Prompt, noTerminal: "")))
             {
                 await ApproveAsync(client, cluster, request, roots, cancel);
                 _approved.Add(request);
@@ -143,6 +144,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         return false;
     }
 
+    // Question is a CSR, and Answer its certificates. An admin who has approved is needed again only to certify.
     internal bool WaitsForThisAdmin(WirePendingRequest request, bool canCertify)
     {
         var lacksCertificates = request is { Question: not "", Answer: "" };
@@ -178,9 +180,10 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
     {
         _key ??= openKey();
-        var (answer, certifiedNote) = roots is not null && request.Question is not "" ? await CertifyAsync(client, request, cluster, roots, cancel) : ("", "");
+        var certifies = roots is not null && request.Question is not ""; // the request contains a CSR
+        var (answer, note) = certifies ? await CertifyAsync(client, request, cluster, roots!, cancel) : ("", "");
         var updatedRequest = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
-        Screen.Done($"{admin} has approved request {request.Number}{certifiedNote}");
+        Screen.Done($"{admin} has approved request {request.Number}{note}");
         if (PendingRequests.WaitOf(updatedRequest) is { } text)
         {
             Screen.Line($"The {text}.{(updatedRequest is { Question: not "", Answer: "" } ? HowToCertify(request) : "")}");
@@ -203,10 +206,9 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if (RenewalRequest.Find(request) is { } renewal)
         {
             var key = (await client.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(new(), cancel)).Key;
-            return (
-                renewal.Answer(request.Question, key, new(roots), RootsOption.FindCustomerCa(parsed), _passphrase, DateTimeOffset.UtcNow),
-                ", and the CAs have signed the new certificates"
-            );
+            var ca = RootsOption.FindCustomerCa(parsed);
+            var renewed = renewal.Answer(request.Question, key, new(roots), ca, _passphrase, DateTimeOffset.UtcNow);
+            return (renewed, ", and the CAs have signed the new certificates");
         }
 
         if (!RequestApproval.HasOwnQuestion(request, cluster))
@@ -214,9 +216,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
         }
 
-        return (
-            HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow).Text,
-            ", and the identity CAs have certified its HSM"
-        );
+        var identityCas = new CeremonyRoots(roots);
+        var issued = HsmCertificates.Issue(identityCas, request.Question, _passphrase, DateTimeOffset.UtcNow);
+        return (issued.Text, ", and the identity CAs have certified its HSM");
     }
 }

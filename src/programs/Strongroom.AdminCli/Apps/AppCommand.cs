@@ -69,6 +69,7 @@ internal static partial class AppCommand
         Screen.Command($"strongroom connect NAME.bundle --update-from {ShellWord.Quote(Path.GetFileName(file))}");
     }
 
+    // Creates the application if overlap is null. Otherwise replaces its credentials.
     private static async Task CreateOrRotateAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)
     {
         var layout = parsed.Layout();
@@ -128,7 +129,7 @@ internal static partial class AppCommand
         Screen.Command($"strongroom connect {ShellWord.Quote(Path.GetFileName(file))}");
     }
 
-    // Returns the end of the message of success.
+    // Creates the credentials if overlap is null, or else rotates them. Returns a note on when the former ones end.
     private static async Task<string> IssueAsync(AppCredentials credentials, string name, string file, TimeSpan? overlap, CancellationToken cancel)
     {
         if (overlap is not { } time)

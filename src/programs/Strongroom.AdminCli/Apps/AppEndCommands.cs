@@ -68,6 +68,8 @@ internal static class AppEndCommands
         await deletion.RunAsync(application, admin, cancel);
     }
 
+    /// <summary>Shows what would lose its only user, and asks whether to delete the application.</summary>
+    /// <param name="others">The KMIP scopes and roles that may have no other user.</param>
     internal static void Confirm(string name, UsableKey[] keys, string[] others, bool isConfirmed)
     {
         if (keys is not [])

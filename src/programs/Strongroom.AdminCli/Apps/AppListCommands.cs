@@ -83,15 +83,14 @@ internal static class AppListCommands
     {
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["application"] = application.Name,
-                    ["credentials"] = Results.ToJson(CredentialHeadings, credentials),
-                    ["hsm_keys"] = Results.ToJson(HsmHeadings, hsmKeys),
-                    ["kms_keys"] = Results.ToJson(KmsHeadings, kmsKeys),
-                }
-            );
+            var document = new JsonObject
+            {
+                ["application"] = application.Name,
+                ["credentials"] = Results.ToJson(CredentialHeadings, credentials),
+                ["hsm_keys"] = Results.ToJson(HsmHeadings, hsmKeys),
+                ["kms_keys"] = Results.ToJson(KmsHeadings, kmsKeys),
+            };
+            Results.Print(document);
             return;
         }
 
@@ -140,7 +139,7 @@ internal static class AppListCommands
 
     internal static Cell[] RowOf(WireUserKey key) => [$"0x{key.Key:x16}", Encoding.UTF8.GetString(key.Label.Span), key.Owner, Cell.Number(key.OtherUsers)];
 
-    // A table with whole ARNs would not fit on a screen.
+    // The table shows only the region and the key id of the ARN, because whole ARNs would not fit on a screen.
     internal static Cell[] RowOf(UsableKey key) =>
         [
             new($"{key.Arn.Split(':')[3]} {key.Arn.Split('/')[^1]}", Data: key.Arn),
@@ -151,11 +150,11 @@ internal static class AppListCommands
             key.Conditions,
         ];
 
-    private static Cell Shorten(string[] operations) =>
-        operations.Length <= MaxOperations
-            ? Cell.List(operations)
-            : Cell.List(operations) with
-            {
-                Text = $"{string.Join(", ", operations[..MaxOperations])} and {operations.Length - MaxOperations} more",
-            };
+    // The table names only the first operations. The JSON has all of them.
+    private static Cell Shorten(string[] operations)
+    {
+        var all = Cell.List(operations);
+        var more = operations.Length - MaxOperations;
+        return more > 0 ? all with { Text = $"{string.Join(", ", operations[..MaxOperations])} and {more} more" } : all;
+    }
 }

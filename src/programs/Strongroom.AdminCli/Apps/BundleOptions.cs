@@ -56,7 +56,7 @@ internal static class BundleOptions
 
     public static bool AreGiven(ParseResult parsed) => All.Any(parsed.IsGiven);
 
-    /// <summary>Whether the cluster is reached at an address that the bundle's endpoint may not belong to.</summary>
+    /// <summary>Whether --address is given. The bundle's endpoint may then belong to another site.</summary>
     public static bool HasOtherAddress(ParseResult parsed) => parsed.GetValue(Address) is not null;
 
     public static Bundle? ReadNewer(ParseResult parsed) => parsed.GetValue(UpdateFrom) is { Length: > 0 } file ? Bundle.Read(file) : null;

@@ -35,7 +35,8 @@ internal static class ConnectCommand
         var layout = new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false));
         var file = parsed.GetValue(File)!;
         var original = Bundle.Read(file);
-        if (original.Application is not null && BundleOptions.ReadConnection(parsed) is not (null, null, null))
+        var isKmsOnly = original.Application is not null;
+        if (isKmsOnly && BundleOptions.ReadConnection(parsed) is not (null, null, null))
         {
             throw new RefusalException(
                 $"{original.Application} uses only the KMS, and never connects to an HSM.",
@@ -43,20 +44,16 @@ internal static class ConnectCommand
             );
         }
 
-        var (bundle, endpointFailure) = await BundleInstallation.RunAsync(
-            layout,
-            original,
-            BundleOptions.ReadNewer(parsed),
-            BundleOptions.ReadConnection(parsed),
-            cancel
-        );
+        var newer = BundleOptions.ReadNewer(parsed);
+        var connection = BundleOptions.ReadConnection(parsed);
+        var (bundle, endpointFailure) = await BundleInstallation.RunAsync(layout, original, newer, connection, cancel);
         BundleOptions.Update(parsed, file, original, bundle);
         if (BundleInstallation.DescribeAddedCas(layout, bundle) is { } added)
         {
             Screen.Note(added);
         }
 
-        if (bundle.Application is null)
+        if (bundle.Application is null) // only the bundle of a KMS-only application has this name
         {
             Screen.Done($"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.User}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}");
         }

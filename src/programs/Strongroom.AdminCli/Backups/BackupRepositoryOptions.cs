@@ -69,7 +69,8 @@ internal static class BackupRepositoryOptions
                 .. RootOfTrustOptions.Pair(Authorities, parsed.GetValue(Authorities) is { } file ? Path.GetFullPath(file) : null),
             ];
 
-    /// <summary>Returns the store of --repository. Without that option, it refuses the options that only it uses, and returns null.</summary>
+    /// <summary>Returns the repository that --repository names. Null if that option is not given.</summary>
+    /// <param name="dependent">Further options that are refused without --repository, as those for S3 are.</param>
     public static RegionRecord? Find(ParseResult parsed, params Option[] dependent)
     {
         if (parsed.GetValue(From) is not { } store)

@@ -87,7 +87,8 @@ internal static class RegionCommand
             var change = new RepositoryChange(layout);
             using var approvals = new CommandApprovals(parsed);
             approvals.ClusterId = approvals.AreChosen ? change.FindApprovingCluster() : null;
-            await approvals.RunProcedureAsync("to approve this repository", _ => change.RunAsync(region, repository, keyFile, cancel), answer: "", cancel);
+            Task ChangeAsync(bool mayWait) => change.RunAsync(region, repository, keyFile, cancel);
+            await approvals.RunProcedureAsync("to approve this repository", ChangeAsync, cancel);
             Screen.Done($"{region} has its backups in {repository.Store}");
         }
         finally
@@ -128,13 +129,14 @@ internal static class RegionCommand
         var isConfirmed = parsed.GetValue(Yes);
         var backups = new LostBackups(parsed.Layout(), parsed.GetValue(Region)!);
         using var approvals = new CommandApprovals(parsed) { ClusterId = cluster };
-        await approvals.RunProcedureAsync(
-            "to approve the expiry",
-            _ =>
-                backups.RequestAsync(cluster, parsed.GetValue(KeepDays), parsed.GetValue(IncludingLast), Confirm, Screen.Progress, TimeProvider.System, cancel),
-            answer: "",
-            cancel
-        );
+        await approvals.RunProcedureAsync("to approve the expiry", RequestAsync, cancel);
+
+        Task RequestAsync(bool mayWait)
+        {
+            var days = parsed.GetValue(KeepDays);
+            var withLast = parsed.GetValue(IncludingLast);
+            return backups.RequestAsync(cluster, days, withLast, Confirm, Screen.Progress, TimeProvider.System, cancel);
+        }
 
         // The request runs again after its approval, and must not ask again.
         bool Confirm()

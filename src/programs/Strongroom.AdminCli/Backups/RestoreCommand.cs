@@ -99,13 +99,10 @@ internal static class RestoreCommand
     {
         using var approvals = new CommandApprovals(parsed) { AskPassword = admin => pod?.Typed.ReadPassword(admin) };
         var isDrill = parsed.GetValue(Drill) || (pod is null && AskIfDrill(parsed));
-        var options = new RestoreOptions(
-            parsed.GetValue(RootKey),
-            parsed.GetValue(Address),
-            parsed.GetValue(WithoutKms),
-            isDrill,
-            parsed.GetValue(ReplaceEndpoint)
-        )
+        var rootKey = parsed.GetValue(RootKey);
+        var address = parsed.GetValue(Address);
+        var withoutKms = parsed.GetValue(WithoutKms);
+        var options = new RestoreOptions(rootKey, address, withoutKms, isDrill, parsed.GetValue(ReplaceEndpoint))
         {
             IsAcceptedNext = approvals.AreChosen,
             Machine = StoreOption.FindMachine(parsed, ClusterRestore.FindEarlierMachine(parsed.Layout())),
@@ -130,6 +127,7 @@ internal static class RestoreCommand
             );
         }
 
+        // If a dry run names the identity CAs, it only checks their passphrase.
         if (parsed.GetValue(DryRun) && RootsOption.Again(parsed).Any())
         {
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
@@ -185,13 +183,9 @@ internal static class RestoreCommand
                 ShowMissing = ShowMissing,
                 ConfirmOtherCas = ConfirmOtherCas,
             };
-            var restore = new ClusterRestore(
-                layout,
-                input,
-                pod?.Commands ?? new TerminalHsmCommands(),
-                pod?.WithoutAdvice ?? Screen.Progress,
-                TimeProvider.System
-            );
+            var commands = pod?.Commands ?? new TerminalHsmCommands();
+            var progress = pod?.WithoutAdvice ?? Screen.Progress;
+            var restore = new ClusterRestore(layout, input, commands, progress, TimeProvider.System);
             var missing = await restore.RunAsync(cancel);
             if (restore.Accepts && pod is null)
             {
@@ -202,6 +196,7 @@ internal static class RestoreCommand
         }
     }
 
+    /// <summary>Returns the options with which the user repeats an interrupted restore.</summary>
     internal static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
             .. BackupRepositoryOptions.Again(parsed),
@@ -233,6 +228,7 @@ internal static class RestoreCommand
         }
     }
 
+    // Returns true if a person at the terminal says that this restore is a drill.
     // A copy that writes into production's repository would later be taken for the cluster itself. A repeated command keeps its first answer.
     internal static bool AskIfDrill(ParseResult parsed)
     {
@@ -252,6 +248,6 @@ internal static class RestoreCommand
 
     private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);
 
-    // Scripts may use other CAs, for example so that a drill does not need the offline ones.
+    // Only a terminal is asked. Scripts may use other CAs, for example so that a drill does not need the offline ones.
     internal static bool ConfirmOtherCas() => Console.IsInputRedirected || Question.Confirm("Restore with these other identity CAs?", noTerminal: "");
 }

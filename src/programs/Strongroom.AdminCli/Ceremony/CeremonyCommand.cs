@@ -85,12 +85,8 @@ internal static class CeremonyCommand
     private static async Task CertifyAsync(ParseResult parsed, CancellationToken cancel)
     {
         var roots = new CeremonyRoots(Path.GetFullPath(parsed.GetValue(Folder)!));
-        var forms = roots.AreEncrypted
-            ? SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs")
-            :
-            [
-                [],
-            ];
+        byte[] noPassphrase = [];
+        var forms = roots.AreEncrypted ? ReadPassphraseForms(parsed) : [noPassphrase];
         try
         {
             await CertifyWithAsync(parsed, roots, roots.Choose(forms), cancel);
@@ -122,6 +118,9 @@ internal static class CeremonyCommand
         }
     }
 
+    private static byte[][] ReadPassphraseForms(ParseResult parsed) =>
+        SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs");
+
     private static void ChangePassphrase(ParseResult parsed)
     {
         if (parsed.GetValue(Folder) is "" || parsed.GetValue(CustomerCa) is "")
@@ -132,7 +131,7 @@ internal static class CeremonyCommand
         var customerCa = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
         var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customerCa);
         passphrase.RequireKeys();
-        var oldForms = SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs");
+        var oldForms = ReadPassphraseForms(parsed);
         byte[] newPassphrase = [];
         try
         {

@@ -88,8 +88,8 @@ internal static class RootsOption
     }
 
     /// <summary>
-    /// Returns the folder of the roots that certified the deployment's HSMs. The roots may no longer be there. Returns null if only DIR/ceremony has roots now.
-    /// The cluster's own roots have priority, because DIR/ceremony may have been created later for another cluster.
+    /// Returns the recorded folder of the HSMs' identity CAs, which may no longer be there. Null: use DIR/ceremony.
+    /// The cluster's own CAs come first, because DIR/ceremony may have been created later for another cluster.
     /// </summary>
     internal static string? Remembered(Layout layout, string? cluster)
     {
@@ -124,7 +124,7 @@ internal static class RootsOption
         }
     }
 
-    /// <summary>Returns the same options for the command that continues this one.</summary>
+    /// <summary>Returns the given options for the identity CAs, for a command that continues this one.</summary>
     public static IEnumerable<string> Again(ParseResult parsed) =>
         [
             .. parsed.GetValue(Folder) is { } folder ? ["--ceremony", Path.GetFullPath(folder)] : Array.Empty<string>(),

@@ -138,19 +138,16 @@ internal static class CertificateCommand
     {
         var certificate = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.SignedCert)!);
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
-        return AsAdminsAsync(
-            parsed,
-            "to install the certificate",
-            async (renewal, credentials) =>
-            {
-                await renewal.RenewCertificateAsync(certificate, anchor, credentials, cancel);
-                Screen.Done("the cluster has its new certificate");
-                Screen.Line(
-                    "If the CA's certificate has changed, give it to the clients on other machines that have no bundle (configure-pkcs11 --hsm-ca-cert FILE). Without a bundle, programs that use .NET or libraries before 0.6.0 then need a restart."
-                );
-            },
-            cancel
-        );
+        return AsAdminsAsync(parsed, "to install the certificate", InstallAsync, cancel);
+
+        async Task InstallAsync(ClusterRenewal renewal, WireAdminWord[] credentials)
+        {
+            await renewal.RenewCertificateAsync(certificate, anchor, credentials, cancel);
+            Screen.Done("the cluster has its new certificate");
+            Screen.Line(
+                "If the CA's certificate has changed, give it to the clients on other machines that have no bundle (configure-pkcs11 --hsm-ca-cert FILE). Without a bundle, programs that use .NET or libraries before 0.6.0 then need a restart."
+            );
+        }
     }
 
     private static Task RenewClientAuthorityAsync(ParseResult parsed, CancellationToken cancel)

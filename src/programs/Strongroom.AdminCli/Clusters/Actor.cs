@@ -24,17 +24,16 @@ internal static class Actor
         return await LoginAsync(parsed, client, cancel);
     }
 
-    /// <summary>Logs a client in as an admin, or as an auditor with that name.</summary>
+    /// <summary>Logs a client in as the user in --as, who is an admin or an auditor.</summary>
     public static Task<HsmClient> LoginAsync(ParseResult parsed, HsmClient client, CancellationToken cancel)
     {
         var name = parsed.GetValue(Name)!;
-        return UserLogin.LoginAsync(
-            client,
-            Role.Admin,
-            name,
-            SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}"),
-            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
-            cancel
-        );
+        var passwordForms = SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}");
+        return UserLogin.LoginAsync(client, Role.Admin, name, passwordForms, SignAsync, cancel);
+
+        Task<ReadOnlyMemory<byte>> SignAsync(ReadOnlyMemory<byte> challenge)
+        {
+            return SecondFactorLogin.SignAsync(parsed, name, challenge, cancel);
+        }
     }
 }

@@ -120,9 +120,8 @@ internal static class ClusterCommand
 
     private static async Task CertificatesAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var clusters = new ClusterControl(parsed.Layout());
-        var cluster = clusters.Find(parsed.GetValue(Cluster));
-        var certificates = await clusters.GetCertificatesAsync(cluster, cancel);
+        var cluster = parsed.FindCluster();
+        var certificates = await new ClusterControl(parsed.Layout()).GetCertificatesAsync(cluster, cancel);
         string[] paths = [.. ClusterFiles.Write(Path.GetFullPath(parsed.GetValue(OutFolder)!), cluster.Cluster, certificates)];
         if (parsed.WantsJson())
         {
@@ -147,11 +146,10 @@ internal static class ClusterCommand
     private static async Task ActivateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(parsed.GetValue(Cluster));
+        var cluster = parsed.FindCluster();
         var code = SecretInput.Read(parsed.GetValue(CodeFile), "One-time activation code");
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), "New password of admin", confirm: true);
-        await clusters.ActivateAsync(cluster, code, password, cancel);
+        await new ClusterControl(layout).ActivateAsync(cluster, code, password, cancel);
         Screen.Done($"{cluster.Cluster} is active; its admin is called admin");
         Screen.Line("Next, create a user for your applications, and give them the cluster's configuration:");
         Screen.Command(OwnCommand.In(layout, "user create", "--cluster", cluster.Cluster, "app", "--role", "crypto-user"));
@@ -192,8 +190,7 @@ internal static class ClusterCommand
             CloudHsmState.Degraded => Tone.Bad,
             _ => Tone.Waiting,
         };
-        var created = cluster.Created.ToString("u", System.Globalization.CultureInfo.InvariantCulture);
-        return [cluster.Cluster, new Cell(cluster.State.ToText(), tone), cluster.Mode, created];
+        return [cluster.Cluster, new Cell(cluster.State.ToText(), tone), cluster.Mode, Cell.Time(cluster.Created)];
     }
 
     public static string ReadPem(string file)

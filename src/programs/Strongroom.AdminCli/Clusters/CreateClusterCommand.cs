@@ -44,26 +44,17 @@ internal static class CreateClusterCommand
         var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
         var etcd = StoreOption.Find(parsed);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var firstHsm = new NewHsm(
-            parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile,
-            parsed.GetValue(Zone)!,
-            ceremony,
-            parsed.GetValue(AddressOption.Address),
-            etcd?.StoreOf(cluster.Id)
-        )
+        var rootOfTrust = parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile;
+        var address = parsed.GetValue(AddressOption.Address);
+        var firstHsm = new NewHsm(rootOfTrust, parsed.GetValue(Zone)!, ceremony, address, etcd?.StoreOf(cluster.Id))
         {
             Options = NewHsmOptions.Given(parsed),
             Given = NewHsmOptions.ListTyped(parsed),
         };
         var commandToContinue = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var setup = new ClusterSetup(
-            layout,
-            new UnclaimedCluster(cluster, firstHsm, commandToContinue, passphrase),
-            provisioner,
-            Screen.Progress,
-            TimeProvider.System
-        );
+        var choices = new UnclaimedCluster(cluster, firstHsm, commandToContinue, passphrase);
+        var setup = new ClusterSetup(layout, choices, provisioner, Screen.Progress, TimeProvider.System);
         await setup.RunAsync(cancel);
         var created = setup.Created!;
         if (parsed.WantsJson())

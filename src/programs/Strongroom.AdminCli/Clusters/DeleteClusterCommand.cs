@@ -27,11 +27,8 @@ internal static class DeleteClusterCommand
     {
         var layout = parsed.Layout();
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(Cluster));
-        await new ConfirmedClusterDeletion(layout, Screen.Progress, TimeProvider.System).RunAsync(
-            cluster,
-            parsed.GetValue(Yes) ? null : () => Confirm(cluster),
-            cancel
-        );
+        var deletion = new ConfirmedClusterDeletion(layout, Screen.Progress, TimeProvider.System);
+        await deletion.RunAsync(cluster, confirm: parsed.GetValue(Yes) ? null : () => Confirm(cluster), cancel);
     }
 
     private static void Confirm(DeployedCluster cluster)

@@ -30,20 +30,17 @@ internal static class RotateKeyCommand
             throw new RefusalException("--end-logins can't be used with --every: scheduled rotations log nobody out.");
         }
 
-        var cluster = parsed.FindCluster();
+        var layout = parsed.Layout();
+        var cluster = parsed.FindCluster().Cluster;
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
-        var rotation = new ClusterKeyRotation(
-            parsed.Layout(),
-            cluster.Cluster,
-            admin,
-            (change, operation) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel),
-            Screen.Progress,
-            TimeProvider.System
-        )
+        var rotation = new ClusterKeyRotation(layout, cluster, admin, ChangeAsync, Screen.Progress, TimeProvider.System)
         {
             EndsLogins = parsed.GetValue(EndLogins),
         };
         await (isSchedule ? rotation.ScheduleAsync(days, cancel) : rotation.RunAsync(cancel));
+
+        Task ChangeAsync(ApprovedChange change, Func<Task> operation) =>
+            approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
     }
 }

@@ -53,14 +53,14 @@ internal static class StoreOption
 
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
-    /// <summary>Returns this machine's name if the options ask for an etcd without naming one, so that Strongroom runs it. Otherwise returns null.</summary>
+    /// <summary>Returns this machine's name if Strongroom is to run etcd itself. Null for any other store.</summary>
     /// <param name="earlier">The name from an earlier run with such an etcd. It is the default, and --machine then needs no --store.</param>
     public static string? FindMachine(ParseResult parsed, string? earlier)
     {
         var typedName = parsed.GetValue(Machines.MachineOptions.Name);
         var continuesEarlierRun = earlier is not null && typedName is not null && !IsChosen(parsed);
-        var namesEtcd = parsed.GetValue(Endpoints) is not (null or "") || Etcd.Any(parsed.IsGiven);
-        if ((IsEtcd(parsed) || continuesEarlierRun) && !namesEtcd)
+        var namesExternalEtcd = parsed.GetValue(Endpoints) is not (null or "") || Etcd.Any(parsed.IsGiven);
+        if ((IsEtcd(parsed) || continuesEarlierRun) && !namesExternalEtcd)
         {
             return typedName ?? earlier ?? Machines.MachineOptions.NameOf(parsed);
         }

@@ -81,7 +81,8 @@ internal static class DevCommand
 
     private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value };
 
-    // Some options also take the variable of local-kms, or that of their earlier name.
+    // Returns the option's value, or else that of STRONGROOM_DEV_<OPTION>, or else that of the first given variable
+    // that is set. Those are the variables of local-kms, and of an option's earlier name.
     private static string? Value(this ParseResult parsed, Option<string?> option, params string[] variables)
     {
         var given = parsed.GetValue(option);
@@ -96,7 +97,7 @@ internal static class DevCommand
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
-    // The folder of local-kms may contain its database.
+    // KMS_DATA_PATH may contain the database of local-kms, so Strongroom uses a subfolder of it.
     internal static DevelopmentFolder OpenFolder(ParseResult parsed) =>
         DevelopmentFolder.Open(
             parsed.Value(Directory) ?? (Variable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null),
@@ -131,9 +132,7 @@ internal static class DevCommand
             );
         }
 
-        var address = IPAddress.TryParse(parsed.Value(Address) ?? "127.0.0.1", out var ip)
-            ? ip
-            : throw new RefusalException($"'{parsed.Value(Address)}' is not an IP address.");
+        var address = Clusters.AddressOption.Parse(parsed.Value(Address) ?? "127.0.0.1");
 
         // Many programs read PORT, so it counts only beside another variable of local-kms.
         var replacesLocalKms =
@@ -156,6 +155,7 @@ internal static class DevCommand
         return code;
     }
 
+    // Runs the servers until a signal arrives, or until the user's command (words) has ended.
     private static async Task<(int Code, bool WasInterrupted)> ServeAsync(ParseResult parsed, string[] words, IPAddress address, int[] ports, Seed? seed)
     {
         var wasInterrupted = false;
@@ -213,16 +213,15 @@ internal static class DevCommand
         }
     }
 
-    private static string ChoosePin(ParseResult parsed, DevelopmentRecord defaults)
-    {
-        if (parsed.Value(Pin) is not { } pin)
+    private static string ChoosePin(ParseResult parsed, DevelopmentRecord defaults) =>
+        parsed.Value(Pin) switch
         {
-            return defaults.Pin;
-        }
+            null => defaults.Pin,
+            var pin when pin.Contains(':', StringComparison.Ordinal) => pin,
+            var password => $"{Files.DevelopmentCluster.User}:{password}",
+        };
 
-        return pin.Contains(':', StringComparison.Ordinal) ? pin : $"{Files.DevelopmentCluster.User}:{pin}";
-    }
-
+    // Returns the ports to try, in order. With a command, any free port (0) will do if the default port is taken.
     internal static int[] ChoosePorts(string? named, bool runsCommand)
     {
         if (named is null)

@@ -8,13 +8,14 @@ internal static partial class ShellSignals
     private const int Interrupt = 2;
     private const int BrokenPipe = 13;
 
-    /// <summary>.NET ignores SIGPIPE, and children inherit that. A handler without effect does the same here, and is not inherited.</summary>
+    /// <summary>Gives child processes the default action for SIGPIPE, which .NET ignores.</summary>
+    /// <remarks>Children inherit an ignored signal, but not a handler. getpid is a handler without effect.</remarks>
     public static void RestoreBrokenPipeForChildren() => _ = Signal(BrokenPipe, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));
 
-    /// <summary>A shell leaves its loop after Ctrl-C only if the signal has ended the program. The exit code 130 is not enough.</summary>
+    /// <summary>Ends this process by SIGINT. The exit code 130 would not make a shell leave its loop.</summary>
     public static void EndByInterrupt()
     {
-        _ = Signal(Interrupt, 0);
+        _ = Signal(Interrupt, handler: 0); // SIG_DFL
         _ = Raise(Interrupt);
     }
 

@@ -163,7 +163,8 @@ internal static class HostCommand
         }
 
         var sha256 = "";
-        await approvals.RunProcedureAsync($"to admit {application.Hsm}", RunAsync, approvals.AreChosen ? Certify(parsed, application) : "", cancel);
+        var certificates = approvals.AreChosen ? Certify(parsed, application) : "";
+        await approvals.RunProcedureAsync($"to admit {application.Hsm}", RunAsync, certificates, cancel);
         return sha256;
 
         async Task RunAsync(bool mayWait)
@@ -176,7 +177,7 @@ internal static class HostCommand
         }
     }
 
-    // Passwords and token files carry no certificates, so the identity CAs must be on this machine.
+    // Certifies the new HSM here, because approvals by passwords or a token file carry no certificates.
     private static string Certify(ParseResult parsed, SentApplication application)
     {
         var cluster = new ClusterControl(parsed.Layout()).Find(application.Cluster);
@@ -219,11 +220,9 @@ internal static class HostCommand
     {
         var layout = parsed.Layout();
         using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
-        var (cluster, hsm) = await new HsmApplicant(layout, TimeProvider.System).JoinAsync(
-            Path.GetFullPath(parsed.GetValue(Admission)!),
-            parsed.GetValue(Sha256)!,
-            cancel
-        );
+        var applicant = new HsmApplicant(layout, TimeProvider.System);
+        var admissionFile = Path.GetFullPath(parsed.GetValue(Admission)!);
+        var (cluster, hsm) = await applicant.JoinAsync(admissionFile, parsed.GetValue(Sha256)!, cancel);
         Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
         await ShellHint.ShowAsync(layout, cluster, cancel);
     }

@@ -1,4 +1,3 @@
-using System.Net;
 using Strongroom.Deployment.Hsms.Pool;
 
 namespace Strongroom.AdminCli.Hsms;
@@ -42,11 +41,7 @@ internal static class PoolCommands
 
     private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)
     {
-        if (!IPAddress.TryParse(parsed.GetValue(Address), out var address))
-        {
-            throw new RefusalException($"'{parsed.GetValue(Address)}' is not an IP address.");
-        }
-
+        var address = Clusters.AddressOption.Parse(parsed.GetValue(Address));
         var host = new PoolHost(
             address.ToString(),
             parsed.GetValue(HsmMembersCommand.Zone)!,

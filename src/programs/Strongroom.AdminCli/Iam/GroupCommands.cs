@@ -52,6 +52,7 @@ internal static class GroupCommands
         );
     }
 
+    // Runs an operation on the group. Then prints the user (if any), the text in done, and the group's name.
     private static async Task RunAsync(ParseResult parsed, string operation, string? user, string done, CancellationToken cancel)
     {
         await IamCommand.RunAsync(parsed, operation, cancel, ("GroupName", parsed.GetValue(Group)), ("UserName", user));

@@ -50,20 +50,16 @@ internal static class IamUserCommands
     private static void List(ParseResult parsed)
     {
         var record = IamCommand.ReadRecord(parsed);
-        PrintedUser[] users =
-        [
-            .. record.Users.Select(user => new PrintedUser(
-                user.Account,
-                user.Name,
-                user.Arn,
-                user.Id,
-                user.Created,
-                [.. user.Keys.Select(key => key.Id)],
-                [.. record.PoliciesOf(user).Select(policy => policy.Name)]
-            )),
-        ];
+        PrintedUser[] users = [.. record.Users.Select(Describe)];
         string[] headings = ["user", "account", "keys", "policies"];
         Results.Print(parsed, users, PrintedJson.Default.PrintedUserArray, headings, RowOf);
+
+        PrintedUser Describe(User user)
+        {
+            string[] keys = [.. user.Keys.Select(key => key.Id)];
+            string[] policies = [.. record.PoliciesOf(user).Select(policy => policy.Name)];
+            return new(user.Account, user.Name, user.Arn, user.Id, user.Created, keys, policies);
+        }
     }
 
     private static Cell[] RowOf(PrintedUser user) => [user.User, user.Account, $"{user.AccessKeys.Length}", string.Join(", ", user.Policies)];

@@ -17,6 +17,7 @@ internal static class PolicyFile
     // Letters such as ü are not escaped, because escape sequences would count towards the policy's maximum length.
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true };
 
+    /// <summary>Returns the file's text. Comments and trailing commas are removed, if it has any.</summary>
     /// <exception cref="RefusalException">The file does not exist, is too long, is not text, or is not JSON.</exception>
     public static async Task<string> ReadAsync(string file, CancellationToken cancel)
     {
@@ -34,7 +35,7 @@ internal static class PolicyFile
         try
         {
             var document = SavedJson.ParseNode(text);
-            return IsPlain(text) ? text : document?.ToJsonString(Plain) ?? text;
+            return IsStrictJson(text) ? text : document?.ToJsonString(Plain) ?? text;
         }
         catch (JsonException malformed)
         {
@@ -43,7 +44,7 @@ internal static class PolicyFile
     }
 
     // Whether strict JSON readers, such as those in AWS clients, accept the text too.
-    private static bool IsPlain(string text)
+    private static bool IsStrictJson(string text)
     {
         try
         {

@@ -87,7 +87,7 @@ internal static class ProviderCommands
         }
     }
 
-    // The operation's input is logged, so a private key in the file must be found before that.
+    // Reads and checks a file; null if none is named. The check must find a private key before the input is logged.
     private static async Task<string?> ReadAsync(string? file, Func<string, string> check, CancellationToken cancel)
     {
         if (file is null)

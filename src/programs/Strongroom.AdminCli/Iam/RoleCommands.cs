@@ -129,26 +129,19 @@ internal static class RoleCommands
         Screen.Done($"deleted the role {parsed.GetValue(Role)}; its sessions are refused");
     }
 
+    private static PrintedRole Describe(IdentityRecord record, Role role)
+    {
+        var trust = record.Show(role.Trust, role.TrustedIds);
+        string[] policies = [.. record.PoliciesOf(role).Select(policy => policy.Name)];
+        return new(role.Account, role.Name, role.Arn, role.Id, role.Created, role.LongestSession, trust, policies);
+    }
+
     private static void List(ParseResult parsed)
     {
         var record = IamCommand.ReadRecord(parsed);
         if (parsed.WantsJson())
         {
-            PrintedRole[] printed =
-            [
-                .. record
-                    .AllRoles()
-                    .Select(role => new PrintedRole(
-                        role.Account,
-                        role.Name,
-                        role.Arn,
-                        role.Id,
-                        role.Created,
-                        role.LongestSession,
-                        record.Show(role.Trust, role.TrustedIds),
-                        [.. record.PoliciesOf(role).Select(policy => policy.Name)]
-                    )),
-            ];
+            PrintedRole[] printed = [.. record.AllRoles().Select(role => Describe(record, role))];
             Results.Print(printed, PrintedJson.Default.PrintedRoleArray);
             return;
         }

@@ -71,7 +71,7 @@ internal static class InitCommand
                 return 1;
             }
 
-            answers = Interview.Run(InitAnswers.Read(storedAnswersFile), _ => { });
+            answers = Interview.Run(InitAnswers.Read(storedAnswersFile), store: _ => { }); // checks the user's edits
         }
 
         var commands = new TerminalHsmCommands(answers.HsmPassphraseFile);
@@ -98,7 +98,8 @@ internal static class InitCommand
         return 0;
     }
 
-    // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
+    // Adds the store to the answers: that of the options, or else of the answers, or else of the interrupted run.
+    // Without this, a run that continues without the options would create the cluster in SQLite.
     internal static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
         var stored = InitAnswers.ReadStored(layout);

@@ -26,7 +26,7 @@ internal static class Interview
                 continue;
             }
 
-            if (question.IsOptional && !hasAsked)
+            if (question.IsOptional && !hasAsked) // an optional question alone does not start an interview
             {
                 continue;
             }

@@ -20,15 +20,15 @@ internal sealed class ServiceHandOver(Layout layout, string service)
 
     internal bool IsOfInit { get; init; }
 
-    /// <summary>Whether a command sets a machine up, and so ends with the hand-over.</summary>
+    /// <summary>Whether the command is the top-level init, join or restore, which end with the hand-over.</summary>
     public static bool Ends(Command command) => command.Name is InitCommand.Name or "join" or "restore" && command.Parents.All(parent => parent is RootCommand);
 
-    /// <returns>Null for other commands, and for a folder that has no service.</returns>
+    /// <summary>Returns the hand-over after init, join or restore. Null for others, and without a service.</summary>
     public static ServiceHandOver? For(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var runsEndingCommand = Ends(command) && parsed.Action == command.Action; // not for --help
-        return runsEndingCommand && ServiceUnit.Installed(parsed.Layout()) is { } service
+        var setsMachineUp = Ends(command) && parsed.Action == command.Action; // not for --help
+        return setsMachineUp && ServiceUnit.Installed(parsed.Layout()) is { } service
             ? new(parsed.Layout(), service) { IsOfInit = command.Name == InitCommand.Name }
             : null;
     }
@@ -54,7 +54,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     /// <summary>The same step as a command for root, without the backup.</summary>
     public string ByHand => $"systemctl enable --now {service}";
 
-    /// <returns>The command's exit code.</returns>
+    /// <summary>Starts the service. After init, also backs up and invites machines. Returns the exit code.</summary>
     public async Task<int> RunAsync(CancellationToken cancel)
     {
         var isMachine = MachineList.Find(layout) is not null;
@@ -115,7 +115,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             && names.All(name => reports.Any(report => (report.Name, report.State) == (name, ChildState.Running)));
     }
 
-    // The service also restarts etcd, as etcd's own user.
+    // Whether this machine's HSM reaches etcd again, which the service restarts as etcd's user. True if not listed.
     private async Task<bool> HasStoreAsync(CancellationToken cancel)
     {
         var machines = MachineList.Find(layout);

@@ -129,20 +129,19 @@ internal static class KmipClientCommands
         var expires = Cell.Time(client.Expires);
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["name"] = client.Name,
-                    ["user"] = client.User,
-                    ["scope"] = client.Scope,
-                    ["fingerprint"] = client.Fingerprint,
-                    ["expires"] = expires.Data,
-                    ["host"] = settings.Host,
-                    ["port"] = settings.Port,
-                    ["folder"] = Path.GetDirectoryName(settings.Authority),
-                    ["configuration"] = settings.LinesFor(product),
-                }
-            );
+            var document = new JsonObject
+            {
+                ["name"] = client.Name,
+                ["user"] = client.User,
+                ["scope"] = client.Scope,
+                ["fingerprint"] = client.Fingerprint,
+                ["expires"] = expires.Data,
+                ["host"] = settings.Host,
+                ["port"] = settings.Port,
+                ["folder"] = Path.GetDirectoryName(settings.Authority),
+                ["configuration"] = settings.LinesFor(product),
+            };
+            Results.Print(document);
         }
         else
         {

@@ -100,10 +100,8 @@ internal static class KmipCommand
             $"strongroom kmip {name} {example}".TrimEnd(),
             async (parsed, cancel) =>
             {
-                using var kms = new KmsConnection(
-                    EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable),
-                    retries: KmsRetries.Throttled
-                );
+                var access = EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable);
+                using var kms = new KmsConnection(access, retries: KmsRetries.Throttled);
                 await run(parsed, kms, cancel);
             },
             [CommandLineOptions.Directory, .. options]
@@ -160,7 +158,6 @@ internal static class KmipCommand
         return Task.CompletedTask;
     }
 
-    // The start of each request about one object.
     private static JsonObject ObjectRequest(ParseResult parsed) => new() { ["ObjectId"] = parsed.GetValue(Id), ["Scope"] = parsed.GetValue(ScopeOfId) };
 
     private static async Task RenameAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)

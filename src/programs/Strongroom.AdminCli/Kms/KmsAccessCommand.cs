@@ -49,16 +49,15 @@ internal static class KmsAccessCommand
         string[] headings = ["principal", "through", "conditions", "permissions", "denied"];
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["key"] = report.Text("KeyArn"),
-                    ["state"] = report.Text("KeyState"),
-                    ["access"] = Results.ToJson(headings, [.. rows]),
-                    ["missing_permissions"] = Cell.List(report.Texts("MissingPermissions")).Data,
-                    ["notes"] = Cell.List(report.Texts("Notes")).Data,
-                }
-            );
+            var document = new JsonObject
+            {
+                ["key"] = report.Text("KeyArn"),
+                ["state"] = report.Text("KeyState"),
+                ["access"] = Results.ToJson(headings, [.. rows]),
+                ["missing_permissions"] = Cell.List(report.Texts("MissingPermissions")).Data,
+                ["notes"] = Cell.List(report.Texts("Notes")).Data,
+            };
+            Results.Print(document);
             return;
         }
 

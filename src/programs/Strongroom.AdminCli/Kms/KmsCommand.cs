@@ -109,7 +109,7 @@ internal static class KmsCommand
             Screen.Line("A deleted key is unrecoverable when all domain keys that began before its deletion have ended.");
         }
 
-        // An epoch whose beginning was not recorded has the time 1.
+        // 0: the epoch has not begun, or has no end yet. 1: its beginning was not recorded.
         static string Day(ulong seconds) =>
             seconds switch
             {

@@ -120,14 +120,9 @@ internal static class KmsPartnerCommands
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var reply = await admin.ListKeyPartnersAsync(cancel);
-        Results.Print(
-            parsed,
-            ["deployment", "public key"],
-            [
-                ["(this one)", Convert.ToHexStringLower(reply.Own.Span)],
-                .. reply.Partners.Select(partner => new Cell[] { partner.Name, Convert.ToHexStringLower(partner.PublicKey.Span) }),
-            ]
-        );
+        static Cell[] Row(string name, ReadOnlyMemory<byte> key) => [name, Convert.ToHexStringLower(key.Span)];
+        var partners = reply.Partners.Select(partner => Row(partner.Name, partner.PublicKey));
+        Results.Print(parsed, ["deployment", "public key"], [Row("(this one)", reply.Own), .. partners]);
     }
 
     private static async Task RemoveAsync(ParseResult parsed, CancellationToken cancel)
@@ -171,7 +166,7 @@ internal static class KmsPartnerCommands
         return JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!.AsObject();
     }
 
-    // The file is checked before the request. Otherwise an HSM could encrypt the key, and the result could not be written.
+    // Call this before the request. Otherwise an HSM could encrypt the key, and the result could not be written.
     private static string RequireNewFile(ParseResult parsed) =>
         parsed.GetValue(NewFile) is { } file && !Path.Exists(file) ? file : throw new RefusalException($"{parsed.GetValue(NewFile)} is there already.");
 

@@ -74,14 +74,10 @@ internal static class VolumeCommand
         var path = parsed.GetValue(Volume)!;
         using var kms = ConnectToKms();
         var kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : VolumeControl.DefaultKind;
-        var (id, grant, hasRoom) = await new VolumeControl(kms).CreateAsync(
-            path,
-            Bytes(parsed.GetValue(Size), path),
-            kind,
-            parsed.GetValue(Key)!,
-            parsed.GetValue(Grantee),
-            cancel
-        );
+        var size = Bytes(parsed.GetValue(Size), path);
+        var key = parsed.GetValue(Key)!;
+        var grantee = parsed.GetValue(Grantee);
+        var (id, grant, hasRoom) = await new VolumeControl(kms).CreateAsync(path, size, kind, key, grantee, cancel);
         Screen.Done($"{id} in {path}{(grant is null ? "" : $", grant {grant}")}");
         WarnOfMissingRoom(path, hasRoom);
         Screen.Line("Next, as root:");
@@ -112,13 +108,9 @@ internal static class VolumeCommand
     private static async Task DescribeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (id, kind, key, mounts) = await VolumeControl.DescribeAsync(parsed.GetValue(Volume)!);
-        Results.Print(
-            parsed,
-            ["volume", "kind", "KMS key", "mounted at"],
-            [
-                [id, kind.ToString().ToLowerInvariant(), key, mounts.Length == 0 ? new Cell("-", Data: new JsonArray()) : Cell.List(mounts, " ")],
-            ]
-        );
+        var mountedAt = mounts.Length == 0 ? new Cell("-", Data: new JsonArray()) : Cell.List(mounts, " ");
+        Cell[] row = [id, kind.ToString().ToLowerInvariant(), key, mountedAt];
+        Results.Print(parsed, ["volume", "kind", "KMS key", "mounted at"], [row]);
     }
 
     private static void WarnOfMissingRoom(string path, bool hasRoom)
@@ -131,6 +123,7 @@ internal static class VolumeCommand
 
     private static VolumeKeys ConnectToKms() => new(KmsAccess.Read(Environment.GetEnvironmentVariable), TimeProvider.System);
 
+    // Parses a size such as 10G. A block device needs no size, and then gets 0.
     internal static long Bytes(string? size, string path)
     {
         if (size is null)

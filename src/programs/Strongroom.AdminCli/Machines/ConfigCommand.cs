@@ -1,4 +1,3 @@
-using System.Net;
 using Strongroom.Deployment.Machines.LoadBalancer;
 
 namespace Strongroom.AdminCli.Machines;
@@ -27,20 +26,11 @@ internal static class ConfigCommand
             )
         );
 
-    private static IPAddress? ReadBind(ParseResult parsed)
-    {
-        if (parsed.GetValue(Bind) is not { } text)
-        {
-            return null;
-        }
-
-        return IPAddress.TryParse(text, out var address) ? address : throw new RefusalException($"'{text}' is not an IP address.");
-    }
-
     private static async Task ShowHaproxyAsync(ParseResult parsed, CancellationToken cancel)
     {
         var configuration = await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel);
-        Console.Out.Write(configuration.OfHaproxy(ReadBind(parsed)));
+        var bind = parsed.GetValue(Bind) is { } text ? Clusters.AddressOption.Parse(text) : null;
+        Console.Out.Write(configuration.OfHaproxy(bind));
     }
 
     private static async Task ShowPrometheusAsync(ParseResult parsed, CancellationToken cancel)

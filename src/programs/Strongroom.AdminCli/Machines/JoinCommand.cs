@@ -33,24 +33,16 @@ internal static class JoinCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var inviter = IPAddress.TryParse(parsed.GetValue(Inviter), out var address)
-            ? address
-            : throw new RefusalException($"'{parsed.GetValue(Inviter)}' is not an IP address.");
+        var inviter = AddressOption.Parse(parsed.GetValue(Inviter));
         var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, layout.Ceremony, parsed.GetValue(Address))
         {
             Options = NewHsmOptions.Given(parsed),
             Given = NewHsmOptions.ListTyped(parsed),
         };
-        await new MachineJoin(
-            layout,
-            inviter,
-            JoinToken.Parse(parsed.GetValue(Token)!),
-            MachineOptions.NameOf(parsed),
-            wanted,
-            new TerminalHsmCommands(),
-            Screen.Progress,
-            TimeProvider.System
-        )
+        var token = JoinToken.Parse(parsed.GetValue(Token)!);
+        var name = MachineOptions.NameOf(parsed);
+        var commands = new TerminalHsmCommands();
+        await new MachineJoin(layout, inviter, token, name, wanted, commands, Screen.Progress, TimeProvider.System)
         {
             Waits = !parsed.GetValue(MachineOptions.NoWait),
         }.RunAsync(cancel);

@@ -108,7 +108,7 @@ internal static class MachineCommand
     private static async Task SetAddressAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
-        await approvals.RunProcedureAsync("to approve the new address", RunAsync, answer: "", cancel);
+        await approvals.RunProcedureAsync("to approve the new address", RunAsync, cancel);
 
         Task RunAsync(bool mayWait) =>
             new MachineMove(parsed.Layout(), parsed.GetValue(Address)!, new TerminalHsmCommands(), Screen.Progress)
@@ -121,7 +121,7 @@ internal static class MachineCommand
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
         MachineRemoval? removal = null;
-        await approvals.RunProcedureAsync("to approve the removal", RunAsync, answer: "", cancel);
+        await approvals.RunProcedureAsync("to approve the removal", RunAsync, cancel);
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
 
         Task RunAsync(bool mayWait)

@@ -104,13 +104,11 @@ internal static class MigrateCommand
             _ => "failed",
         };
 
-    private static Tone ToneOf(MoveResult result)
-    {
-        if (result.IsDone)
+    private static Tone ToneOf(MoveResult result) =>
+        result switch
         {
-            return Tone.Good;
-        }
-
-        return result.Outcome == MoveOutcome.Failed ? Tone.Bad : Tone.Waiting;
-    }
+            { IsDone: true } => Tone.Good,
+            { Outcome: MoveOutcome.Failed } => Tone.Bad,
+            _ => Tone.Waiting,
+        };
 }

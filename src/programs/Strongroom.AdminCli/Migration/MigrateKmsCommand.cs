@@ -45,13 +45,11 @@ internal static class MigrateKmsCommand
             throw new RefusalException($"There is no folder {folder}.");
         }
 
-        var (from, to) = parsed.GetValue(MigrateCommand.Reverse) ? (strongroom, other) : (other, strongroom);
-        var options = new KmsMigrationOptions(
-            parsed.GetValue(Material),
-            KeepsIds: !parsed.GetValue(MigrateCommand.Reverse),
-            parsed.GetValue(MigrateCommand.Loosen),
-            parsed.GetValue(Bypass)
-        );
+        var isImport = !parsed.GetValue(MigrateCommand.Reverse);
+        var (from, to) = isImport ? (other, strongroom) : (strongroom, other);
+        var loosen = parsed.GetValue(MigrateCommand.Loosen);
+        var bypass = parsed.GetValue(Bypass);
+        var options = new KmsMigrationOptions(parsed.GetValue(Material), KeepsIds: isImport, loosen, bypass);
         await Migrations.BetweenKmsAsync(from, to, options, report, TimeProvider.System, cancel);
     }
 
@@ -64,7 +62,7 @@ internal static class MigrateKmsCommand
         catch (KmsClientException missing)
         {
             throw new RefusalException(
-                Prefix + missing.Message,
+                Prefix + missing.Message, // the message begins with the variable's name
                 $"Name the other KMS with {Prefix}AWS_ENDPOINT_URL, {Prefix}AWS_REGION, {Prefix}AWS_ACCESS_KEY_ID and {Prefix}AWS_SECRET_ACCESS_KEY.",
                 missing
             );

@@ -13,7 +13,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
     // The user's OPENSSL_CONF may load a provider that needs a running cluster.
     private static readonly Dictionary<string, string> NoConfiguration = new() { ["OPENSSL_CONF"] = "" };
 
-    /// <returns>The cluster's certificate, and that of the customer's CA.</returns>
+    /// <summary>Verifies the HSM's certificates, and signs the cluster's request with the customer's CA.</summary>
     public async Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel)
     {
         var folder = layout.Customer;

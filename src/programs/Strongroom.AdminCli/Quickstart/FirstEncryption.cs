@@ -65,7 +65,7 @@ internal sealed class FirstEncryption(Layout layout)
         }
     }
 
-    // The env of each deployment puts a small script with this name on PATH, which only calls the real program.
+    // Whether the real AWS CLI is on PATH. A deployment's wrapper script (below its strongroom.json) does not count.
     private static bool IsInstalled() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':')

@@ -78,9 +78,10 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return cluster;
     }
 
+    // Later HSMs get null, which means the same root of trust as the first one.
     public override NewHsm ChooseHsm(DeployedCluster cluster, int index) => new(index == 0 ? RootsOfTrust.InFile : null, "a", Layout.Ceremony);
 
-    // The other HSMs start with the first one, and the signature does not need them.
+    // Waits only for the first HSM. The others start with it, and the first signature does not need them.
     public override Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel) =>
         hsm != new ClusterControl(Layout).Hsms(Cluster)[0]
             ? Task.FromResult(HsmRunState.Starting)

@@ -18,11 +18,9 @@ internal static class Tool
     }
 
     /// <summary>Runs a command in a folder, and returns what it wrote to standard output.</summary>
-    /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
-    /// NAME in <paramref name="environment"/>.</param>
+    /// <param name="command">Words, separated by spaces. A word <c>"$NAME"</c> is replaced by that variable.</param>
     /// <param name="environment">Variables that are added to those of this process. An empty value removes the variable.</param>
-    /// <param name="program">The absolute path of the program. Then the command contains only its arguments. Null: the
-    /// first word of the command is the program.</param>
+    /// <param name="program">The program's absolute path. Null: the command's first word is the program.</param>
     /// <exception cref="RefusalException">The program is not installed, took too long, or failed. If it failed, the message contains its output.</exception>
     public static async Task<string> RunAsync(
         string folder,

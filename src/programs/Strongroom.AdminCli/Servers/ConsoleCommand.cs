@@ -37,43 +37,35 @@ internal static class ConsoleCommand
 
     public static Command Create()
     {
-        var directory = CommandLineOptions.Directory;
-        var login = CommandLineOptions.Command(
+        var login = DeploymentCommand.Create(
             "login",
             "Print an address that logs you in to the web console once.",
             "strongroom console login --user admin",
             LogInAsync,
-            directory,
             IamCommand.Account,
             User,
             CommandLineOptions.Json
         );
-        var run = CommandLineOptions.Command(
-            "run",
-            "Run the console. The supervisor starts this.",
-            "strongroom console run --dir .strongroom",
-            RunAsync,
-            directory
-        );
+        const string RunPurpose = "Run the console. The supervisor starts this.";
+        var run = DeploymentCommand.Create("run", RunPurpose, "strongroom console run --dir .strongroom", RunAsync);
         run.Hidden = true;
         return ExampleHelp.Group(
             "console",
             "Log in to the web console, and turn it on and off.",
             login,
             run,
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "enable",
                 "Turn the web console on, or change its settings. Options that you leave out stay as they are. An empty value removes a setting.",
                 "strongroom console enable --public-url https://tools.example.com/hsm/ --proxy 127.0.0.1",
                 EnableAsync,
-                [directory, Listen, PublicUrl, Proxy, Certificate, Key, Idle]
+                [Listen, PublicUrl, Proxy, Certificate, Key, Idle]
             ),
-            CommandLineOptions.Command(
+            DeploymentCommand.Create(
                 "disable",
                 "Turn the web console off and delete its settings. Passwords are kept.",
                 "strongroom console disable",
-                (parsed, cancel) => Setup(parsed).DisableAsync(cancel),
-                directory
+                (parsed, cancel) => Setup(parsed).DisableAsync(cancel)
             ),
             ProviderCommand.Create()
         );
@@ -117,7 +109,7 @@ internal static class ConsoleCommand
             parsed.GetValue(option) switch
             {
                 null => before,
-                "" => null,
+                "" => null, // removes the setting
                 var value => read(value),
             };
     }
@@ -125,11 +117,7 @@ internal static class ConsoleCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
-        {
-            context.Cancel = true;
-            stop.Cancel();
-        });
+        using var terminate = TerminalSession.CancelOn(PosixSignal.SIGTERM, stop);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var factory = ProcessLog.Create();
         var layout = parsed.Layout();

@@ -88,15 +88,11 @@ internal static class EndpointCommand
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        await Changes(parsed)
-            .CreateAsync(
-                parsed.GetValue(Address),
-                parsed.GetValue(Port),
-                parsed.GetValue(Region)!,
-                parsed.GetValue(PlainHttp),
-                parsed.GetValue(Names) ?? [],
-                cancel
-            );
+        var address = parsed.GetValue(Address);
+        var port = parsed.GetValue(Port);
+        var region = parsed.GetValue(Region)!;
+        var names = parsed.GetValue(Names) ?? [];
+        await Changes(parsed).CreateAsync(address, port, region, parsed.GetValue(PlainHttp), names, cancel);
         Screen.Line("Next:");
         Screen.Command($". {Deployment.ShellWord.Quote(layout.EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");

@@ -42,7 +42,7 @@ internal static class OriginsCommand
         _ = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
         string[] origins = [.. (parsed.GetValue(Allow) ?? []).Select(ParseOrigin)];
         var hasOrigins = origins is not [];
-        if (hasOrigins == parsed.GetValue(None))
+        if (hasOrigins == parsed.GetValue(None)) // both or neither
         {
             throw new RefusalException("Give either --allow or --none.");
         }

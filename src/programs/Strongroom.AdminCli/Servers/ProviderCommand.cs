@@ -111,7 +111,7 @@ internal static class ProviderCommand
         }
         catch (CryptographicException)
         {
-            certificates.Clear();
+            certificates.Clear(); // a damaged file is refused like an empty one
         }
 
         return certificates.Count > 0 ? certificates.ExportCertificatePems() : throw new RefusalException($"{file} contains no certificate in PEM.");

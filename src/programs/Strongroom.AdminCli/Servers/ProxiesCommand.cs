@@ -42,7 +42,7 @@ internal static class ProxiesCommand
             .Select(text => ListedProxies.Parse(text) ?? throw new RefusalException($"'{text}' is neither an IP address nor a network."))
             .ToArray();
         var hasNetworks = networks is not [];
-        if (hasNetworks == parsed.GetValue(None))
+        if (hasNetworks == parsed.GetValue(None)) // both or neither
         {
             throw new RefusalException("Give either --allow or --none.");
         }

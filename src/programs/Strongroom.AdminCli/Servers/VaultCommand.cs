@@ -143,26 +143,21 @@ internal static class VaultCommand
         var users = IamCommand.ReadRecord(parsed).Users;
         string[] tokenHeadings = ["token", "user", "created"];
         string[] secretHeadings = ["secret", "key", "state"];
-        Cell[][] tokens =
-        [
-            .. record.Tokens.Select(token =>
-                new Cell[] { token.Name, Array.Find(users, user => user.Id == token.UserId)?.Name ?? "deleted", Cell.Time(token.Created) }
-            ),
-        ];
-        Cell[][] secrets =
-        [
-            .. record.Secrets.Select(secret => new Cell[] { secret.Path, SecretKeyUse.Of(secret)?.KeyId ?? secret.Key, StateOf(secret, record.Secrets) }),
-        ];
+        Cell[] TokenRow(VaultToken token) => [token.Name, NameOf(token.UserId), Cell.Time(token.Created)];
+        string NameOf(string userId) => Array.Find(users, user => user.Id == userId)?.Name ?? "deleted";
+        Cell[] SecretRow(VaultSecret secret) => [secret.Path, KeyOf(secret), StateOf(secret, record.Secrets)];
+        static string KeyOf(VaultSecret secret) => SecretKeyUse.Of(secret)?.KeyId ?? secret.Key;
+        Cell[][] tokens = [.. record.Tokens.Select(TokenRow)];
+        Cell[][] secrets = [.. record.Secrets.Select(SecretRow)];
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["url"] = $"https://{record.Listens}",
-                    ["tokens"] = Results.ToJson(tokenHeadings, tokens),
-                    ["secrets"] = Results.ToJson(secretHeadings, secrets),
-                }
-            );
+            var document = new JsonObject
+            {
+                ["url"] = $"https://{record.Listens}",
+                ["tokens"] = Results.ToJson(tokenHeadings, tokens),
+                ["secrets"] = Results.ToJson(secretHeadings, secrets),
+            };
+            Results.Print(document);
         }
         else
         {
@@ -172,6 +167,7 @@ internal static class VaultCommand
         }
     }
 
+    // Names the secret's machine only if several machines have different data keys at this path.
     internal static string StateOf(VaultSecret secret, VaultSecret[] all)
     {
         if (secret.Mount == VaultSecret.RetiredMount)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Servers.XksServing;
@@ -141,11 +140,8 @@ internal static class XksCommand
             parsed.GetValue(ClientAuthority),
             parsed.GetValue(ClientName)
         );
-        var served = await new XksSetup(layout, TimeProvider.System).ServeAsync(
-            wanted,
-            () => SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}"),
-            cancel
-        );
+        byte[] ReadPassword() => SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}");
+        var served = await new XksSetup(layout, TimeProvider.System).ServeAsync(wanted, ReadPassword, cancel);
         await StartedServer.ReportAsync(layout, served.Listens, $"keys of {user} in {served.Cluster} are served at https://{served.Listens}", cancel);
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "xks store create --hsm-key LABEL"));
@@ -188,29 +184,17 @@ internal static class XksCommand
     {
         var (record, storeRecords) = Stores(parsed).Read();
         string[] headings = ["path", "credentials", "keys", "callers"];
-        Cell[][] stores =
-        [
-            .. storeRecords.Select(store =>
-                new Cell[]
-                {
-                    store.Path,
-                    Cell.List(store.Credentials.Select(credential => credential.AccessKeyId), " "),
-                    Cell.List(store.Keys, " "),
-                    store.Principals.Length == 0 ? "all" : Cell.List(store.Principals, " "),
-                }
-            ),
-        ];
+        Cell[][] stores = [.. storeRecords.Select(RowOf)];
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["url"] = $"https://{record.Listens}",
-                    ["cluster"] = record.Cluster,
-                    ["user"] = record.User,
-                    ["stores"] = Results.ToJson(headings, stores),
-                }
-            );
+            var document = new JsonObject
+            {
+                ["url"] = $"https://{record.Listens}",
+                ["cluster"] = record.Cluster,
+                ["user"] = record.User,
+                ["stores"] = Results.ToJson(headings, stores),
+            };
+            Results.Print(document);
         }
         else
         {
@@ -219,15 +203,19 @@ internal static class XksCommand
         }
     }
 
+    private static Cell[] RowOf(XksStore store)
+    {
+        var credentials = Cell.List(store.Credentials.Select(credential => credential.AccessKeyId), " ");
+        Cell callers = store.Principals.Length == 0 ? "all" : Cell.List(store.Principals, " ");
+        return [store.Path, credentials, Cell.List(store.Keys, " "), callers];
+    }
+
     // AWS's console accepts this JSON. Its members are also parameters of `aws kms create-custom-key-store`.
-    private static void Show(string path, XksCredential credential) =>
-        Screen.Line(
-            new JsonObject
-            {
-                ["XksProxyUriPath"] = path,
-                ["XksProxyAuthenticationCredential"] = new JsonObject { ["AccessKeyId"] = credential.AccessKeyId, ["RawSecretAccessKey"] = credential.Secret },
-            }.ToJsonString(new JsonSerializerOptions { WriteIndented = true })
-        );
+    private static void Show(string path, XksCredential given)
+    {
+        var pair = new JsonObject { ["AccessKeyId"] = given.AccessKeyId, ["RawSecretAccessKey"] = given.Secret };
+        Results.Print(new JsonObject { ["XksProxyUriPath"] = path, ["XksProxyAuthenticationCredential"] = pair });
+    }
 
     private static XksStores Stores(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
 

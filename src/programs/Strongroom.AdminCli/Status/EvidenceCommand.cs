@@ -68,15 +68,14 @@ internal static class EvidenceCommand
         }
 
         var exitCode = 1;
-        await BundleOptions.UseClusterAsync(
-            parsed,
-            parsed.GetValue(BundleFile),
-            async (client, cluster) => exitCode = await WriteAsync(parsed, null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel),
-            cancel
-        );
+        await BundleOptions.UseClusterAsync(parsed, parsed.GetValue(BundleFile), WriteRemoteAsync, cancel);
         return exitCode;
+
+        async Task WriteRemoteAsync(HsmClient client, string cluster) =>
+            exitCode = await WriteAsync(parsed, null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel);
     }
 
+    // The layout is null if a bundle names the cluster, because this computer then need not have the deployment.
     private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
         var deploymentRules = layout is null || parsed.GetValue(Rules) is not null ? null : KeyRuleFile.Read(layout);

@@ -18,13 +18,13 @@ internal static class FindingText
         }
     }
 
-    /// <summary>Returns a paragraph for each step. Findings of one kind that have the same step share it.</summary>
+    /// <summary>Returns a paragraph for each kind and remedy: a line for each finding, and then the remedy.</summary>
     public static IEnumerable<(FindingKind Kind, string Text)> Format(IEnumerable<Finding> findings) =>
         from finding in findings
         group $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(finding.Text.TrimEnd('.'))}" by (finding.Kind, finding.Remedy) into causes
         select (causes.Key.Kind, string.Join('\n', [.. causes, .. causes.Key.Remedy!.Split('\n').Select(Indent)]));
 
-    // People copy a command up to the end of its line, so it gets no full stop.
+    // Adds no full stop if the text ends with a command, because people copy a command up to the end of its line.
     private static string WithFullStop(string cause) => cause.Split(". ")[^1].Contains(": strongroom ", StringComparison.Ordinal) ? cause : $"{cause}.";
 
     private static string Indent(string line)

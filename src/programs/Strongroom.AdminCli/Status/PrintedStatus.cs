@@ -13,7 +13,6 @@ namespace Strongroom.AdminCli.Status;
 /// <param name="Endpoint">The endpoint for AWS clients. Null if there is none.</param>
 /// <param name="IsServing">Whether applications can use every HSM.</param>
 /// <param name="Kms">The KMS. Null if there is none.</param>
-/// <param name="Servers">The deployment's other servers.</param>
 /// <param name="Etcd">The members of the etcd that stores the records of a cluster.</param>
 /// <param name="Elsewhere">The HSMs that the clusters have on other machines.</param>
 internal sealed record PrintedStatus(

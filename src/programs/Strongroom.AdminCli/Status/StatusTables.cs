@@ -130,13 +130,11 @@ internal static class StatusTables
             _ => $"{(int)time.TotalDays} d",
         };
 
-    private static Cell StateElsewhere(HsmDescription hsm)
-    {
-        if (hsm.State == CloudHsmState.Active)
+    private static Cell StateElsewhere(HsmDescription hsm) =>
+        hsm switch
         {
-            return new Cell("active", Tone.Good);
-        }
-
-        return hsm.IsSealed ? new Cell("sealed", Tone.Waiting) : new Cell("no answer", Tone.Bad);
-    }
+            { State: CloudHsmState.Active } => new("active", Tone.Good),
+            { IsSealed: true } => new("sealed", Tone.Waiting),
+            _ => new("no answer", Tone.Bad),
+        };
 }

@@ -53,21 +53,19 @@ internal static class UsageCommand
 
         var layout = parsed.Layout();
         var prices = parsed.GetValue(Prices) is { } file ? PriceList.Read(file) : PriceList.ReadOwn(layout);
+        var months = UsageFile.Read(layout).Months.Where(usage => month is null || usage.Month == month);
         PrintedUsage[] rows =
         [
-            .. UsageFile
-                .Read(layout)
-                .Months.Where(usage => month is null || usage.Month == month)
-                .Select(usage => new PrintedUsage(
-                    usage.Month,
-                    usage.Cluster,
-                    usage.Account,
-                    Math.Round(usage.HsmHours, 2),
-                    usage.Operations,
-                    Math.Round(usage.BackupGibHours, 3),
-                    prices?.CostOf(usage),
-                    prices?.Currency
-                )),
+            .. months.Select(usage => new PrintedUsage(
+                usage.Month,
+                usage.Cluster,
+                usage.Account,
+                Math.Round(usage.HsmHours, 2),
+                usage.Operations,
+                Math.Round(usage.BackupGibHours, 3),
+                prices?.CostOf(usage),
+                prices?.Currency
+            )),
         ];
         if (parsed.WantsJson())
         {

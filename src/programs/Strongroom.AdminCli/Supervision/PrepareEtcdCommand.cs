@@ -35,11 +35,7 @@ internal static class PrepareEtcdCommand
     {
         // Process 1 ignores signals that have no handler.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
-        {
-            context.Cancel = true;
-            stop.Cancel();
-        });
+        using var terminate = TerminalSession.CancelOn(PosixSignal.SIGTERM, stop);
         var folder = parsed.GetValue(Certificates)!;
         using var etcd = new EtcdAdministrator(Path.Combine(folder, "ca.crt"), Path.Combine(folder, "tls.crt"), Path.Combine(folder, "tls.key"));
         var volume = new MemberVolume(parsed.GetValue(Data)!, parsed.GetValue(Settings)!);

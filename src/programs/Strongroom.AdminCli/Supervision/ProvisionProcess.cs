@@ -18,7 +18,7 @@ internal sealed class ProvisionProcess : IDisposable
         _steps.DisposeLocalCopyOfClientHandle();
     }
 
-    /// <returns>The step's exit status.</returns>
+    /// <summary>Sends one command line (a count and the words), and returns the exit status that comes back.</summary>
     public async Task<int> RunAsync(string[] words, CancellationToken cancel)
     {
         using var step = new MemoryStream();

@@ -10,7 +10,7 @@ internal static class RenewedProcess
     /// <summary>Whether this process has run another program before, whose children it still has.</summary>
     public static bool IsThis { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
 
-    /// <summary>Returns only if it has failed, and says why.</summary>
+    /// <summary>Replaces this process by the installed program (exec). If that fails, returns the cause.</summary>
     public static string Run(params string[] arguments)
     {
         var variables = Environment.GetEnvironmentVariables();

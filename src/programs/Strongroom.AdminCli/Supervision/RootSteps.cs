@@ -6,6 +6,7 @@ namespace Strongroom.AdminCli.Supervision;
 /// <summary>Root's answers to a command that runs as the deployment's owner. They concern only that deployment's own units.</summary>
 internal static class RootSteps
 {
+    /// <summary>Runs systemctl for a request. Returns false if no service is installed, or systemctl fails.</summary>
     public static async Task<bool> RunAsync(Layout layout, RootRequest request)
     {
         string[]? arguments = (request, ServiceUnit.Installed(layout)) switch

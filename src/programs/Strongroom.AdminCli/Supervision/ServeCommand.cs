@@ -41,8 +41,8 @@ internal static class ServeCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var terminate = TerminalSession.CancelOn(PosixSignal.SIGTERM, stop);
+        using var interrupt = TerminalSession.CancelOn(PosixSignal.SIGINT, stop);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var loggers = ProcessLog.Create(new Systemd(Environment.GetEnvironmentVariable).PrintsToJournal);
         var layout = parsed.Layout();
@@ -59,7 +59,7 @@ internal static class ServeCommand
             throw new RefusalException($"Unknown argument '{unknown}'.", "strongroom serve --help");
         }
 
-        if (part is null)
+        if (part is null) // without --part, this process is DIR's owner, which passes its FIPS choice to the parts
         {
             ServersFips.Follow(layout, stop.Cancel, stop.Token);
         }
@@ -75,14 +75,7 @@ internal static class ServeCommand
             "launcher" => new Launcher(layout, LauncherUnit.OfServers(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
             "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
             "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
-            _ when FindServersUser(layout) is { } user => ServersProcess.RunControlPlaneAsync(
-                layout,
-                user,
-                Console.OpenStandardOutput(),
-                loggers,
-                time,
-                stop.Token
-            ),
+            _ when FindServersUser(layout) is { } user => RunControlPlaneAsync(user),
             _ => ServersProcess.RunAsync(layout, loggers, time, stop.Token),
         };
         await running;
@@ -90,10 +83,10 @@ internal static class ServeCommand
         // If a launched program has ended by itself, its own last line says why.
         return stop.IsCancellationRequested ? 0 : 1;
 
-        void Stop(PosixSignalContext context)
+        Task RunControlPlaneAsync(uint serversUser)
         {
-            context.Cancel = true;
-            stop.Cancel();
+            var output = Console.OpenStandardOutput();
+            return ServersProcess.RunControlPlaneAsync(layout, serversUser, output, loggers, time, stop.Token);
         }
     }
 }

@@ -49,7 +49,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         // systemd ends only the supervisor itself (KillMode=process), so the processes of all attempts must end first.
         await Task.WhenAll(_attempts.Values.Select(Task (attempt) => attempt.Unsealed)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // If a service ends before it has reported that it is ready, systemd starts it again, even if `strongroom stop` ended it. So it reports this now.
+        // systemd restarts a service that ends before it was ready, even after `strongroom stop`. So report it now.
         try
         {
             systemd.NotifyReady("stopping");
@@ -85,6 +85,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             var sealedHsms = status.Hsms.Where(hsm => hsm.State == HsmRunState.Sealed);
             foreach (var hsm in sealedHsms.Where(hsm => passphraseFile is not null && MayTry(hsm)))
             {
+                // The pause grows fourfold with each further attempt at the same HSM process.
                 // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
                 _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, passphraseFile!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
@@ -118,8 +119,10 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         }
     }
 
+    // Whether a failed attempt to unseal still counts: always for a wrong passphrase, otherwise only while sealed.
     internal static bool IsFault(int exitCode, HsmRunState state) => exitCode == WrongPassphrase || (exitCode != 0 && state == HsmRunState.Sealed);
 
+    // Whether the service has done all that it can for this HSM, so that waiting longer would not help.
     internal static bool IsTried(HsmStatus hsm, bool hasPassphrase, bool wasRefused) =>
         hsm.State switch
         {
@@ -171,6 +174,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         // If an HSM was restarted after the last attempt, it can be tried again immediately.
         public bool AllowsNext(int pid, long now) => Unsealed.IsCompleted && (Pid != pid || now - Began > Pause.Length.TotalMilliseconds);
 
+        // Whether the HSM process with this id has refused this attempt or an earlier one.
         public bool WasRefusedBy(int pid) => Pid == pid && (IsRepeated || Unsealed is { IsCompletedSuccessfully: true, Result: false });
     }
 }

@@ -98,7 +98,8 @@ internal static class SupervisorCommands
         return areServersDown || status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
-    // Unsealing needs a majority, and only the whole status shows that there is none. Its other findings are normal while an HSM is sealed.
+    // Returns the full status if all HSMs serve, or if it shows that a sealed HSM lacks the majority for unsealing.
+    // Otherwise returns the given one, because the other findings of the full status are normal while an HSM is sealed.
     private static async Task<DeploymentStatus> ChooseStatusAsync(Layout layout, DeploymentStatus started, CancellationToken cancel)
     {
         if (!started.IsServing && started.Hsms.All(hsm => hsm.State != HsmRunState.Sealed))
@@ -216,7 +217,7 @@ internal static class SupervisorCommands
         {
             do
             {
-                if (await supervisor.RunAsync())
+                if (await supervisor.RunAsync()) // false: another supervisor runs
                 {
                     return supervisor.MustRenew ? await RenewAsync(layout, unitsAtStart) : 0;
                 }
@@ -230,7 +231,8 @@ internal static class SupervisorCommands
         return AnotherRuns;
     }
 
-    // A changed unit takes effect only when systemd starts the process. It does that after a failure, and leaves the HSMs running.
+    // Replaces this process by the installed program. If the units have changed, it exits with 1 instead: they take
+    // effect only when systemd starts the process, which it does after a failure, leaving the HSMs running.
     private static async Task<int> RenewAsync(Layout layout, string unitsAtStart)
     {
         if (ServiceUnit.ReadOwnUnits() == unitsAtStart)

@@ -38,6 +38,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
 
+    // A pipe can be read only once, so all steps share one process, which keeps the secrets that it has read.
     public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         takesPassphrase && Source == SecretSource.Pipe && Simulated is null
             ? (_provision ??= new()).RunAsync([.. arguments, "--passphrase-stdin"], cancel)
@@ -70,6 +71,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
         var start = HsmProgram.StartInfo([]);
         var program = start.FileName;
         start.FileName = "bash";
+        // env would take a program path with = for a variable, so nice runs such a program.
         const string Script =
             """file=$1; shift; set -- "$0" "$@"; case $1 in *=*) set -- nice -n 0 "$@" ;; esac; exec env -u PWD -u OLDPWD -u SHLVL -u _ "$@" --passphrase-stdin <"$file" """;
         string[] unattended = arguments.First() == "unseal" ? ["--unattended"] : [];

@@ -18,6 +18,14 @@ internal static partial class TerminalSession
     /// <summary>Starts a new session, so that Ctrl-C in the shell doesn't reach this process.</summary>
     public static void Leave() => _ = NativeSetSession();
 
+    /// <summary>Makes a signal cancel <paramref name="stop"/> instead of ending the process.</summary>
+    public static PosixSignalRegistration CancelOn(PosixSignal signal, CancellationTokenSource stop) =>
+        PosixSignalRegistration.Create(signal, context =>
+        {
+            context.Cancel = true;
+            stop.Cancel();
+        });
+
     [LibraryImport("libc", EntryPoint = "setsid", SetLastError = true)]
     private static partial int NativeSetSession();
 }

@@ -59,7 +59,7 @@ internal static class UnsealCommand
             var shareSet = needsShares ? RootOfTrustFiles.SetOf(stateFolder) : null;
             if (shareSet is not null && !askedSets.Add(shareSet))
             {
-                continue;
+                continue; // --siblings has already given this set's shares to all its HSMs
             }
 
             Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");

@@ -3,8 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.AdminCli.Terminal;
 
-/// <summary>One cell of a table.</summary>
-/// <param name="Text">The text for people.</param>
+/// <summary>One cell of a table, with its text for people.</summary>
 /// <param name="Tone">Decides the colour on a terminal.</param>
 /// <param name="Data">The value for <c>--json</c>. Null: the text.</param>
 internal readonly record struct Cell(string Text, Tone Tone = Tone.Neutral, JsonNode? Data = null)
@@ -22,9 +21,9 @@ internal readonly record struct Cell(string Text, Tone Tone = Tone.Neutral, Json
     public static Cell Flag(bool value) => new(value ? "yes" : "no", Data: value);
 
     /// <summary>A time in UTC.</summary>
-    public static Cell Time(DateTimeOffset time) =>
-        new(
-            time.ToString("u", CultureInfo.InvariantCulture),
-            Data: JsonValue.Create(time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture))
-        );
+    public static Cell Time(DateTimeOffset time)
+    {
+        var iso8601 = time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+        return new(time.ToString("u", CultureInfo.InvariantCulture), Data: JsonValue.Create(iso8601));
+    }
 }

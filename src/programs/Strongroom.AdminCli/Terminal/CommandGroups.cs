@@ -29,7 +29,6 @@ internal static class CommandGroups
     ];
 
     /// <summary>Replaces the list of commands in the usual help.</summary>
-    /// <param name="help">The usual help.</param>
     /// <param name="commands">The names of all visible commands. Those without a group are listed last.</param>
     /// <param name="isForTerminal">Whether a group's names share a line. Scripts get one name in each line, as from <c>ls</c>.</param>
     public static string Arrange(string help, IEnumerable<string> commands, bool isForTerminal)

@@ -39,13 +39,11 @@ internal static class CommandLineOptions
     public static bool IsGiven(this ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
 
     /// <summary>Creates a command. Its help shows its purpose, and an example at the end.</summary>
-    /// <param name="options">Its options and arguments.</param>
     public static Command Command(string name, string purpose, string example, Func<ParseResult, CancellationToken, Task<int>> run, params Symbol[] options)
     {
         var command = ExampleHelp.Add(new Command(name, purpose), example);
         Array.ForEach([.. options.OfType<Option>()], command.Add);
         Array.ForEach([.. options.OfType<Argument>()], command.Add);
-
         command.SetAction(run);
         return command;
     }
@@ -91,6 +89,7 @@ internal static class CommandLineOptions
     private static string FindDirectory(Command? command)
     {
         var setsMachineUp = command is not null && ServiceHandOver.Ends(command) && Environment.IsPrivilegedProcess;
-        return FindDirectory(command?.Name != QuickstartCommand.Name, setsMachineUp && ServiceUnit.Installed(new(ServiceUnit.Home)) is not null);
+        var createsInstalled = setsMachineUp && ServiceUnit.Installed(new(ServiceUnit.Home)) is not null;
+        return FindDirectory(mayBeInstalled: command?.Name != QuickstartCommand.Name, createsInstalled);
     }
 }

@@ -23,7 +23,7 @@ internal static partial class DeploymentOwner
     /// <summary>Whether root has started this command, which now runs as the owner.</summary>
     public static bool WasRoot => Environment.GetEnvironmentVariable(ChangedUser) is not null;
 
-    /// <returns>The command's exit code. Null if the command must run in this process.</returns>
+    /// <summary>If root runs the command for another user's DIR, runs it as that user. Null: run it here.</summary>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
     {
         // Further processes must not take the pipes for their own.
@@ -96,6 +96,7 @@ internal static partial class DeploymentOwner
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
 
+    // Whether this user can't enter the folders above it. The error number is that of FindOwner's statx call.
     private static bool IsHidden(string folder) => FindOwner(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 
     // Returns null if the folder does not exist yet.

@@ -43,7 +43,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         foreach (var item in typed)
         {
             var name = changes.GetValueOrDefault(item.Name, item.Name);
-            var isOfOtherRow = knownOptions.Any(option => option.Name == name) || rows.Any(row => row.Choosers.Contains(name));
+            var isKnown = knownOptions.Any(known => known.Name == name) || rows.Any(row => row.Choosers.Contains(name));
             var becameArgument = !name.StartsWith('-') && name != item.Name;
             if (item.Name == TypedOption.End)
             {
@@ -53,7 +53,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             {
                 arguments.Add(value);
             }
-            else if (!isOfOtherRow || command.Options.Any(option => option.Name == name))
+            else if (!isKnown || command.Options.Any(option => option.Name == name)) // drops the options of other rows
             {
                 options.AddRange(name.StartsWith('-') ? item.Rename(name) : item.Words);
             }
@@ -79,13 +79,15 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         return lines is [] ? "" : $"Earlier spellings that still work:\n{string.Concat(lines)}";
     }
 
-    // The present name also takes the earlier options, so that a script can be changed step by step.
+    // Returns the rows of an earlier command name. A present name gets one row that also takes the earlier options,
+    // so that a script can be changed step by step.
     private static EarlierSpelling[] RowsOf(string path)
     {
         var ofPresent = new EarlierSpelling(path, path, All.FirstOrDefault(row => row.Present == path)?.Changes ?? [], []);
         return [.. All.Where(row => row.Earlier == path).DefaultIfEmpty(ofPresent)];
     }
 
+    // Maps earlier option names to present ones. A general renaming applies if the command has only the new name.
     private static Dictionary<string, string> ChangesOf(EarlierSpelling[] rows, Option[] knownOptions)
     {
         var names = knownOptions.Select(option => option.Name).ToArray();
@@ -93,6 +95,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         return rows.SelectMany(row => row.Changes).Concat(common).DistinctBy(change => change.Key).ToDictionary();
     }
 
+    // A name without a hyphen is an argument that was an option, so it has a value.
     private static bool TakesValue(string name, Option[] knownOptions) =>
         !name.StartsWith('-') || knownOptions.Any(option => (option.Name == name || option.Aliases.Contains(name)) && option.ValueType != typeof(bool));
 
@@ -100,6 +103,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         path.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate<string, Command?>(root, (parent, name) => parent?.Subcommands.FirstOrDefault(child => child.Name == name));
 
+    // Parses "earlier | present | changes | choosers". Cells at the end may be missing.
     private static EarlierSpelling ParseRow(string line)
     {
         var cells = $"{line}|||".Split('|', StringSplitOptions.TrimEntries);
@@ -107,6 +111,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         return new(cells[0], present, ParseChanges(cells[2]), cells[3].Split(' ', StringSplitOptions.RemoveEmptyEntries));
     }
 
+    // Parses pairs such as "--from>--repository --key>--hsm-key".
     private static Dictionary<string, string> ParseChanges(string text) =>
         text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(change => change.Split('>')).ToDictionary(pair => pair[0], pair => pair[1]);
 }

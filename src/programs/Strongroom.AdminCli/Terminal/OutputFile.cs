@@ -23,15 +23,13 @@ internal sealed partial class OutputFile : IDisposable
         _path = Check(path);
         try
         {
-            _draft = new FileStream(
-                Draft,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.Create,
-                    Access = FileAccess.Write,
-                    UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-                }
-            );
+            var options = new FileStreamOptions
+            {
+                Mode = FileMode.Create,
+                Access = FileAccess.Write,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            };
+            _draft = new FileStream(Draft, options);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -49,7 +47,7 @@ internal sealed partial class OutputFile : IDisposable
     public static OutputFile? Open(ParseResult parsed) =>
         parsed.CommandResult.Command.Options.Contains(Option) && parsed.GetValue(Option) is { } given ? new OutputFile(Path.GetFullPath(given)) : null;
 
-    /// <returns><paramref name="path"/></returns>
+    /// <summary>Returns the path if no file has it yet.</summary>
     /// <exception cref="RefusalException">The file already exists.</exception>
     public static string Check(string path)
     {
@@ -81,7 +79,7 @@ internal sealed partial class OutputFile : IDisposable
     /// <summary>Lets a process write to the open file. Call this before the process starts.</summary>
     public void HandTo(ProcessStartInfo start)
     {
-        if (fcntl(_draft.SafeFileHandle, SetFlags, 0) != 0)
+        if (fcntl(_draft.SafeFileHandle, SetFlags, 0) != 0) // clears FD_CLOEXEC
         {
             throw new IOException($"{Draft}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
@@ -96,7 +94,7 @@ internal sealed partial class OutputFile : IDisposable
         DiskSync.DirectoryOf(_path);
     }
 
-    /// <summary>Deletes the file if it is not complete.</summary>
+    /// <summary>Deletes the draft, unless <see cref="Keep"/> has already renamed it.</summary>
     public void Dispose()
     {
         _draft.Dispose();

@@ -23,7 +23,7 @@ internal static class Results
     public static void Print<T>(ParseResult parsed, string[] headings, IEnumerable<T> items, Func<T, Cell[]> rowOf) =>
         Print(parsed, headings, [.. items.Select(rowOf)]);
 
-    /// <summary>Like the overload above, but the JSON has the items themselves.</summary>
+    /// <summary>Prints the items as a table, or with <c>--json</c> serializes the items themselves.</summary>
     public static void Print<T>(ParseResult parsed, T[] items, JsonTypeInfo<T[]> json, string[] headings, Func<T, Cell[]> rowOf)
     {
         if (parsed.WantsJson())

@@ -44,6 +44,7 @@ internal static class SecretInput
         return next >= 0;
     }
 
+    /// <summary>Like <see cref="Read"/>, but returns all forms of the secret (<see cref="ReadExisting"/>).</summary>
     public static byte[][] ReadAll(string? file, string prompt, bool confirm)
     {
         if (file is not null)
@@ -92,6 +93,7 @@ internal static class SecretInput
         }
     }
 
+    // Returns the forms of the secret on the first line. The file's own bytes come last, if they differ from the text.
     private static byte[][] FirstLine(Stream stream, string origin, string prompt, bool isNew)
     {
         using var line = SecretLine.Read(stream, MaxSecretLength)

@@ -12,16 +12,14 @@ internal sealed class Transcript : IDisposable
 
     public Transcript(string path, bool showsDetails)
     {
-        _file = new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Append,
-                Access = FileAccess.Write,
-                UnixCreateMode = PrivateFile.OwnerOnly,
-                BufferSize = 0, // so the file is complete when the command is killed
-            }
-        );
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Append,
+            Access = FileAccess.Write,
+            UnixCreateMode = PrivateFile.OwnerOnly,
+            BufferSize = 0, // so the file is complete when the command is killed
+        };
+        _file = new FileStream(path, options);
         _showsDetails = showsDetails;
         Keep($"== {TimeProvider.System.GetUtcNow():u}");
         Current = this;
@@ -33,7 +31,7 @@ internal sealed class Transcript : IDisposable
     /// <summary>Appends a line that the screen shows in any case.</summary>
     public void Keep(string line) => _file.Write(System.Text.Encoding.UTF8.GetBytes($"{line}\n"));
 
-    /// <summary>Appends a detail, and returns whether the screen leaves it out.</summary>
+    /// <summary>Appends a line of detail to the file. Returns true if the screen must not show it.</summary>
     public bool Hides(string line)
     {
         Keep(line);

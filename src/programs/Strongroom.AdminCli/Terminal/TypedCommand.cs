@@ -6,13 +6,13 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Reads the command line as people type it. <c>--dir</c> may also come before the command, and a misspelt word gets a short answer.</summary>
 internal static class TypedCommand
 {
-    /// <summary>Replaces each <c>@FILE</c> by its words. The parser would do that only after <see cref="Arrange"/>.</summary>
+    /// <summary>Replaces each <c>@FILE</c> by its words now, because <see cref="Arrange"/> needs them.</summary>
     public static string[] ExpandFiles(string[] words)
     {
         string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != TypedOption.End)];
         return [.. wordsBeforeEnd.SelectMany(Expand), .. words[wordsBeforeEnd.Length..]];
 
-        // A file that can't be read gives no words. It stays, so that the parser reports it.
+        // A dummy command lets the parser read the file. An unreadable @FILE stays, so that it is reported later.
         static IEnumerable<string> Expand(string word) =>
             word.StartsWith('@') ? new Command("file").Parse([word]).Tokens.Select(token => token.Value).DefaultIfEmpty(word) : [word];
     }
@@ -42,7 +42,7 @@ internal static class TypedCommand
             {
                 return EarlierSpelling.Rewrite(root, path, [.. directoryWords, .. words[(index + 1)..]]);
             }
-            else if (command.Subcommands.Count > 0 && IsDirectory(word))
+            else if (command.Subcommands.Count > 0 && IsDirOption(word))
             {
                 directoryWords.Add(word);
                 if (!word.AsSpan().ContainsAny("=:") && index + 1 < words.Length)
@@ -95,7 +95,8 @@ internal static class TypedCommand
         return true;
     }
 
-    // The parser takes an unknown option as a missing argument. Only `dev` and `help` have arguments that are whole command lines.
+    // Returns the unknown options that the parser has taken as the value of an argument.
+    // The argument "command" of `dev` and `help` is exempt, because it is a whole command line.
     private static IEnumerable<string> OptionsTakenAsArguments(ParseResult parsed)
     {
         var beforeEnd = parsed.Tokens.TakeWhile(word => word.Type != TokenType.DoubleDash).Select(word => word.Value);
@@ -103,13 +104,13 @@ internal static class TypedCommand
         return arguments.SelectMany(CalledCommand.WordsOf).Where(word => word.StartsWith("--", StringComparison.Ordinal) && beforeEnd.Contains(word));
     }
 
-    // All words are searched, because the parser may have taken --dir as the command's argument.
+    // Whether --dir was typed for a command without it. All words count, because it may be parsed as an argument.
     private static bool HasUselessDirectory(ParseResult parsed) =>
         parsed.CommandResult.Command is { Subcommands.Count: 0 } command
         && !command.Options.Contains(CommandLineOptions.Directory)
-        && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirectory(word.Value));
+        && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirOption(word.Value));
 
-    private static bool IsDirectory(string word)
+    private static bool IsDirOption(string word)
     {
         var name = word.Split('=', ':')[0];
         return name == CommandLineOptions.Directory.Name || CommandLineOptions.Directory.Aliases.Contains(name);

@@ -34,12 +34,13 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
         }
 
         var parts = words[0].Split(['=', ':'], 2);
-        if (parts is [_, not ""])
+        if (parts is [_, not ""]) // --name=value or --name:value
         {
             return new(parts[0], parts[1], words[..1]);
         }
 
-        var hasValue = words is [_, not End, ..] && (takesValue(parts[0]) || bool.TryParse(words[1], out _));
+        var nextMayBeValue = words is [_, not End, ..];
+        var hasValue = nextMayBeValue && (takesValue(parts[0]) || bool.TryParse(words[1], out _)); // or "--flag true"
         return hasValue ? new(parts[0], words[1], words[..2]) : new(parts[0], null, words[..1]);
     }
 }

@@ -84,13 +84,10 @@ internal static class AuditCommand
     {
         try
         {
-            var filter = FilterText.Parse(
-                parsed.GetValue(User),
-                parsed.GetValue(Operation),
-                parsed.GetValue(Result),
-                parsed.GetValue(Since),
-                parsed.GetValue(Until)
-            );
+            var user = parsed.GetValue(User);
+            var operation = parsed.GetValue(Operation);
+            var result = parsed.GetValue(Result);
+            var filter = FilterText.Parse(user, operation, result, parsed.GetValue(Since), parsed.GetValue(Until));
             return filter with { Failures = parsed.GetValue(Failures) };
         }
         catch (FormatException invalid)
@@ -120,7 +117,7 @@ internal static class AuditCommand
         return handles;
     }
 
-    // A table would need all events in memory.
+    // Formats an event as a line with fixed widths, because a table would need all events in memory.
     private static string Describe(AuditEntry entry)
     {
         var logged = entry.Event;

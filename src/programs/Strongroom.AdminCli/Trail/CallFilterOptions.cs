@@ -54,7 +54,7 @@ internal static class CallFilterOptions
             return filter;
         }
 
-        // The alias can be older than the trail.
+        // Look up the alias's present key, because the alias may have been created before the trail begins.
         var matchingAliases = (await aliases.ReadAsync(cancel)).Where(alias => alias.Name == key.Name || alias.Arn == key.Name);
         return filter with { Key = key with { KeysOfAlias = [.. matchingAliases.Select(alias => alias.KeyArn)] } };
     }
@@ -83,7 +83,7 @@ internal static class CallFilterOptions
         };
     }
 
-    /// <summary>Says so if a search by an id has found nothing because no call in the whole trail names that key.</summary>
+    /// <summary>After an empty search by a key id, warns if no call in the whole trail names that key.</summary>
     public static void WarnOfUnknownKey(CallFilter filter, Func<TrailSearch, IEnumerable<string>> read)
     {
         if (filter.Key is { } key && !KeySelection.IsAlias(key.Name) && !read(new CallFilter { Key = key }.ToSearch()).Any())
@@ -106,9 +106,8 @@ internal static class CallFilterOptions
         ];
         if (filter.Operation is { } operation && !operations.Contains(operation, StringComparer.OrdinalIgnoreCase))
         {
-            Screen.Warning(
-                $"No call has the operation {operation}.{(Spelling.Nearest(operation, operations) is { } nearest ? $" Did you mean {nearest}?" : "")}"
-            );
+            var suggestion = Spelling.Nearest(operation, operations) is { } nearest ? $" Did you mean {nearest}?" : "";
+            Screen.Warning($"No call has the operation {operation}.{suggestion}");
         }
     }
 

@@ -6,7 +6,7 @@ namespace Strongroom.AdminCli.Trail;
 /// <summary>The table of <c>trail list</c>. A pipe gets whole ARNs. A terminal gets names, and only what fits its width.</summary>
 internal static class CallTable
 {
-    /// <param name="aliases">The current aliases.</param>
+    /// <summary>Builds the table. If it is too wide, drops the request column, and then shortens the cells.</summary>
     /// <param name="width">The terminal's width. Null for a pipe.</param>
     public static (string[] Headings, Cell[][] Rows) Of(IReadOnlyList<LoggedCall> calls, IReadOnlyList<KeyAliases.KeyAlias> aliases, int? width)
     {
@@ -53,7 +53,7 @@ internal static class CallTable
             [Time(call, timeFormat), Printable.Text(Caller(call)), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
     }
 
-    // An account is named if it is not the key's account.
+    // Returns the caller's name, with its account only if that differs from the key's account (field 4 of the ARN).
     private static string Caller(LoggedCall call)
     {
         var arn = call.Keys is [var key, ..] ? key : call.Caller;

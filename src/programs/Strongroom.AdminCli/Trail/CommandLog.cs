@@ -55,9 +55,11 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         }
     }
 
+    /// <summary>False for commands and groups in <see cref="Unlogged"/>, and for list, show and describe.</summary>
     public static bool IsLogged(string command) =>
         !Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal)) && !Reading.Contains(command.Split(' ')[^1]);
 
+    /// <summary>Logs the command as interrupted, until <see cref="End"/> corrects that. Null: not logged.</summary>
     public static CommandLog? Begin(ParseResult parsed)
     {
         var name = CalledCommand.NameOf(parsed.CommandResult);
@@ -84,7 +86,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         return Current;
     }
 
-    /// <summary>Gives the event the name and the members of the IAM operation that the command runs.</summary>
+    /// <summary>Records the IAM operation and its input. A malformed AccessKeyId is left out.</summary>
     public void Describe(string operation, string? account, Dictionary<string, string> input)
     {
         logged["eventSource"] = "iam.amazonaws.com";
@@ -93,9 +95,10 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         logged["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
-    /// <summary>Names the existing user whom the command changes. The event keeps the name even if the command fails halfway.</summary>
+    /// <summary>Records in the event which existing user the command changes, even if it then fails halfway.</summary>
     public void Concern(string user) => logged["requestParameters"] = new JsonObject { ["userName"] = Cut(user) };
 
+    /// <summary>Records the ids that an IAM operation returns. Other members, such as secrets, are left out.</summary>
     public void Answer(Dictionary<string, string> output) =>
         logged["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 
@@ -129,6 +132,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     private static JsonObject MembersOf(IEnumerable<KeyValuePair<string, string>> members) =>
         new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], (JsonNode?)Cut(member.Value))));
 
+    // Returns the typed arguments and options for the log, with the secret value of --token hidden.
     private static IEnumerable<string> WordsOf(CommandResult command) =>
         CalledCommand
             .ListGiven(command)
@@ -152,7 +156,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            if (logged["errorCode"] is null)
+            if (logged["errorCode"] is null) // warn only at the end of a command that has succeeded
             {
                 Screen.Warning($"This command is not in the trail: {failed.Message}");
             }

@@ -44,7 +44,7 @@ internal static class TrailCommand
         var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var requestTime = TimeProvider.System.GetUtcNow();
-        var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
+        var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.FromSeconds(3), cancel);
         filter = CallFilterOptions.WithHistory(filter, logs.Read);
         var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
 
@@ -105,7 +105,7 @@ internal static class TrailCommand
         var filter = await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel);
         if (filter.Key is { } key && KeySelection.IsAlias(key.Name))
         {
-            var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.Zero, cancel);
+            var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.Zero, cancel);
             filter = CallFilterOptions.WithHistory(filter, logs.Read);
             foreach (var gap in key.GapsInHistory(logs))
             {

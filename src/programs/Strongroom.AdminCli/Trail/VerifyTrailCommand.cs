@@ -68,22 +68,15 @@ internal static class VerifyTrailCommand
             var folder = Path.GetFullPath(namedFolder);
             var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
             var copy = new TrailSource(folder);
-            return Report(
-                parsed,
-                [(folder, TrailVerifier.Run(copy, trust))],
-                [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)],
-                trust.Anchor is null ? "no --head was given" : null
-            );
+            var verdict = TrailVerifier.Run(copy, trust);
+            LogGap[] gaps = [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)];
+            return Report(parsed, [(folder, verdict)], gaps, trust.Anchor is null ? "no --head was given" : null);
         }
 
         TrailCommand.RequireDeployment(parsed.Layout());
-        var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(30), cancel);
-        return Report(
-            parsed,
-            [.. logs.Logs.Select(log => (log.Folder, logs.Verify(log, since, now, retention)))],
-            logs.GapsIn(since, DateTimeOffset.MaxValue, retention),
-            logs.Unanchored
-        );
+        var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.FromSeconds(30), cancel);
+        var verdicts = logs.Logs.Select(log => (log.Folder, logs.Verify(log, since, now, retention))).ToArray();
+        return Report(parsed, verdicts, logs.GapsIn(since, DateTimeOffset.MaxValue, retention), logs.Unanchored);
     }
 
     private static TrailTrust ReadTrust(ParseResult parsed)
@@ -108,6 +101,7 @@ internal static class VerifyTrailCommand
         }
     }
 
+    /// <param name="unanchored">Why the ends of the logs could not be checked. Null if they were.</param>
     internal static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, LogGap[] gaps, string? unanchored)
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
@@ -117,25 +111,25 @@ internal static class VerifyTrailCommand
         var fault = broken?.Break ?? unseenCalls;
         if (parsed.WantsJson())
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["intact"] = fault is null,
-                    ["verified_calls"] = logs.Sum(log => log.Verdict.Calls),
-                    ["fault"] = fault,
-                    ["unsigned_calls"] = logs.Sum(log => log.Verdict.Unsigned),
-                    ["anchored"] = unanchored is null,
-                    ["gaps"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.Text)]),
-                    ["uncovered"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.ToJson())]),
-                    ["heads"] = new JsonArray([
-                        .. logs.Select(log => log.Verdict.Newest?.Signature!.Head.ToJson()).OfType<string>().Select(head => JsonNode.Parse(head)),
-                    ]),
-                }
-            );
+            var document = new JsonObject
+            {
+                ["intact"] = fault is null,
+                ["verified_calls"] = logs.Sum(log => log.Verdict.Calls),
+                ["fault"] = fault,
+                ["unsigned_calls"] = logs.Sum(log => log.Verdict.Unsigned),
+                ["anchored"] = unanchored is null,
+                ["gaps"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.Text)]),
+                ["uncovered"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.ToJson())]),
+                ["heads"] = new JsonArray([
+                    .. logs.Select(log => log.Verdict.Newest?.Signature!.Head.ToJson()).OfType<string>().Select(head => JsonNode.Parse(head)),
+                ]),
+            };
+            Results.Print(document);
             return fault is null ? 0 : 1;
         }
 
-        Array.ForEach([.. gaps.Where(gap => gap.Text != unseenCalls || broken is not null)], gap => Screen.Warning(gap.Text));
+        var gapsNotInError = gaps.Where(gap => gap.Text != unseenCalls || broken is not null);
+        Array.ForEach([.. gapsNotInError], gap => Screen.Warning(gap.Text));
         if (fault is not null)
         {
             var mayStillExist = broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable);

@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Apps;
+using Strongroom.Client;
 using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Disk.Clusters;
@@ -56,19 +57,16 @@ internal static class AdminCommands
         using var clearedOnExit = new ClearedBytes(password);
         var bundle = parsed.GetValue(BundleFile) ?? (File.Exists(Bundle.OfAdmins) ? Bundle.OfAdmins : null);
         var fingerprint = "";
-        await BundleOptions.UseClusterAsync(
-            parsed,
-            bundle,
-            async (client, cluster) => fingerprint = await NewAdmins.PrepareAsync(client, cluster, files, password, AskPassphrase, cancel),
-            cancel
-        );
+        async Task PrepareInAsync(HsmClient client, string cluster) =>
+            fingerprint = await NewAdmins.PrepareAsync(client, cluster, files, password, AskPassphrase, cancel);
+        await BundleOptions.UseClusterAsync(parsed, bundle, PrepareInAsync, cancel);
         Screen.Done($"wrote {files.Encrypted} with the fingerprint {fingerprint}");
         Screen.Line(
             $"Keep {files.Key}, your approval key. Tell the approvers the fingerprint. Give {files.Encrypted} to an admin, who runs within seven days:"
         );
         Screen.Command($"strongroom admin create {files.Name} --from-file {files.Encrypted} --as ADMIN");
 
-        byte[][] AskPassphrase() => SecretInput.ReadExisting(null, $"Passphrase of {files.Key}");
+        byte[][] AskPassphrase() => SecretInput.ReadExisting(file: null, $"Passphrase of {files.Key}");
     }
 
     private static async Task CreateAsync(ParseResult parsed, string file, CancellationToken cancel)

@@ -71,12 +71,9 @@ internal static class UserCommands
         var name = parsed.GetValue(Name)!;
         var role = parsed.GetValue(UserRole)!;
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
-        await approvals.RunInLoginAsync(
-            users.Approvals,
-            new ApprovedChange(ApprovedOperation.CreateUser, name, RoleName.Parse(role)),
-            () => users.CreateAsync(name, RoleName.Parse(role), password, cancel),
-            cancel
-        );
+        var change = new ApprovedChange(ApprovedOperation.CreateUser, name, RoleName.Parse(role));
+        Task CreateUserAsync() => users.CreateAsync(name, RoleName.Parse(role), password, cancel);
+        await approvals.RunInLoginAsync(users.Approvals, change, CreateUserAsync, cancel);
         Screen.Done($"created the {role} {name}");
     }
 
@@ -88,14 +85,11 @@ internal static class UserCommands
         var role = parsed.GetValue(UserRole)!;
         if (parsed.GetValue(NewOwner) is not { } newOwner)
         {
-            await approvals.RunInLoginAsync(
-                users.Approvals,
-                new ApprovedChange(ApprovedOperation.DeleteUser, name, RoleName.Parse(role)),
-                () => users.DeleteAsync(name, RoleName.Parse(role), cancel),
-                cancel
-            );
+            var change = new ApprovedChange(ApprovedOperation.DeleteUser, name, RoleName.Parse(role));
+            Task DeleteUserAsync() => users.DeleteAsync(name, RoleName.Parse(role), cancel);
+            await approvals.RunInLoginAsync(users.Approvals, change, DeleteUserAsync, cancel);
             Screen.Done($"deleted the {role} {name}");
-            await NameOtherCredentialsAsync(parsed, "delete", cancel);
+            await WarnOfOtherCredentialsAsync(parsed, "delete", cancel);
             return;
         }
 
@@ -107,18 +101,16 @@ internal static class UserCommands
         string? shownConflict = null;
         await WarnOfConflictAsync();
         var handedOver = 0L;
-        await approvals.RunInLoginAsync(
-            users.Approvals,
-            new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser),
-            async () =>
-            {
-                await WarnOfConflictAsync();
-                handedOver = await users.DeleteAsync(name, newOwner, cancel);
-            },
-            cancel
-        );
+        var handOver = new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser);
+        await approvals.RunInLoginAsync(users.Approvals, handOver, HandOverAsync, cancel);
         Screen.Done($"deleted the {role} {name}; {newOwner} has got {handedOver} {(handedOver == 1 ? "key or other object" : "keys and other objects")}");
-        await NameOtherCredentialsAsync(parsed, "delete", cancel);
+        await WarnOfOtherCredentialsAsync(parsed, "delete", cancel);
+
+        async Task HandOverAsync()
+        {
+            await WarnOfConflictAsync();
+            handedOver = await users.DeleteAsync(name, newOwner, cancel);
+        }
 
         // Both users can create keys while the command waits for admins.
         async Task WarnOfConflictAsync()
@@ -138,17 +130,14 @@ internal static class UserCommands
         var name = parsed.GetValue(Name)!;
         var role = parsed.GetValue(UserRole)!;
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
-        await approvals.RunInLoginAsync(
-            users.Approvals,
-            new ApprovedChange(ApprovedOperation.ChangePassword, name, RoleName.Parse(role)),
-            () => users.ChangePasswordAsync(name, RoleName.Parse(role), password, cancel),
-            cancel
-        );
+        var change = new ApprovedChange(ApprovedOperation.ChangePassword, name, RoleName.Parse(role));
+        Task SetPasswordAsync() => users.ChangePasswordAsync(name, RoleName.Parse(role), password, cancel);
+        await approvals.RunInLoginAsync(users.Approvals, change, SetPasswordAsync, cancel);
         Screen.Done($"changed the password of the {role} {name}; its logins have ended");
-        await NameOtherCredentialsAsync(parsed, "revoke", cancel);
+        await WarnOfOtherCredentialsAsync(parsed, "revoke", cancel);
     }
 
-    private static async Task NameOtherCredentialsAsync(ParseResult parsed, string verb, CancellationToken cancel)
+    private static async Task WarnOfOtherCredentialsAsync(ParseResult parsed, string verb, CancellationToken cancel)
     {
         if (RoleName.Parse(parsed.GetValue(UserRole)!) != Role.CryptoUser)
         {

@@ -21,7 +21,7 @@ internal static class AttestationChecks
             "the identity's certificates are for different keys"
         );
 
-    // The root of the owner or of the manufacturer is sufficient, because both certificates are for the same key.
+    // One valid certificate is enough: those of the owner and of the manufacturer are for the same key.
     public static void RequireValid(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string file)
     {
         foreach (var certificate in certificates)
@@ -49,10 +49,9 @@ internal static class AttestationChecks
     public static void RequireSigned(X509Certificate2 certificate, HashAlgorithmName hash, byte[] data, string signature, string who)
     {
         using var key = certificate.GetECDsaPublicKey();
-        Require(
-            key is not null && key.VerifyData(data, AttestationFiles.Read(signature), hash, DSASignatureFormat.Rfc3279DerSequence),
-            $"the signature in {signature} was not made by {who} for this statement"
-        );
+        const DSASignatureFormat Der = DSASignatureFormat.Rfc3279DerSequence;
+        var isSigned = key is not null && key.VerifyData(data, AttestationFiles.Read(signature), hash, Der);
+        Require(isSigned, $"the signature in {signature} was not made by {who} for this statement");
     }
 
     public static void Require(bool condition, string failure)

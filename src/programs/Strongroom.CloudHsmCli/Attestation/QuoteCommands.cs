@@ -43,6 +43,7 @@ internal static class QuoteCommands
             ),
         ];
 
+    // A quote needs no login. Only the check of the TPM's maker (--tpm-ca) needs an admin's.
     private static async Task<JsonNode> GetAsync(Call call)
     {
         var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(MaxNonceLength);

@@ -54,15 +54,13 @@ internal sealed class QuoteFiles(string folder)
 
         var bytes = AttestationFiles.Read(Quote);
         var pcrValues = AttestationFiles.Read(Pcrs);
-        Require(
-            key.VerifyData(bytes, AttestationFiles.Read(Signature), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence),
-            $"the signature in {Signature} was not made by the TPM for this quote"
-        );
+        var signature = AttestationFiles.Read(Signature);
+        var signed = key.VerifyData(bytes, signature, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
+        Require(signed, $"the signature in {Signature} was not made by the TPM for this quote");
         var quote = QuoteStatement.Parse(bytes) ?? throw new CommandRefusedException($"{Quote} is not a quote of a TPM");
-        Require(
-            pcrValues.Length == quote.Pcrs.Length * PcrSize && SHA256.HashData(pcrValues).AsSpan().SequenceEqual(quote.PcrDigest),
-            $"{Pcrs} does not contain the values that the TPM has signed"
-        );
+        var hasAllPcrs = pcrValues.Length == quote.Pcrs.Length * PcrSize;
+        var arePcrsSigned = hasAllPcrs && SHA256.HashData(pcrValues).AsSpan().SequenceEqual(quote.PcrDigest);
+        Require(arePcrsSigned, $"{Pcrs} does not contain the values that the TPM has signed");
         Require(nonce is null || nonce.AsSpan().SequenceEqual(quote.Nonce), "the quote has another nonce");
         return new JsonObject
         {

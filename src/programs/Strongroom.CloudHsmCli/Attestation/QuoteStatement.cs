@@ -12,6 +12,7 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
     /// <summary>Returns null if the bytes are not a quote of one bank with SHA-256.</summary>
     public static QuoteStatement? Parse(ReadOnlySpan<byte> bytes)
     {
+        // TPM_GENERATED_VALUE and TPM_ST_ATTEST_QUOTE, then the signer's name and the nonce.
         // A restricted key signs data with this beginning only if the TPM has produced the data.
         if (
             bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest]

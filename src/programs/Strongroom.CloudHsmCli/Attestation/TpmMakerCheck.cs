@@ -50,7 +50,8 @@ internal sealed class TpmMakerCheck(string caFile)
         }
     }
 
-    // TPM 2.0 Library, part 1, 16: the number of the hash algorithm, and the hash of the TPMT_PUBLIC.
+    // Returns the key's TPM name in hex (TPM 2.0 Library, part 1, 16): 000b for SHA-256, then the hash of the
+    // TPMT_PUBLIC, in which each coordinate follows its length (32).
     private static string NameOf(ReadOnlySpan<byte> publicKey)
     {
         using var key = ECDsa.Create();
