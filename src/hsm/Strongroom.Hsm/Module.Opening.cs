@@ -27,10 +27,8 @@ public sealed partial class Module
     /// <returns>The key, encrypted for the members. Also the cluster's HSMs from now on.</returns>
     public delegate (EpochKey Key, IReadOnlyList<Member> Members)? BeginEpoch(IReadOnlyList<Member> members);
 
-    /// <summary>Creates a cluster: writes its first records into a store that contains only its first head.</summary>
+    /// <summary>Creates a cluster in a store that has only its first head. See also <see cref="OpenAsync"/>.</summary>
     /// <param name="mode">The cluster's mode, which can't be changed later.</param>
-    /// <param name="openStore">See <see cref="OpenAsync"/>.</param>
-    /// <param name="keys">See <see cref="OpenAsync"/>.</param>
     /// <exception cref="InvalidOperationException">The store already contains a cluster.</exception>
     public static async Task<CreatedCluster> CreateAsync(
         ModuleOptions options,
@@ -73,6 +71,7 @@ public sealed partial class Module
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
+            // Admins have accepted a store that may be an older copy. So its reports, requests and jobs are void.
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
             await EpochStart.CommitAsync(store.Committer, state.Membership, epoch.Key, epoch.Members, deleted, cancel);
             await AcceptedRequests.EndAsync(store.Committer, state, cancel);

@@ -58,6 +58,6 @@ public sealed partial class Module
 
     private IEnumerable<StoreMemberReport> ReadStoreMembers() =>
         from member in StoreMembers
-        let name = Label(member.Name, 30)
+        let name = Label(member.Name, 30) // name and address share 80 characters of a metric's name
         select new StoreMemberReport(name, Label(member.Address, 80 - name.Length), member.Trouble is null);
 }

@@ -263,18 +263,13 @@ public sealed partial class Module : IAsyncDisposable
 
     public ulong OwnCommits => _store.OwnCommits;
 
-    /// <summary>
-    /// Whether a request can be answered from memory. This is the case if the HSM has seen all that the client has seen, and its view of
-    /// the cluster is not too old.
-    /// </summary>
+    /// <summary>Whether this HSM can answer from memory: its view is recent, and not behind the client's.</summary>
     public bool IsCurrent(Position seen) => Position >= seen && _view.IsFresh;
 
     /// <summary>How long a client may cache what is read after this call, so that no change stays unseen for longer than revocation-within.</summary>
     public TimeSpan CurrentFor => _view.Remaining;
 
-    /// <summary>
-    /// Whether one of these token objects may exist although this HSM does not know it, because another HSM may have just created it.
-    /// </summary>
+    /// <summary>Whether another HSM may have just created one of these token objects, unknown to this HSM.</summary>
     public bool MayMiss(ReadOnlySpan<ulong> handles) => _view.MayMiss(handles);
 
     /// <summary>Whether the cluster has other HSMs. They may have created objects that this one does not know.</summary>
@@ -313,10 +308,7 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>Returns the most important counters of this HSM. strongroom_operations_total is exact.</summary>
     public IReadOnlyList<Counter> ReadCounters() => [.. _parts.Counters.Read(), .. ReadState()];
 
-    /// <summary>
-    /// Returns all counters for /metrics. In addition to the ones above, it has counters by role, refusals by code, and the HSM's position
-    /// in the cluster.
-    /// </summary>
+    /// <summary>Returns all counters for /metrics. It adds roles, refusal codes and this HSM's position.</summary>
     public IReadOnlyList<Counter> ReadMetrics() =>
         [
             .. _parts.Counters.ReadByRole(),
@@ -378,13 +370,15 @@ public sealed partial class Module : IAsyncDisposable
 
     private static Counter Gauge(string name, ulong value) => new(name, value, IsGauge: true);
 
-    // The text comes from the store. A counter's whole name has at most 128 characters. The end tells members apart.
+    // Makes untrusted text from the store fit a metric label, because a counter's whole name has at most 128
+    // characters. Long text keeps its last 6 characters, which tell members apart.
     private static string Label(string text, int longest)
     {
         var plain = string.Concat(text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)));
         return plain.Length <= longest ? plain : $"{plain[..(longest - 9)]}...{plain[^6..]}";
     }
 
+    // Waits until the store stops, a background task fails or the audit log breaks, and returns the cause.
     private async Task<Exception> WatchAsync()
     {
         Task[] logBroken = _parts.Log is null ? [] : [_parts.Log.Broken];

@@ -44,7 +44,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
         KindOf(path) switch
         {
-            ObjectRecord.Prefix => ObjectRecord.Read(path, 0, content),
+            ObjectRecord.Prefix => ObjectRecord.Read(path, version: 0, content), // Put sets the version
             UserRecord.Prefix => UserRecord.Read(path, content),
             DoneRequest.Prefix => DoneRequest.Read(path, content),
             AuditHeadRecord.Prefix => AuditHeadRecord.Read(path, content),
@@ -99,7 +99,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         return path.AsSpan(0, slash < 0 ? path.Length : slash + 1);
     }
 
-    // A restore needs every change except these. Each backup is logged, so counting the logs' heads would cause endless backups.
+    // Whether a change only records activity, so that it needs no new backup. Each backup is itself logged, so
+    // counting the audit logs' heads would cause endless backups.
     private bool IsTraceOfUse(in RecordChange change)
     {
         if (change.Prepared is UserRecord user)
@@ -152,7 +153,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 view.Cluster = cluster;
                 break;
             case ClusterSettings settings:
-                view.Settings = settings with { TrustedGcmUnwrap = view.Settings.TrustedGcmUnwrap };
+                view.Settings = settings with { TrustedGcmUnwrap = view.Settings.TrustedGcmUnwrap }; // stored apart
                 break;
             case ModuleRecord { Path: GcmUnwrapRecord.Path } gcm:
                 view.Settings = view.Settings with { TrustedGcmUnwrap = GcmUnwrapRecord.IsOn(gcm) };

@@ -10,7 +10,6 @@ namespace Strongroom.Hsm.KeyLifecycle;
 /// </summary>
 internal sealed class KeySharing(KeyRing ring, UserTable users, Committer committer)
 {
-    /// <summary>Lets a crypto-user use a key.</summary>
     public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Share, cancel);
 
@@ -68,7 +67,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     {
         // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
         // approvals of a key never changes.
-        Outcome<HsmObject> preview = ApplyChange(caller, handle, name, change, null);
+        Outcome<HsmObject> preview = ApplyChange(caller, handle, name, change, view: null);
         Outcome<Mandate> permitted = preview.IsOk ? ring.Manage(preview.Value, caller) : preview.Cause;
         if (!permitted.IsOk)
         {
@@ -111,7 +110,8 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
 
         // Makes the change depend on the user's record, so that the user can't be deleted at the same time.
         view?.Version(user.Path);
-        return change(item.Value with { SharedWith = [.. item.Value.SharedWith.Where(other => users.Find(other) is not null)] }, user);
+        UserId[] withoutDeletedUsers = [.. item.Value.SharedWith.Where(other => users.Find(other) is not null)];
+        return change(item.Value with { SharedWith = withoutDeletedUsers }, user);
     }
 
     private static Outcome<HsmObject> Share(HsmObject item, UserRecord user)
@@ -137,6 +137,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         }
 
         UserId[] others = [.. item.SharedWith.Where(other => other != user.Id)];
-        return item.SharedWith.Length < item.HighestQuorum ? Refusals.QuorumNeedsUser : item with { SharedWith = others };
+        int approversLeft = item.SharedWith.Length; // without this user, but with the owner
+        return approversLeft < item.HighestQuorum ? Refusals.QuorumNeedsUser : item with { SharedWith = others };
     }
 }

@@ -39,7 +39,7 @@ internal sealed class KeyStatements(KeyRing ring)
             return Refusals.NotAKey;
         }
 
-        if (visible.Value.Standing <= Standing.Admin)
+        if (visible.Value.Standing <= Standing.Admin) // admins can list a key, but are not its users
         {
             return Refusals.RoleMayNot;
         }

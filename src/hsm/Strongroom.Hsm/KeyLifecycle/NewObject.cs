@@ -91,7 +91,7 @@ internal sealed class NewObject : IDisposable
             return item with { SharedWith = users, ManageQuorum = terms.ManageQuorum, UseQuorum = terms.UseQuorum };
         };
 
-    /// <summary>Returns the value of a secret key in pinned memory, if its owner could read it after it was stored.</summary>
+    /// <summary>Returns a secret key's value in pinned memory. Refuses if its owner could not read it later.</summary>
     public Outcome<byte[]> Reveal(KeyRing ring, SealedKeys sealedKeys)
     {
         if (_material is not SecretKey key || !ring.OwnerMayRead(_draft with { Sealed = sealedKeys.Seal(_draft.Handle, key) }))
@@ -127,14 +127,14 @@ internal sealed class NewObject : IDisposable
         foreach ((AttributeType type, ReadOnlyMemory<byte> computed, _) in material.PublicAttributes())
         {
             bool differs = template.Source.TryGet(type, out var given) && !given.Span.SequenceEqual(computed.Span);
-            if (type == AttributeType.PublicKeyInfo && differs && !given.IsEmpty)
+            if (type == AttributeType.PublicKeyInfo && differs && !given.IsEmpty) // an empty one counts as absent
             {
                 return Refusals.AttributeContradictsKey.On(type);
             }
 
             if (!rules.ContainsKey(type) || type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits)
             {
-                continue;
+                continue; // not an attribute of this object, or computed when it is read
             }
 
             // Points have two encodings and curves several names, so the bytes can differ. The import has already compared their meaning.
@@ -174,8 +174,8 @@ internal sealed class NewObject : IDisposable
         bool isGiven = template.Source.TryGet(AttributeType.CheckValue, out ReadOnlyMemory<byte> given);
         if (isGiven && given.Length > 0 && !given.Span.SequenceEqual(computed))
         {
-            bool isUnknown = computed is null && template.KeyType == KeyType.Des3;
-            Cause refusal = isUnknown ? Refusals.NoCheckValueInProvider : Refusals.AttributeContradictsKey;
+            bool providerLacksDes3 = computed is null && template.KeyType == KeyType.Des3;
+            Cause refusal = providerLacksDes3 ? Refusals.NoCheckValueInProvider : Refusals.AttributeContradictsKey;
             return refusal.On(AttributeType.CheckValue);
         }
 

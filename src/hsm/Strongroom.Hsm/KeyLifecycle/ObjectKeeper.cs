@@ -40,7 +40,6 @@ internal sealed class ObjectKeeper(
 
     /// <summary>Stores one object, or both objects of a key pair.</summary>
     /// <param name="creation">The number that the instance gave to this creation.</param>
-    /// <param name="parts">One or two objects.</param>
     /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
     /// <param name="isUnique">See <see cref="KeyTerms.IsUnique"/>. It applies to the last object.</param>
     /// <param name="cancel">Stops waiting. The objects may exist after this.</param>
@@ -93,7 +92,7 @@ internal sealed class ObjectKeeper(
             Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, tokenItems, login, shares, isUnique, cancel);
             if (!committed.IsOk || !committed.Value.IsNew)
             {
-                return committed;
+                return committed; // refused, or an earlier attempt has already created the objects
             }
         }
 
@@ -110,10 +109,11 @@ internal sealed class ObjectKeeper(
 
         if (!TryRecall(caller, creation, out _))
         {
-            caller.Cancelled.Add(new CreationId(caller.Instance, creation), 0, ObjectHandle.None, TimeSpan.Zero, clock.Now.SinceBoot);
+            var id = new CreationId(caller.Instance, creation);
+            caller.Cancelled.Add(id, part: 0, ObjectHandle.None, age: TimeSpan.Zero, clock.Now.SinceBoot);
         }
 
-        // The creation may be in a commit that has already begun.
+        // Writes nothing, but waits for a commit that has already begun and may contain the creation.
         return await committer.TryAsync<RecentCreations.Result>(
             view =>
             {
@@ -149,7 +149,7 @@ internal sealed class ObjectKeeper(
             return Refusals.NotLoggedIn;
         }
 
-        Mandate? approved = null;
+        Mandate? approved = null; // taken once, because the change below may be evaluated several times
         if (CheckDestruction(caller, session, handle) is { IsOk: true, Value: var target } && NeedsApprovalsToDestroy(target))
         {
             Outcome<Mandate> permitted = ring.Manage(target, caller);
@@ -372,7 +372,7 @@ internal sealed class ObjectKeeper(
 
             if (items.Exists(item => objects.TryGet(item.Handle, out _)))
             {
-                return Answer(Refusals.CommitUnknown);
+                return Answer(Refusals.CommitUnknown); // another object has taken the handle meanwhile
             }
 
             if (caller.Cancelled.TryGet(creationId, out earlier) && earlier.IsCancelled)
@@ -399,6 +399,7 @@ internal sealed class ObjectKeeper(
         }
     }
 
+    // Returns a result or a refusal without writing anything.
     private static Proposal<Outcome<RecentCreations.Result>> Answer(Outcome<RecentCreations.Result> answer) => Proposal.Refuse(answer);
 
     // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.
@@ -410,7 +411,7 @@ internal sealed class ObjectKeeper(
 
     private Outcome DestroyInInstance(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<HsmObject> item = CheckDestruction(caller, default, handle);
+        Outcome<HsmObject> item = CheckDestruction(caller, session: default, handle); // only token objects need it
         if (item.IsOk)
         {
             caller.Objects.Remove(handle);

@@ -43,8 +43,6 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     /// <summary>Encrypts a key for the cluster of an address.</summary>
     /// <param name="tokens">All versions of its key material, oldest first.</param>
     /// <param name="details">Data for the other KMS.</param>
-    /// <param name="address">The address from the other cluster.</param>
-    /// <returns>The parcel and the partner that receives it.</returns>
     public Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> Send(
         CallingInstance caller,
         KmsKeyId id,
@@ -87,7 +85,6 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     }
 
     /// <summary>Decrypts a parcel and encrypts the key for this cluster.</summary>
-    /// <returns>The key and the partner that sent it.</returns>
     public Outcome<(ReceivedKey Key, KeyPartner From)> Receive(ReadOnlyMemory<byte> sent)
     {
         if (!KeyParcel.TryRead(sent, out KeyParcel? parcel) || !KmsKeyId.TryParse(parcel.Key, out KmsKeyId? id) || !id.IsMultiRegion)
@@ -137,13 +134,13 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         int length = 0;
         foreach (ReadOnlyMemory<byte> token in tokens)
         {
-            Outcome<KeyToken> opened = ring.Use(caller, id, token, null);
+            Outcome<KeyToken> opened = ring.Use(caller, id, token, usage: null);
             if (!opened.IsOk)
             {
                 return opened.Cause;
             }
 
-            using KeyMaterial key = opened.Value.Key;
+            using KeyMaterial key = opened.Value.Key; // only to release the reference
             using SecretBuffer encoded = opened.Value.Encode();
             if (length + LengthSize + encoded.Length > MaxSecretLength)
             {
@@ -158,7 +155,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         return length == 0 ? Refusals.KeyTokenWrong : SecretBuffer.CopyOf(gathered.Span[..length]);
     }
 
-    // The partner's HSMs have checked the keys by their own rules, so this HSM checks each key again.
+    // Turns the received keys into this cluster's tokens. It checks each, because the partner's rules may differ.
     private Outcome<ReceivedKey> Seal(KmsKeyId id, SecretBuffer secret)
     {
         var tokens = new List<MadeToken>();
@@ -189,7 +186,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         }
         catch (Exception unknown) when (unknown is FormatException or ArgumentException or IndexOutOfRangeException or CryptoException)
         {
-            return Refusals.KeyParcelNewer;
+            return Refusals.KeyParcelNewer; // the parcel is authentic, so a newer release must have written it
         }
 
         return firstKind is (string spec, string usage) ? new ReceivedKey(id, spec, usage, default, tokens) : Refusals.KeyParcelWrong;

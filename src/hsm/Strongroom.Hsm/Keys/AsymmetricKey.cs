@@ -22,7 +22,7 @@ public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMa
 
     internal static byte[] CheckValueOf(ReadOnlySpan<byte> publicKeyInfo)
     {
-        Span<byte> digest = stackalloc byte[20];
+        Span<byte> digest = stackalloc byte[DigestAlgorithm.Sha1.Size];
         Digest.Compute(DigestAlgorithm.Sha1, publicKeyInfo, digest);
         return digest[..3].ToArray();
     }
@@ -39,7 +39,6 @@ public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMa
         return number;
     }
 
-    /// <summary>Returns a public number of the key as an attribute.</summary>
     protected RawAttribute PublicNumber(AttributeType type, string name)
     {
         using var number = BigEndian(name);

@@ -61,7 +61,7 @@ internal static class EcImport
 
         using var scalar = SecretBuffer.Allocate(curve.Size);
         significant.CopyTo(scalar.Span[(curve.Size - significant.Length)..]);
-        scalar.Span.Reverse();
+        scalar.Span.Reverse(); // libcrypto needs little-endian numbers
         Span<byte> point = stackalloc byte[curve.PointSize];
         if (!curve.TryMultiplyBase(scalar.Span, point))
         {

@@ -16,14 +16,14 @@ public static class EcPoint
             ? [OctetString, (byte)point.Length, .. point]
             : [OctetString, 0x81, checked((byte)point.Length), .. point];
 
-    /// <summary>Extracts the point.</summary>
+    /// <summary>Reads an uncompressed, hybrid or compressed point, which may be in a DER OCTET STRING.</summary>
     /// <returns>The uncompressed point. Empty if the value has none of these forms, if a compressed point is not on the curve, or if the
     /// two parts of a hybrid point do not match.</returns>
     public static ReadOnlySpan<byte> FromAttribute(EcCurve curve, ReadOnlySpan<byte> value)
     {
         foreach (var size in (ReadOnlySpan<int>)[curve.PointSize, curve.CompressedPointSize])
         {
-            var header = size < 128 ? 2 : 3;
+            var header = size < 128 ? 2 : 3; // tag and length of a DER OCTET STRING, which is optional
             if (value.Length == header + size && value.SequenceEqual(ToOctetString(value[header..])))
             {
                 value = value[header..];
@@ -37,7 +37,7 @@ public static class EcPoint
         }
 
         bool isHybrid = value.Length == curve.PointSize && value[0] is 0x06 or 0x07;
-        if (isHybrid && ((value[0] ^ value[^1]) & 1) == 0)
+        if (isHybrid && ((value[0] ^ value[^1]) & 1) == 0) // the prefix must have the parity of y
         {
             return (byte[])[Uncompressed, .. value[1..]];
         }

@@ -21,7 +21,7 @@ public static class KeyEncoding
     /// <exception cref="CryptoException">The encoding is malformed.</exception>
     public static KeyMaterial Open(ReadOnlySpan<byte> encoded)
     {
-        if (encoded.Length < HeaderSize || encoded[0] != Format || encoded[5] > MaxParts)
+        if (encoded.Length < HeaderSize || encoded[0] != Format || encoded[5] > MaxParts) // byte 5 counts the parts
         {
             throw Malformed();
         }
@@ -52,7 +52,7 @@ public static class KeyEncoding
                 objectClass,
                 ParameterSetOf(type, number),
                 parts[0].ToArray(),
-                null
+                secret: null
             ),
             (ObjectClass.PrivateKey, KeyType.MlDsa or KeyType.MlKem, 2) => new PostQuantumKey(
                 objectClass,
@@ -64,6 +64,7 @@ public static class KeyEncoding
         };
     }
 
+    // Header: format, class, key type (2 bytes), curve, number of parts. Then 2 bytes of length for each part.
     internal static SecretBuffer Write(ObjectClass objectClass, KeyType type, byte curve, params ReadOnlySpan<SecretBuffer> parts)
     {
         var size = HeaderSize + 2 * parts.Length;

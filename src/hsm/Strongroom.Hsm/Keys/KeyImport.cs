@@ -24,21 +24,16 @@ public static class KeyImport
         (objectClass, type) switch
         {
             (ObjectClass.SecretKey, _) => ImportSecret(type, template),
-            (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.Rsa) => RsaImport.FromTemplate(objectClass, template, mode),
-            (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.Ec) => EcImport.FromTemplate(objectClass, template, mode),
-            (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.EcEdwards or KeyType.EcMontgomery) => RawImport.FromTemplate(
-                objectClass,
-                type,
-                template,
-                mode
-            ),
-            (ObjectClass.PublicKey or ObjectClass.PrivateKey, KeyType.MlDsa or KeyType.MlKem) => PostQuantumImport.FromTemplate(objectClass, type, template),
+            (not (ObjectClass.PublicKey or ObjectClass.PrivateKey), _) => KeyRefusals.TypeUnknown,
+            (_, KeyType.Rsa) => RsaImport.FromTemplate(objectClass, template, mode),
+            (_, KeyType.Ec) => EcImport.FromTemplate(objectClass, template, mode),
+            (_, KeyType.EcEdwards or KeyType.EcMontgomery) => RawImport.FromTemplate(objectClass, type, template, mode),
+            (_, KeyType.MlDsa or KeyType.MlKem) => PostQuantumImport.FromTemplate(objectClass, type, template),
             _ => KeyRefusals.TypeUnknown,
         };
 
     /// <summary>Creates a key from unwrapped bytes.</summary>
     /// <param name="objectClass">CKA_CLASS of the template: secret or private key.</param>
-    /// <param name="type">CKA_KEY_TYPE of the template.</param>
     /// <param name="bytes">The value of the key, or PKCS#8.</param>
     /// <returns>The key. Every error in the bytes gives the same refusal, so that it reveals nothing about them.</returns>
     public static Outcome<KeyMaterial> FromUnwrapped(ObjectClass objectClass, KeyType type, ReadOnlySpan<byte> bytes, ClusterMode mode)
@@ -82,7 +77,6 @@ public static class KeyImport
         };
     }
 
-    /// <summary>Whether this HSM supports secret keys of this type.</summary>
     public static bool IsSecretType(KeyType type) => ObjectRules.Of(ObjectClass.SecretKey, type) is not null;
 
     // SoftHSM 2.6 pads PKCS#8 with zeros to a multiple of 8 bytes before it wraps it with CKM_AES_KEY_WRAP_PAD. The DER length shows where

@@ -13,6 +13,7 @@ internal static class PostQuantumPkcs8
     private static readonly Asn1Tag SeedTag = new(TagClass.ContextSpecific, 0);
     private static readonly byte[] Version = [0x02, 0x01, 0x00];
 
+    // Encodes PrivateKeyInfo. The secret is its last field, so all headers are built outside locked memory.
     public static SecretBuffer Write(PostQuantumParameterSet set, ReadOnlySpan<byte> secret)
     {
         byte[] inner = Header(secret.Length == set.SeedSize ? SeedChoice : OctetString, secret.Length);
@@ -28,7 +29,7 @@ internal static class PostQuantumPkcs8
     public static byte[] SubjectPublicKeyInfo(PostQuantumParameterSet set, ReadOnlySpan<byte> publicKey)
     {
         byte[] algorithm = [.. Header(Sequence, set.Oid.Length), .. set.Oid];
-        byte[] bits = [.. Header(BitString, publicKey.Length + 1), 0];
+        byte[] bits = [.. Header(BitString, publicKey.Length + 1), 0]; // 0: no unused bits
         return [.. Header(Sequence, algorithm.Length + bits.Length + publicKey.Length), .. algorithm, .. bits, .. publicKey];
     }
 
@@ -39,8 +40,8 @@ internal static class PostQuantumPkcs8
         try
         {
             var info = ReadSequence(encoded, out var trailing);
-            info = info[LengthOfInteger(info)..];
-            var algorithm = ReadSequence(info, out var rest).ToArray();
+            AsnDecoder.ReadIntegerBytes(info, AsnEncodingRules.DER, out var versionLength);
+            var algorithm = ReadSequence(info[versionLength..], out var rest).ToArray();
             var set = Sets(type).FirstOrDefault(set => algorithm.SequenceEqual(set.Oid));
             var key = TryReadOctets(rest, out var content, out _) ? content : default;
             return set is null || !trailing.IsEmpty ? null : ReadChoice(set, key);
@@ -51,6 +52,7 @@ internal static class PostQuantumPkcs8
         }
     }
 
+    // Reads the ASN.1 CHOICE of a private key: the seed, the expanded key, or a SEQUENCE of both. Null if invalid.
     private static PostQuantumKey? ReadChoice(PostQuantumParameterSet set, ReadOnlySpan<byte> choice)
     {
         if (choice.IsEmpty)
@@ -61,14 +63,14 @@ internal static class PostQuantumPkcs8
         if (choice[0] == SeedChoice)
         {
             return TryReadOctets(choice, out var seed, out var consumed, SeedTag) && !seed.IsEmpty && consumed == choice.Length
-                ? PostQuantumImport.Private(set, seed, default)
+                ? PostQuantumImport.Private(set, seed, expanded: default)
                 : null;
         }
 
         if (choice[0] == OctetString)
         {
             return TryReadOctets(choice, out var expanded, out var consumed) && consumed == choice.Length
-                ? PostQuantumImport.Private(set, default, expanded)
+                ? PostQuantumImport.Private(set, seed: default, expanded)
                 : null;
         }
 
@@ -92,12 +94,6 @@ internal static class PostQuantumPkcs8
         AsnDecoder.ReadSequence(encoded, AsnEncodingRules.DER, out var offset, out var length, out var consumed);
         rest = encoded[consumed..];
         return encoded.Slice(offset, length);
-    }
-
-    private static int LengthOfInteger(ReadOnlySpan<byte> encoded)
-    {
-        AsnDecoder.ReadIntegerBytes(encoded, AsnEncodingRules.DER, out var consumed);
-        return consumed;
     }
 
     private static byte[] Header(byte tag, int length) =>

@@ -11,8 +11,7 @@ internal static class RsaImport
     // Modulus, public exponent and private exponent.
     private const int RequiredNumbers = 3;
 
-    /// <summary>Whether CloudHSM supports this size: 2048 to 4096 in steps of 256, and 8192.</summary>
-    /// <param name="bits">Length of the modulus, in bits.</param>
+    /// <summary>Whether CloudHSM supports a modulus of this size: 2048 to 4096 in steps of 256, and 8192.</summary>
     public static bool IsSizeAllowed(int bits) => (bits is >= 2048 and <= 4096 && bits % 256 == 0) || bits == 8192;
 
     // Public keys of at least 1024 bits are allowed outside FIPS mode, so that old signatures and certificates can be verified. RSA
@@ -24,10 +23,9 @@ internal static class RsaImport
     public const ulong MinApprovedExponent = 65537;
 
     /// <summary>
-    /// Whether an exponent is odd and has at most 8 bytes. (FIPS 186-5 allows 256 bits. Such exponents are not used in practice and make
-    /// verification slow.)
+    /// Whether a big-endian exponent is odd, not below the smallest one, and has at most 8 bytes. (FIPS 186-5 allows
+    /// 256 bits. Such exponents are not used in practice and make verification slow.)
     /// </summary>
-    /// <param name="exponent">Big-endian.</param>
     public static bool IsExponentAllowed(ReadOnlySpan<byte> exponent, ulong smallest)
     {
         var significant = exponent.TrimStart((byte)0);
@@ -44,12 +42,13 @@ internal static class RsaImport
     public static bool IsAllowed(EvpKey key, ClusterMode mode)
     {
         using var exponent = key.ReadNumber("e");
-        exponent.Span.Reverse();
+        exponent.Span.Reverse(); // to big-endian
         return IsSizeAllowed(key.Bits) && IsExponentAllowed(exponent.Span, MinExponentIn(mode));
     }
 
     public static Outcome<KeyMaterial> FromTemplate(ObjectClass objectClass, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
+        // A public key has only the first two numbers, n and e.
         var numbers = new SecretBuffer?[objectClass == ObjectClass.PrivateKey ? RsaKey.Numbers.Length : 2];
         try
         {
@@ -73,7 +72,7 @@ internal static class RsaImport
                 }
 
                 numbers[index] = SecretBuffer.CopyOf(significant);
-                numbers[index]!.Span.Reverse();
+                numbers[index]!.Span.Reverse(); // libcrypto needs little-endian numbers
             }
 
             return Open(objectClass, template, numbers!, mode);
@@ -92,11 +91,12 @@ internal static class RsaImport
             return KeyRefusals.ComponentInvalid.On(AttributeType.PublicExponent);
         }
 
-        if ((numbers[0].Span[0] & 1) == 0)
+        if ((numbers[0].Span[0] & 1) == 0) // the modulus is even
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.Modulus);
         }
 
+        // Either prime can be p, and the given numbers decide which. So both orders are tried.
         bool isIncomplete = Array.Exists(numbers, number => number is null);
         if (isIncomplete && !TryComplete(numbers, isLargerFirst: true) && !TryComplete(numbers, isLargerFirst: false))
         {
@@ -108,17 +108,8 @@ internal static class RsaImport
         {
             key =
                 objectClass == ObjectClass.PublicKey
-                    ? EvpKey.OpenRsaPublic(numbers[0].Span, numbers[1].Span)
-                    : EvpKey.OpenRsaPrivate(
-                        numbers[0].Span,
-                        numbers[1].Span,
-                        numbers[2].Span,
-                        numbers[3].Span,
-                        numbers[4].Span,
-                        numbers[5].Span,
-                        numbers[6].Span,
-                        numbers[7].Span
-                    );
+                    ? EvpKey.OpenRsaPublic(At(0), At(1))
+                    : EvpKey.OpenRsaPrivate(At(0), At(1), At(2), At(3), At(4), At(5), At(6), At(7));
         }
         catch (CryptoException refused) when (refused is not SecretArenaFullException)
         {
@@ -138,9 +129,11 @@ internal static class RsaImport
         }
 
         return new RsaKey(objectClass, key);
+
+        ReadOnlySpan<byte> At(int index) => numbers[index].Span; // in the order of RsaKey.Numbers
     }
 
-    // Adds the missing numbers. Numbers in the template must be equal to the computed ones.
+    // Computes the missing numbers from the first three: n, e and d. False if that fails, or a given number differs.
     private static bool TryComplete(SecretBuffer?[] numbers, bool isLargerFirst)
     {
         if (RsaFactors.Recover(numbers[0]!.Span, numbers[1]!.Span, numbers[2]!.Span, isLargerFirst) is not { } computed)

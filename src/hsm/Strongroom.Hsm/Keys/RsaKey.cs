@@ -23,8 +23,7 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
     /// <summary>Length of the modulus, in bytes.</summary>
     public int Size => (Bits + 7) / 8;
 
-    /// <summary>Whether a number of the same length as the modulus is less than it.</summary>
-    /// <param name="number">Big-endian.</param>
+    /// <summary>Whether a big-endian number is less than the modulus. Both must have the same length.</summary>
     internal bool IsLess(ReadOnlySpan<byte> number)
     {
         using var modulus = BigEndian("n", Size);
@@ -44,7 +43,7 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
 
     public override SecretBuffer Encode()
     {
-        var numbers = new SecretBuffer?[IsPrivate ? Numbers.Length : 2];
+        var numbers = new SecretBuffer?[IsPrivate ? Numbers.Length : 2]; // a public key has only n and e
         try
         {
             for (var index = 0; index < numbers.Length; index++)
@@ -52,7 +51,7 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
                 numbers[index] = Evp.ReadNumber(Numbers[index].Name);
             }
 
-            return KeyEncoding.Write(Class, Type, 0, numbers!);
+            return KeyEncoding.Write(Class, Type, curve: 0, numbers!);
         }
         finally
         {
@@ -70,7 +69,7 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
 
     public override Outcome Read(AttributeType type, IBufferWriter<byte> output)
     {
-        foreach (var (attribute, name) in Numbers.AsSpan(0, IsPrivate ? Numbers.Length : 2))
+        foreach (var (attribute, name) in Numbers.AsSpan(0, IsPrivate ? Numbers.Length : 2)) // public: only n and e
         {
             if (attribute == type)
             {

@@ -22,8 +22,7 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
     /// <summary>The value of the key. Valid while the caller has a reference.</summary>
     internal ReadOnlySpan<byte> Value => value.Span;
 
-    /// <summary>Whether a key of this type can have this length.</summary>
-    /// <param name="length">Length in bytes.</param>
+    /// <summary>Whether a key of this type can have this length in bytes.</summary>
     public static bool IsLengthValid(KeyType type, int length) =>
         type switch
         {
@@ -59,8 +58,8 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
         }
 
         var cipher = type == KeyType.Aes ? CipherAlgorithm.AesEcb : CipherAlgorithm.Des3Ecb;
-        Span<byte> output = stackalloc byte[48];
-        BlockCipher.Encrypt(cipher, value.Span, default, padding: false, stackalloc byte[cipher.BlockSize], output);
+        Span<byte> output = stackalloc byte[48]; // Encrypt needs two blocks more than its input
+        BlockCipher.Encrypt(cipher, value.Span, iv: default, padding: false, stackalloc byte[cipher.BlockSize], output);
         return output[..3].ToArray();
     }
 

@@ -31,7 +31,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
 
     public bool Has(TokenEpoch epoch) => keys.Has(epoch.Number, epoch.Check);
 
-    /// <summary>Whether there is proof that no record needs an epoch: the cluster has KMS servers, and each has reported this.</summary>
+    /// <summary>Whether the cluster has KMS servers, and each has reported only tokens of later epochs.</summary>
     public bool IsUnused(ulong epoch) =>
         store.Servers.Values.ToArray() is { Length: > 0 } servers && Array.TrueForAll(servers, server => store.Renewals.GetValueOrDefault(server.Name) > epoch);
 
@@ -43,17 +43,17 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
         return HasNewest && keys.Destroy(epoch => epoch < oldest && IsUnused(epoch));
     }
 
-    /// <summary>Adds the unlisted epochs to the store. Like new epochs, they usually begin when every HSM has their keys.</summary>
+    /// <summary>Records this HSM's epochs that the store lacks. They usually begin once all HSMs have them.</summary>
     public Proposal<Outcome> ListUnlisted(ISealedView view, DateTimeOffset now)
     {
         ulong[] unlisted = [.. Unlisted().Take(MaxListedTogether)];
         foreach (ulong number in keys.Kept)
         {
-            view.Version(KmsRecords.PathOfEpoch(number));
+            view.Version(KmsRecords.PathOfEpoch(number)); // makes the change depend on the record
         }
 
-        // Another HSM has generated a key with the same number, which nobody has used. This epoch begins at once, so that the other HSM
-        // gives up its key. The holders' records describe that key.
+        // If the store lists one of these numbers, another HSM has generated a key for it that nobody has used. Our
+        // epoch then begins at once, so that the other HSM gives up its key, and the reports of that key are deleted.
         bool replaces = Array.Exists(unlisted, store.Epochs.ContainsKey);
         DateTimeOffset? begun = replaces || !CanSeal ? now : null;
         var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckOf(number), begun, now));
@@ -64,6 +64,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
 
     private bool HasKeyOf(ulong number) => store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
 
+    // This HSM's epochs that the store has lost, or lists with another key that was never used.
     private IEnumerable<ulong> Unlisted()
     {
         ulong oldest = OldestListed;

@@ -13,7 +13,6 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 {
     /// <summary>Uses a key once.</summary>
     /// <param name="key">The private or secret key.</param>
-    /// <param name="isDigest">Whether the data is already hashed.</param>
     /// <param name="data">The input; for a key agreement the other party's point.</param>
     /// <param name="output">Receives the result; for an encapsulation the ciphertext and the secret.</param>
     public delegate Outcome Work(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output);
@@ -24,12 +23,12 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     /// <summary>Null for AWS's algorithms. Otherwise this one only verifies, with the keys of the named algorithm.</summary>
     private string? VerifiesFor { get; init; }
 
-    /// <summary>Returns the mechanism that computes the same, if <see cref="Mechanisms.FipsRules"/> can refuse it. All other algorithms are approved.</summary>
+    /// <summary>Returns the equivalent mechanism for <see cref="FipsRules"/>. Null: it is always approved.</summary>
     public Mechanisms.MechanismCall? MechanismOf(bool isDigest)
     {
         if (Name == "ED25519_PH_SHA_512")
         {
-            return new(Pkcs11.Ckm.Eddsa, Bits: 1);
+            return new(Pkcs11.Ckm.Eddsa, Bits: 1); // 1: the prehash form
         }
 
         if (VerifiesFor is not null)
@@ -40,14 +39,14 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa) : null;
     }
 
-    /// <summary>Returns the name from the table, or null if no algorithm has it.</summary>
+    /// <summary>Returns the table's own copy of a name, for metrics. Null if no algorithm has it.</summary>
     public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
     public static KeyAlgorithm? Find(string name, KeyToken token, Use use)
     {
         KeyAlgorithm? found = Array.Find(All, algorithm => algorithm.Name == name);
-        string listedName = use == Use.Verify ? found?.VerifiesFor ?? name : name;
+        string listedName = use == Use.Verify ? found?.VerifiesFor ?? name : name; // *_ANY_SALT counts as its base
         return found is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? found : null;
     }
 
@@ -94,7 +93,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         // AWS encodes ECDSA signatures in DER.
         bool isEcdsa = scheme.Kind == SignatureKind.Ecdsa;
-        Span<byte> plain = stackalloc byte[evp.SignatureSize];
+        Span<byte> plain = stackalloc byte[evp.SignatureSize]; // the signature without DER; for ECDSA r and s
         if (use == Use.Sign)
         {
             evp.Sign(scheme, digest, plain);

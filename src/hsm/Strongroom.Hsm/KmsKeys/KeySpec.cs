@@ -3,7 +3,6 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.KmsKeys;
 
 /// <summary>How the HSM generates and recognises the material of a <see cref="KmsKeySpec"/>.</summary>
-/// <param name="Class">The class of its key material.</param>
 /// <param name="Fits">Whether imported key material is of this type.</param>
 internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, Predicate<KeyMaterial> Fits, Func<KeyMaterial> Generate)
 {

@@ -53,7 +53,7 @@ internal sealed class KeyTokenKeys : IDisposable
 
     public bool Has(ulong epoch) => _opened.Keys.Has(epoch);
 
-    /// <summary>Whether the key is also in the file.</summary>
+    /// <summary>Whether an epoch's key is in this HSM's key file, and not only in memory.</summary>
     public bool Keeps(ulong epoch) => _opened.Kept.Contains(epoch);
 
     /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
@@ -107,9 +107,7 @@ internal sealed class KeyTokenKeys : IDisposable
         }
     }
 
-    /// <summary>Destroys the keys of epochs that have ended.</summary>
-    /// <param name="isGone">Whether an epoch has ended.</param>
-    /// <returns>Whether a key was destroyed.</returns>
+    /// <summary>Destroys the keys of the epochs that match. Returns whether there were any.</summary>
     public bool Destroy(Predicate<ulong> isGone)
     {
         lock (_changing)
@@ -120,7 +118,7 @@ internal sealed class KeyTokenKeys : IDisposable
                 return false;
             }
 
-            Write(stored.Span, number => !isGone(number), [Format]);
+            Write(stored.Span, stays: number => !isGone(number), added: [Format]); // only a format byte: adds no key
             return true;
         }
     }
@@ -136,7 +134,7 @@ internal sealed class KeyTokenKeys : IDisposable
 
     private static List<ulong> EpochsIn(ReadOnlySpan<byte> keys)
     {
-        if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1)
+        if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1) // 1: the format byte
         {
             throw new FormatException("The domain keys of the KMS have a format that this version does not know.");
         }
@@ -150,7 +148,8 @@ internal sealed class KeyTokenKeys : IDisposable
         return numbers;
     }
 
-    // Writes the file first. Otherwise a token could be encrypted under a key that is lost in a crash.
+    // Rewrites the key file, and only then uses its keys. Otherwise a token could get a key that a crash loses.
+    // `stored` (may be empty) and `added` have the file's layout: one format byte, then the entries.
     private void Write(ReadOnlySpan<byte> stored, Predicate<ulong> stays, ReadOnlySpan<byte> added)
     {
         using SecretBuffer content = SecretBuffer.Allocate(Math.Max(1, stored.Length) + added.Length - 1);
@@ -171,7 +170,7 @@ internal sealed class KeyTokenKeys : IDisposable
         var opened = new Opened(_cluster);
         opened.Add(content.Span[..length]);
         _replaced?.Dispose();
-        _replaced = _opened;
+        _replaced = _opened; // not disposed yet, because a request may still be using it
         _opened = opened;
     }
 

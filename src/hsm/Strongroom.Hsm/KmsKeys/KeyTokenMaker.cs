@@ -14,7 +14,6 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     public const string NotWrapped = "NONE";
 
     private const int ExpirySize = sizeof(long);
-    private static readonly byte[] F4 = [1, 0, 1];
 
     // The same time as in AWS.
     private static readonly TimeSpan ImportWithin = TimeSpan.FromHours(24);
@@ -50,7 +49,6 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     /// <summary>Unwraps imported key material and returns it as a token.</summary>
     /// <param name="importToken">The token from <see cref="BeginImport"/>.</param>
     /// <param name="algorithm">The wrapping algorithm, with AWS's name. NONE for a test key, which is not wrapped and has no import token.</param>
-    /// <param name="wrapped">The wrapped key material from the customer.</param>
     public Outcome<MadeToken> FinishImport(
         KmsKeyId id,
         ReadOnlyMemory<byte> importToken,
@@ -77,9 +75,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
 
     /// <summary>Returns the SubjectPublicKeyInfo of a key pair; empty for symmetric and HMAC keys.</summary>
     public static ReadOnlyMemory<byte> PublicKeyOf(KeyMaterial key) =>
-        Array.Find(key.PublicAttributes(), attribute => attribute.Type == AttributeType.PublicKeyInfo) is { Value: { } info }
-            ? info
-            : ReadOnlyMemory<byte>.Empty;
+        Array.Find(key.PublicAttributes(), attribute => attribute.Type == AttributeType.PublicKeyInfo).Value;
 
     /// <summary>Returns the type of key with this name, if the cluster's mode allows it and it can have this usage.</summary>
     public Outcome<KeySpec> Find(string spec, string usage) =>

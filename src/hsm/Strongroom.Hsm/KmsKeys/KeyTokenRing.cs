@@ -43,9 +43,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
         return _heldEpochs.CanSeal ? permitted : Refusals.KmsKeysComing;
     }
 
-    /// <summary>
-    /// Re-encrypts a token under the newest domain key. This is also allowed for a key that is scheduled for deletion, until it is deleted.
-    /// </summary>
+    /// <summary>Re-encrypts a token under the newest domain key, even while its key waits for deletion.</summary>
     public Outcome<ReadOnlyMemory<byte>> Renew(KmsKeyId id, ReadOnlyMemory<byte> token)
     {
         if (HasEnded(id))
@@ -55,7 +53,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
         try
         {
-            // A token that is new enough is decrypted too, because the KMS finds its unusable keys in this way.
+            // A token of the newest epoch is decrypted too, because the KMS uses this call to find unusable keys.
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
             return Sealer.EpochOf(token) == state.Kms.SealingEpoch ? token : (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
         }
@@ -70,7 +68,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
     /// <summary>Returns the key of a token, with a reference that the caller must release.</summary>
     /// <param name="id">The key to which the token must belong.</param>
-    /// <param name="usage">The required usage of the key.</param>
+    /// <param name="usage">The required usage of the key; null: any.</param>
     public Outcome<KeyToken> Use(CallingInstance caller, KmsKeyId id, ReadOnlyMemory<byte> token, string? usage)
     {
         if (Admit(caller) is { IsOk: false } refusal)
@@ -132,7 +130,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
         {
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
             KeyToken opened = KeyToken.Decode(id, encoded.Span) with { Epoch = Sealer.EpochOf(token) };
-            opened.TryRetain();
+            opened.TryRetain(); // one reference for the cache, and one for the caller
             _live.Keep(name, opened);
             return MarkEpochAsUsed(opened);
         }

@@ -26,19 +26,19 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the domain keys in the store.</param>
     public IEnumerable<Change> Draw(bool withEpoch)
     {
-        if (view.Secrets.ContainsKey(0))
+        if (view.Secrets.ContainsKey(0)) // number 0 is the secret that never changes
         {
             return [];
         }
 
-        return withEpoch ? [Draw(0), Draw(1)] : [Draw(0)];
+        return withEpoch ? [Draw(0), Draw(1)] : [Draw(0)]; // number 1 is the first domain key
     }
 
-    /// <summary>Opens secrets that are new in the cluster. Fast if there are none.</summary>
+    /// <summary>Decrypts the stored KMS secrets that are not in memory yet. Fast if there are none.</summary>
     /// <returns>False if the cluster has no secrets, because no KMS server was ever enrolled.</returns>
     public bool Follow()
     {
-        ulong newest = view.NewestInStore;
+        ulong newest = view.NewestInStore; // 0 if the store has no domain key
         if (_lasting is null || (newest > 0 && !Epochs.Has(newest)))
         {
             Open();
@@ -54,13 +54,12 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     public byte[] SealImport(string id, ReadOnlySpan<byte> waiting) => Epochs.Imports.Seal(view.SealingEpoch, id, 0, waiting);
 
     /// <summary>Derives a key for one purpose. It never changes. The caller must dispose it.</summary>
-    public SecretBuffer Derive(string purpose) =>
-        Hkdf.DeriveKey(
-            (_lasting ?? throw new InvalidOperationException("Call Follow first.")).Span,
-            default,
-            System.Text.Encoding.ASCII.GetBytes($"strongroom kms v1\0{purpose}"),
-            Length
-        );
+    public SecretBuffer Derive(string purpose)
+    {
+        SecretBuffer lasting = _lasting ?? throw new InvalidOperationException("Call Follow first.");
+        byte[] info = System.Text.Encoding.ASCII.GetBytes($"strongroom kms v1\0{purpose}");
+        return Hkdf.DeriveKey(lasting.Span, default, info, Length);
+    }
 
     /// <summary>Decrypts a domain key from the store. The caller must dispose it.</summary>
     public SecretBuffer Open(KmsSecret secret) => _sealer.OpenSecret(KmsRecords.PathOfSecret(secret.Epoch), secret.Sealed);
@@ -72,6 +71,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
         _sealer.Dispose();
     }
 
+    // Decrypts the store's domain keys (numbers from 1), and the secret that never changes (number 0).
     private void Open()
     {
         lock (_opening)
@@ -93,6 +93,6 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     {
         string path = KmsRecords.PathOfSecret(epoch);
         using SecretBuffer drawn = SecretBuffer.Random(Length);
-        return Change.Put(path, KmsRecords.Write(new KmsSecret(epoch, _sealer.Seal(path, 0, drawn.Span))));
+        return Change.Put(path, KmsRecords.Write(new KmsSecret(epoch, _sealer.Seal(path, version: 0, drawn.Span))));
     }
 }

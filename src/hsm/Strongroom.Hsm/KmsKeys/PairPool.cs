@@ -42,7 +42,6 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
         return pair;
     }
 
-    /// <summary>Returns how many pairs of a type are ready.</summary>
     public int CountOf(string spec) => _ready.TryGetValue(spec, out ConcurrentQueue<KeyMaterial>? ready) ? ready.Count : 0;
 
     public void Dispose()
@@ -72,7 +71,7 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
 
     private void Fill()
     {
-        // If somebody takes a pair while this thread is ending, no new thread is started. So check again.
+        // A Take just before _filling is reset starts no new thread. So the outer loop checks the stock once more.
         do
         {
             try
@@ -82,13 +81,13 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
                     Thread.Sleep(PauseMilliseconds);
                     if (Volatile.Read(ref _waitingCallers) > 0)
                     {
-                        continue;
+                        continue; // leaves the cores to the callers that generate their own pairs
                     }
 
                     _ready[name].Enqueue(generate(KeySpec.Find(name)!));
                     if (_isClosed)
                     {
-                        Dispose();
+                        Dispose(); // the pool was closed while this pair was generated
                     }
                 }
             }

@@ -115,7 +115,7 @@ internal sealed class TokenEpochs(
         return [.. behind.Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Returns for how long a server has held up the end of an old epoch; zero if it does not.</summary>
+    /// <summary>Returns how long ago a server's oldest epoch was replaced by a newer one; zero if it was not.</summary>
     public TimeSpan LagOf(string server)
     {
         ulong oldest = _view.Renewals.GetValueOrDefault(server);
@@ -147,11 +147,11 @@ internal sealed class TokenEpochs(
     private TokenEpoch? FindSuccessor(TokenEpoch epoch) =>
         _view.Epochs.Values.Where(other => other.Number > epoch.Number && other.Begun is not null).MinBy(other => other.Number);
 
-    // Does the first step that is due. Returns false if there is none, or if it failed. Unlisted keys come before all other steps, because
-    // those steps could give their numbers to other keys.
+    // Does the first step that is due, and returns false if there is none or it failed. Keys that the store does not
+    // list get their records first, because the other steps could give their epoch numbers to new keys.
     private async ValueTask<bool> StepAsync(CancellationToken cancel) =>
         _held.HasUnlisted
-            ? await ListKeysAsync(cancel)
+            ? (await committer.TryAsync(view => _held.ListUnlisted(view, clock.Wall), cancel)).IsOk
             : await TakeKeysOutOfStoreAsync(cancel)
                 || _held.DestroyEnded()
                 || await exchange.FollowAsync(cancel)
@@ -162,10 +162,8 @@ internal sealed class TokenEpochs(
                 || await EndEpochAsync(cancel)
                 || await ForgetEndsAsync(cancel);
 
-    private async ValueTask<bool> ListKeysAsync(CancellationToken cancel) =>
-        (await committer.TryAsync(view => _held.ListUnlisted(view, clock.Wall), cancel)).IsOk;
-
-    // Deletes domain keys from the store as soon as every HSM has them. They were in the store until the cluster's HSMs were upgraded.
+    // Earlier releases kept domain keys in the store. This copies them to the HSM's key file. When every HSM has
+    // them, it overwrites each stored key with a record that has only its check value.
     private async ValueTask<bool> TakeKeysOutOfStoreAsync(CancellationToken cancel)
     {
         KmsSecret[] stored = [.. _view.Secrets.Values.Where(secret => secret.Epoch > 0)];
@@ -216,7 +214,7 @@ internal sealed class TokenEpochs(
             return false;
         }
 
-        // The first epoch is used at once, because there is no other one.
+        // The first epoch begins at once. Later ones have no start time (null) until every HSM has their key.
         ulong number = Math.Max(newest?.Number ?? 0, secrets.Epochs.Newest) + 1;
         using SecretBuffer key = SecretBuffer.Random(ClusterKeys.KeyLength);
         secrets.Epochs.Keep(number, key.Span);
@@ -228,11 +226,12 @@ internal sealed class TokenEpochs(
             cancel
         );
 
-        // If another HSM was faster, this key was never used.
+        // If another HSM has stored its key under this number first, ours was never used and is destroyed.
         bool isReplaced = !isWritten && _view.Epochs.GetValueOrDefault(number) is { } other && !_held.Has(other);
         return isWritten || (isReplaced && secrets.Epochs.Destroy(epoch => epoch == number));
     }
 
+    // Whether a new epoch is needed: the first, one that a key rotation has ordered, or one because of age.
     private bool IsDue(TokenEpoch? newest)
     {
         if (newest is null)
@@ -244,6 +243,7 @@ internal sealed class TokenEpochs(
             && (newest.Number < _view.Rotation.Wanted || IsDueByAge(begun) || newest.Number < state.Membership.Rotation?.MinTokenEpoch);
     }
 
+    // An epoch is replaced before MaxEpoch if a KMS key was deleted, or an HSM was removed, since it began.
     private bool IsDueByAge(DateTimeOffset begun)
     {
         TimeSpan age = passed.Look().Since(begun);
@@ -270,6 +270,7 @@ internal sealed class TokenEpochs(
             );
     }
 
+    // Deletes the record of the newest epoch if its key is lost, else that of the oldest one if it is over.
     private async ValueTask<bool> EndEpochAsync(CancellationToken cancel)
     {
         TokenEpoch? oldest = _view.Epochs.Values.MinBy(epoch => epoch.Number);
@@ -303,7 +304,8 @@ internal sealed class TokenEpochs(
 
     private bool IsOver(TokenEpoch epoch) => DueOf(epoch) is { } due && passed.IsOver(due, state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
 
-    // The tokens of these keys can't be decrypted any more, so their records are not needed.
+    // Deletes deletion records that are no longer needed: of keys deleted well before the oldest epoch, whose tokens
+    // can't be decrypted any more, and of cancellations that no late message can still overtake.
     private async ValueTask<bool> ForgetEndsAsync(CancellationToken cancel)
     {
         TimeRecord now = passed.Look();

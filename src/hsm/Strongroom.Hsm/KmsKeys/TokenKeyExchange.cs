@@ -21,7 +21,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     /// <summary>Whether this HSM's record says that it has stored the key of an epoch.</summary>
     public bool HasConfirmed(ulong epoch) => !Lacking(epoch).Contains(hsm);
 
-    /// <summary>Takes the next step to get all keys, and updates this HSM's record for the others.</summary>
+    /// <summary>Asks other HSMs for missing domain keys, reads their answer, or reports which keys it has.</summary>
     /// <returns>Whether a step was taken.</returns>
     public async ValueTask<bool> FollowAsync(CancellationToken cancel)
     {
@@ -46,8 +46,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         return !IsSame(stored, wanted) && await WriteAsync(wanted, _ => true, cancel);
     }
 
-    /// <summary>Sends the keys to an HSM that requests them.</summary>
-    /// <returns>Whether a request was answered.</returns>
+    /// <summary>Sends the domain keys to one HSM that has asked for them. Returns whether it did.</summary>
     public async ValueTask<bool> AnswerAsync(CancellationToken cancel)
     {
         if (!_held.HasNewest || state.Kms.Holders.Values.FirstOrDefault(WaitsForAnswer) is not { } asking)
@@ -84,7 +83,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             return false;
         }
 
-        // If a new epoch has started meanwhile, or the answer can't be decrypted, a new request is needed.
+        // The request key is used only once. If keys are still missing after this, the next step asks again.
         using (SecretBuffer? sent = KeyEnvelope.TryOpen(requestKey, Purpose(hsm), answer.Span))
         {
             if (sent is not null)

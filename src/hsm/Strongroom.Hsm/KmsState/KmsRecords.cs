@@ -124,7 +124,7 @@ internal static class KmsRecords
         Write(
             FormatOfKeptEpochs,
             writer => writer.WriteByteString(epoch.Check.Span),
-            writer => writer.WriteInt64(epoch.Begun?.ToUnixTimeSeconds() ?? 0),
+            writer => writer.WriteInt64(epoch.Begun?.ToUnixTimeSeconds() ?? 0), // 0: not begun
             writer => writer.WriteInt64(epoch.Used.ToUnixTimeSeconds())
         );
 

@@ -76,7 +76,7 @@ internal sealed class KmsView
                 break;
             case TokenEpoch epoch:
                 Epochs[epoch.Number] = epoch;
-                Secrets.TryRemove(epoch.Number, out _);
+                Secrets.TryRemove(epoch.Number, out _); // this record has overwritten the stored key, if any
                 break;
             case KeyHolder holder:
                 Holders[holder.Hsm] = holder;
@@ -146,7 +146,7 @@ internal sealed class KmsView
         foreach (EnrolledKmsServer server in Servers.Values)
         {
             byKey[server.Key] = server;
-            byKey[server.NextKey ?? server.Key] = server;
+            byKey[server.NextKey ?? server.Key] = server; // during a rotation, both keys are valid
         }
 
         _serversByKey = byKey;

@@ -82,7 +82,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
 
     private AttributeReading ReadAs(Standing standing, CallingInstance caller, HsmObject item, AttributeType type)
     {
-        if ((ulong)type == Pkcs11.Cka.SrOwned)
+        if ((ulong)type == Pkcs11.Cka.SrOwned) // a vendor attribute: whether the caller owns the object
         {
             return new(type, Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null);
         }

@@ -38,13 +38,14 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
 
     private static bool HasValue(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
 
+    // Whether a crypto-user searches by label or id and owns a match. Other users' public objects are then hidden.
     private bool HasOwnNamesake(Search search) =>
         search.Login is { Role: Role.CryptoUser }
         && (HasValue(search.Narrow, AttributeType.Label) || HasValue(search.Narrow, AttributeType.Id))
         && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
 
-    // If the last object of the previous page is gone, it counts as an own one. So a shared object may be repeated, but
-    // none is skipped.
+    // Lists the caller's own matches, and then the shared ones. If the last object of the previous page is gone, it
+    // counts as an own one. So a shared object may be repeated, but none is skipped.
     private List<ObjectHandle> FindOwnFirst(Search search, ObjectHandle after, int limit)
     {
         bool IsOnlyShared(HsmObject item) => !search.IsOwn(item) && search.IsShared(item);
@@ -125,7 +126,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
 
         public bool IsOwn(HsmObject item) => Standings.Of(Login, item) == Standing.Owner;
 
-        // The standing of a public key does not show whether it is shared too.
+        // Standings.Of can't answer this, because it does not show that a public key is also shared.
         public bool IsShared(HsmObject item) => Login is not null && item.SharedWith.Contains(Login.User);
     }
 }

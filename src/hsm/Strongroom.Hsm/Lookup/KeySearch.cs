@@ -9,18 +9,18 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
     // Keeps the attributes of a page much smaller than the largest frame.
     private const int MaxBytes = 512 * 1024;
 
-    /// <summary>Returns one page.</summary>
+    /// <summary>Returns one page of keys with their attributes. It starts `skip` matches behind `after`.</summary>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="limit">0 to 4096.</param>
     /// <param name="count">Whether to count all matches. This examines every candidate.</param>
     public KeySearchPage Search(CallingInstance caller, KeyQuery query, ObjectHandle after, int skip, int limit, bool count, ReadOnlySpan<AttributeType> types)
     {
         limit = Math.Clamp(limit, 0, ClusterLimits.MaxSearchPage);
-        int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue);
+        int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue); // 1 to look ahead
         ObjectHandle start = count ? ObjectHandle.None : after;
         List<ObjectHandle> found = finder.Find(caller, query.Necessary, query.Matches, start, needed);
         int first = 0;
-        if (count && after != ObjectHandle.None)
+        if (count && after != ObjectHandle.None) // counting has also found the matches of earlier pages
         {
             int place = found.BinarySearch(after);
             first = place >= 0 ? place + 1 : ~place;

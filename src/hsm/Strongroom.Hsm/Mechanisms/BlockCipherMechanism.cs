@@ -30,7 +30,9 @@ public abstract class BlockCipherMechanism(ulong number, string name) : CipherMe
         call.Iv.GetValueOrDefault().Length == Cipher.IvSize ? Outcome.Ok : MechanismRefusals.IvLength;
 
     protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        Pads && use is (Use.Encrypt or Use.Wrap) ? new OutputLength(0, 1, Cipher.BlockSize, 0) : new OutputLength(0, 0, 1, 0);
+        Pads && use is (Use.Encrypt or Use.Wrap)
+            ? new OutputLength(Fixed: 0, Add: 1, Block: Cipher.BlockSize, MaxInput: 0)
+            : new OutputLength(Fixed: 0, Add: 0, Block: 1, MaxInput: 0);
 
     protected sealed override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {

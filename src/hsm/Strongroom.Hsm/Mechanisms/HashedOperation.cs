@@ -8,7 +8,6 @@ namespace Strongroom.Hsm.Mechanisms;
 /// length.
 /// </summary>
 /// <param name="key">This operation keeps a reference to it.</param>
-/// <param name="work">Processes the hash.</param>
 internal sealed class HashedOperation(KeyMaterial key, DigestAlgorithm hash, HeldBackOperation.Work work) : Operation
 {
     private readonly DigestStream _hash = new(hash);

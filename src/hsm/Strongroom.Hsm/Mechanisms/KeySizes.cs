@@ -33,6 +33,5 @@ public readonly record struct KeySizes(int Min, int Max, int UnitBits)
     /// <summary>Generic secrets, in bytes.</summary>
     public static KeySizes Secret => new(1, Keys.SecretKey.MaxLength, 8);
 
-    /// <summary>Whether a key with this number of bits is in the range.</summary>
     public bool Contains(int bits) => bits >= Min * UnitBits && bits <= Max * UnitBits;
 }

@@ -31,11 +31,12 @@ public abstract class MacMechanism(ulong number, string name) : Mechanism(number
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         ulong minLength = mode == ClusterMode.Fips ? MinApprovedLength : 1;
-        bool isValid = !IsGeneral || (call.Bits >= minLength && call.Bits <= (ulong)FullSize);
+        bool isValid = !IsGeneral || (call.Bits >= minLength && call.Bits <= (ulong)FullSize); // Bits is in bytes here
         return isValid ? Outcome.Ok : MechanismRefusals.MacLength;
     }
 
-    protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(SizeOf(call), 0, 1, 0);
+    protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
+        new(Fixed: SizeOf(call), Add: 0, Block: 1, MaxInput: 0);
 
     protected sealed override Outcome<DrawnIv> PerformChecked(
         Use use,

@@ -205,7 +205,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
     /// <summary>Further checks of parameter and key. Shape, type and size are already checked.</summary>
     protected virtual Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) => Outcome.Ok;
 
-    /// <summary>Returns how long the output will be. Called after all checks.</summary>
+    /// <summary>Returns the output's length, by default that of the input. Called after all checks.</summary>
     protected virtual OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, 0, 1, 0);
 
     protected virtual Outcome<DrawnIv> PerformChecked(
@@ -256,10 +256,11 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
     protected virtual Outcome<Crypto.SecretBuffer> DecapsulateChecked(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) =>
         MechanismRefusals.NotForThisUse;
 
-    /// <summary>Returns the function that ends an operation in parts. The call must not refer to a request's memory.</summary>
+    /// <summary>Returns a function that processes the collected input. The call must not use request memory.</summary>
     private protected HeldBackOperation.Work WholeInputWork(Use use, MechanismCall call, ClusterMode mode) =>
         (key, data, signature, output) => PerformChecked(use, call, key, mode, data, signature, output).WithoutValue();
 
+    // Makes a key from the first bytes of a secret. Takes ownership of the secret.
     private static SecretKey BeginningOf(Crypto.SecretBuffer secret, int length, KeyType type)
     {
         if (length == secret.Length)

@@ -150,7 +150,6 @@ public static class MechanismCatalog
 
     private static readonly FrozenDictionary<ulong, Mechanism> ByNumber = All.ToFrozenDictionary(mechanism => mechanism.Number);
 
-    /// <summary>Returns the mechanism with this number, or null.</summary>
     public static Mechanism? Find(ulong number) => ByNumber.GetValueOrDefault(number);
 
     /// <summary>Returns the mechanism with this number, or null if it does not support this use.</summary>

@@ -72,16 +72,10 @@ public abstract class MechanismDescription(ulong number, string name)
             _ => false,
         };
 
-    /// <summary>
-    /// Whether long input of an operation in parts must be sent twice (<see cref="Operation.GoesOn"/>). Then the caller must keep the
-    /// input.
-    /// </summary>
+    /// <summary>Whether the caller must keep long input, to send it twice (<see cref="Operation.GoesOn"/>).</summary>
     public virtual bool Resends(Use use) => false;
 
-    /// <summary>
-    /// Whether failures of this use reveal something about the plaintext to a caller who chooses the ciphertext. Then the number of
-    /// failures is limited.
-    /// </summary>
+    /// <summary>Whether failures with chosen ciphertexts reveal plaintext. Then their number is limited.</summary>
     public virtual bool IsOracle(Use use) => false;
 
     /// <summary>Whether the cluster's setting pkcs1-decryption applies to this use.</summary>
@@ -108,7 +102,6 @@ public abstract class MechanismDescription(ulong number, string name)
     public static bool WorksOnData(Use use) =>
         use is Use.Encrypt or Use.Decrypt or Use.Sign or Use.Verify or Use.Digest or Use.SignRecover or Use.VerifyRecover;
 
-    /// <summary>Whether it supports all of these uses.</summary>
     public bool Supports(MechanismFlags flags) => flags != MechanismFlags.None && (Flags & flags) == flags;
 
     public static MechanismFlags FlagOf(Use use) =>
@@ -131,7 +124,6 @@ public abstract class MechanismDescription(ulong number, string name)
 
     public override string ToString() => Name;
 
-    /// <summary>Whether keys of this class and type can be used for this operation.</summary>
     protected virtual bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => false;
 
     /// <summary>The allowed key sizes for this use. The range can be wider than <see cref="KeySizes"/>.</summary>

@@ -36,8 +36,8 @@ public abstract class SignatureMechanism(ulong number, string name) : Mechanism(
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key)
     {
-        var longest = Hash is null ? InputLengths(call, (AsymmetricKey)key!).Max : 0;
-        return new OutputLength(((AsymmetricKey)key!).Evp.SignatureSize, 0, 1, longest);
+        var longest = Hash is null ? InputLengths(call, (AsymmetricKey)key!).Max : 0; // 0: no limit
+        return new OutputLength(Fixed: ((AsymmetricKey)key!).Evp.SignatureSize, Add: 0, Block: 1, MaxInput: longest);
     }
 
     protected override Outcome<DrawnIv> PerformChecked(

@@ -60,7 +60,7 @@ internal static class SignedHashes
         }
 
         number.CopyTo(message[^number.Length..]);
-        foreach (int size in (ReadOnlySpan<int>)[32, 48, 64, 28])
+        foreach (int size in (ReadOnlySpan<int>)[32, 48, 64, 28]) // the sizes of the approved hashes
         {
             foreach (DigestAlgorithm mask in Approved)
             {
@@ -82,7 +82,8 @@ internal static class SignedHashes
     {
         int needed = Math.Min(keyBits, 512) / 8;
         int significant = data.TrimStart((byte)0).Length;
-        return data.Length >= needed && (significant < ShortestHash || significant > needed - PaddingFrom);
+        bool isPaddedShortHash = significant >= ShortestHash && significant <= needed - PaddingFrom;
+        return data.Length >= needed && !isPaddedShortHash;
     }
 
     private static (byte[] Prefix, int Size) DigestInfoOf(DigestAlgorithm hash, byte[] parameter)
@@ -92,7 +93,8 @@ internal static class SignedHashes
         return (prefix, hash.Size);
     }
 
-    // RFC 8017 9.1.1: the block begins with zeros, so the masked block begins with the mask. A salt is at most as long as the hash (FIPS 186-5, 5.4).
+    // Whether a message looks like EMSA-PSS (RFC 8017 9.1.1). Its data block begins with zeros, so the message must
+    // begin with the MGF1 mask of its hash. A salt is at most as long as the hash (FIPS 186-5, 5.4).
     private static bool HasPssPadding(ReadOnlySpan<byte> message, int hashSize, DigestAlgorithm mask)
     {
         int zeros = message.Length - (2 * hashSize) - 2;

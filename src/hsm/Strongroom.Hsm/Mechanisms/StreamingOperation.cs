@@ -32,7 +32,7 @@ internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int
                 return MechanismRefusals.DataLength;
             }
 
-            bool isWholeBlocks = _bytesTaken != 0 && _bytesTaken % (ulong)blockSize == 0;
+            bool isWholeBlocks = _bytesTaken != 0 && _bytesTaken % (ulong)blockSize == 0; // then the padding was wrong
             return isWholeBlocks ? MechanismRefusals.DecryptionFailed : MechanismRefusals.EncryptedDataLength;
         }
 

@@ -20,7 +20,7 @@ public sealed record EpochKey(ulong Epoch, string DrawnBy, bool EndsTickets, IRe
     public byte[] Statement(string cluster)
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields - 1);
+        writer.WriteStartArray(Fields - 1); // all fields except the signature
         WriteFields(writer);
         writer.WriteEndArray();
         return [.. "strongroom epoch v1\0"u8, .. System.Text.Encoding.ASCII.GetBytes(cluster + "\0"), .. writer.Encode()];

@@ -23,7 +23,7 @@ internal static class EpochRecord
 
     public static byte[] Write(EpochKey key) => RecordCbor.Write(3, Format, writer =>
         {
-            writer.WriteStartArray(EpochKey.Fields - 1);
+            writer.WriteStartArray(EpochKey.Fields - 1); // all fields except the signature
             key.WriteFields(writer);
             writer.WriteEndArray();
             writer.WriteByteString(key.Signature.Span);
@@ -32,7 +32,7 @@ internal static class EpochRecord
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static EpochKey Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, 3, Format, reader =>
         {
-            if (reader.ReadStartArray() != EpochKey.Fields - 1)
+            if (reader.ReadStartArray() != EpochKey.Fields - 1) // all fields except the signature
             {
                 throw RecordCbor.UnknownFormat(path);
             }
@@ -41,7 +41,7 @@ internal static class EpochRecord
             string drawnBy = reader.ReadTextString();
             bool endsTickets = reader.ReadBoolean();
             var envelopes = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
-            int count = (reader.ReadStartArray() ?? 0) / 2;
+            int count = (reader.ReadStartArray() ?? 0) / 2; // pairs of HSM id and envelope
             for (int i = 0; i < Math.Min(count, MaxMembers); i++)
             {
                 envelopes[reader.ReadTextString()] = reader.ReadByteString();

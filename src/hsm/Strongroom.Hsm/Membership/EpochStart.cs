@@ -11,7 +11,6 @@ namespace Strongroom.Hsm.Membership;
 internal static class EpochStart
 {
     /// <param name="committer">The committer of a store that no module serves yet.</param>
-    /// <param name="membership">The membership records in the store.</param>
     /// <param name="key">The new epoch's key. This HSM already encrypts under it.</param>
     /// <param name="members">The cluster's HSMs from now on.</param>
     /// <param name="deleted">Records to delete, such as damaged ones that the admins agreed to give up.</param>

@@ -21,14 +21,14 @@ internal sealed record FormRecord(int Form)
     public static Change[] Raise(IEnumerable<Member> members, int written)
     {
         int common = members.Min(member => member.RecordForm);
-        int form = common == OnDemand ? OnDemand - 1 : common;
+        int form = common == OnDemand ? OnDemand - 1 : common; // only Demand switches to the format OnDemand
         return form > written ? [Change.Put(Path, new FormRecord(form).Write())] : [];
     }
 
     /// <summary>Returns the changes that must accompany a record of the format <see cref="OnDemand"/>. Null if a member can't read it.</summary>
     public static Change[]? Demand(MembershipView membership, ISealedView view)
     {
-        view.Version(Path);
+        view.Version(Path); // makes the change depend on this record
         view.DependOnAll(MemberRecord.Prefix);
         if (membership.WrittenForm >= OnDemand)
         {

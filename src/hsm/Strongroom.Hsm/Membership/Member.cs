@@ -45,10 +45,7 @@ public sealed record Member(
     /// <summary>Returns this member with another wrapping key. Its endorsement stays valid.</summary>
     public Member WithWrappingKey(ReadOnlyMemory<byte> key) => this with { WrappingKey = key, FirstWrappingKey = EndorsedKey };
 
-    /// <summary>
-    /// Returns the data that the endorsement signs. It states which keys belong to this HSM. Address and zone are not included, so they can
-    /// change.
-    /// </summary>
+    /// <summary>Returns what the endorsement signs: this HSM's keys, but not its changeable address and zone.</summary>
     public byte[] Statement(string cluster) =>
         [.. "strongroom member v1\0"u8, .. System.Text.Encoding.ASCII.GetBytes($"{cluster}\0{Hsm}\0{AdmittedBy}\0"), .. IdentityKey.Span, .. EndorsedKey.Span];
 }

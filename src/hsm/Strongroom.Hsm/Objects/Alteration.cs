@@ -21,7 +21,7 @@ internal static class Alteration
         return Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy));
     }
 
-    /// <summary>C_SetAttributeValue by an admin, who may only change CKA_TRUSTED. The owner can't prevent that an admin clears it.</summary>
+    /// <summary>C_SetAttributeValue of CKA_TRUSTED by an admin, who can clear it even if not modifiable.</summary>
     public static Outcome<HsmObject> SetByAdmin(HsmObject item, Template template) =>
         item.Has(ObjectFlags.Modifiable | ObjectFlags.Trusted)
             ? Apply(item, template, change => change == Mutability.ByAdmin, isAdmin: true)

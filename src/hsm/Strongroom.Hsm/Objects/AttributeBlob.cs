@@ -53,7 +53,6 @@ internal readonly struct AttributeBlob
         return new AttributeBlob(bytes);
     }
 
-    /// <summary>Returns whether the attribute exists, and its value.</summary>
     public bool TryGet(AttributeType type, out ReadOnlyMemory<byte> value)
     {
         int at = 0;

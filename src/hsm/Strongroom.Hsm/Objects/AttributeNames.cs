@@ -5,10 +5,7 @@ namespace Strongroom.Hsm.Objects;
 /// <summary>The names of attributes in the standard, for messages.</summary>
 public static class AttributeNames
 {
-    /// <summary>
-    /// Returns "CKA_MODULUS_BITS" for <see cref="AttributeType.ModulusBits"/>. For an unknown attribute it returns the number in
-    /// hexadecimal.
-    /// </summary>
+    /// <summary>Returns a name such as "CKA_MODULUS_BITS", or the number of an unknown type in hexadecimal.</summary>
     public static string Of(AttributeType type)
     {
         if (!Enum.IsDefined(type))

@@ -89,10 +89,7 @@ internal sealed record HsmObject
     public ulong? Number(AttributeType type) =>
         Attributes.TryGet(type, out ReadOnlyMemory<byte> value) && value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value.Span) : null;
 
-    /// <summary>
-    /// Whether this mechanism can be used with the key. CKA_ALLOWED_MECHANISMS lists the allowed ones; if it is absent or empty, all are
-    /// allowed.
-    /// </summary>
+    /// <summary>Whether CKA_ALLOWED_MECHANISMS permits the mechanism. An absent or empty list permits all.</summary>
     public bool Allows(ulong mechanism)
     {
         if (!Attributes.TryGet(AttributeType.AllowedMechanisms, out ReadOnlyMemory<byte> list) || list.IsEmpty)

@@ -22,7 +22,7 @@ internal sealed class KeyQuery
     /// <summary>Label, id and class that every match must have. An index uses them to find candidates.</summary>
     public Template Necessary { get; }
 
-    /// <summary>Checks a program.</summary>
+    /// <summary>Decodes and checks a query, which is a program in reverse Polish notation.</summary>
     /// <returns>CKR_ARGUMENTS_BAD for an invalid program. Errors in attributes are those of a template.</returns>
     public static Outcome<KeyQuery> Decode(ReadOnlySpan<QueryTerm> terms)
     {
@@ -49,7 +49,7 @@ internal sealed class KeyQuery
             steps.Add(step.Value);
         }
 
-        if (necessary.Count != (terms.Length == 0 ? 0 : 1))
+        if (necessary.Count != (terms.Length == 0 ? 0 : 1)) // a program must leave exactly one result
         {
             return Refusals.QueryMalformed;
         }
@@ -91,10 +91,10 @@ internal sealed class KeyQuery
             }
         }
 
-        return top == 0 || stack[0];
+        return top == 0 || stack[0]; // an empty query matches every key
     }
 
-    // For each boolean on the stack, stores the conditions that are necessary for it to be true.
+    // Tracks, for each result on the stack, the attributes that a match must have. False if an operand is missing.
     private static bool TryTrackNecessary(Stack<List<RawAttribute>> stack, QueryTerm term)
     {
         switch (term.Operator)
@@ -119,13 +119,13 @@ internal sealed class KeyQuery
         }
     }
 
-    private sealed record Step(QueryOperator Operator, AttributeType Type, ReadOnlyMemory<byte> Value, Template? Wanted, ObjectFlags Flag)
+    private sealed record Step(QueryOperator Operator, AttributeType Type, ReadOnlyMemory<byte> Value, Template? Wanted)
     {
         public static Outcome<Step> Decode(QueryTerm term)
         {
             if (term.Operator is QueryOperator.And or QueryOperator.Or or QueryOperator.Not)
             {
-                return new Step(term.Operator, default, default, null, default);
+                return new Step(term.Operator, Type: default, Value: default, Wanted: null);
             }
 
             if (AttributeKinds.Find(term.Type) is not { } row)
@@ -137,11 +137,11 @@ internal sealed class KeyQuery
             {
                 case QueryOperator.Equal when row.Kind != ValueKind.Template:
                     Outcome<Template> wanted = Template.Decode([new RawAttribute(term.Type, term.Value)]);
-                    return wanted.IsOk ? new Step(term.Operator, term.Type, default, wanted.Value, row.Flag) : wanted.Cause;
+                    return wanted.IsOk ? new Step(term.Operator, term.Type, default, wanted.Value) : wanted.Cause;
                 case QueryOperator.Below or QueryOperator.Above when row.Kind is ValueKind.Number or ValueKind.Date && term.Value.Length == sizeof(ulong):
                 case QueryOperator.Like when row.Kind == ValueKind.Bytes:
                 case QueryOperator.Present:
-                    return new Step(term.Operator, term.Type, term.Value, null, row.Flag);
+                    return new Step(term.Operator, term.Type, term.Value, Wanted: null);
                 default:
                     return Refusals.AttributeValue.On(term.Type);
             }
@@ -149,7 +149,7 @@ internal sealed class KeyQuery
 
         public bool IsTrueFor(HsmObject item)
         {
-            if (Wanted is not null)
+            if (Wanted is not null) // only the operator Equal has a template
             {
                 return OpenAttributes.Match(item, Wanted);
             }

@@ -10,9 +10,7 @@ internal sealed class KeysInUse
     private readonly Lock _lock = new();
     private readonly Dictionary<ObjectHandle, Entry> _entries = [];
 
-    /// <summary>
-    /// States that an operation starts to use a key. Call it before looking up the key, so that the key can't be destroyed in between.
-    /// </summary>
+    /// <summary>Marks a key as in use. Call it before the lookup, so that it can't be destroyed in between.</summary>
     public HeldKey Hold(ObjectHandle handle)
     {
         lock (_lock)

@@ -35,7 +35,7 @@ internal sealed class ObjectIndex
                 RemoveFromAll(old);
             }
 
-            _all.Add(0, item.Handle);
+            _all.Add(0, item.Handle); // this index has only one key
             _byClass.Add((ulong)item.Class, item.Handle);
             _byLabel.Add(Hash(item.Attributes.Get(AttributeType.Label)), item.Handle);
             _byId.Add(Hash(item.Attributes.Get(AttributeType.Id)), item.Handle);
@@ -84,7 +84,7 @@ internal sealed class ObjectIndex
         bool hasId = query.TryGet(AttributeType.Id, out ReadOnlyMemory<byte> idValue);
         if (useLabel && hasId)
         {
-            // Use the condition with fewer candidates, because often many keys have the same label, or no id.
+            // Often many keys have the same label, or no id. So use the label only if it has few candidates.
             Span<ObjectHandle> probe = stackalloc ObjectHandle[32];
             useLabel = _byLabel.Next(Hash(labelValue.Span), ObjectHandle.None, probe) < probe.Length;
         }

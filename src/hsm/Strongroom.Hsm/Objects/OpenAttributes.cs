@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Text;
 using Strongroom.Pkcs11;
 
@@ -92,13 +91,8 @@ internal static class OpenAttributes
         [.. AttributeBlob.Read(packed).Unpack().OrderBy(pair => pair.Key).Select(pair => new RawAttribute(pair.Key, pair.Value))];
 
     /// <summary>Encodes a CK_ULONG.</summary>
-    public static byte[] Number(ulong value)
-    {
-        var bytes = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, value);
-        return bytes;
-    }
+    public static byte[] Number(ulong value) => BitConverter.GetBytes(value);
 
-    // If this type of object does not have a boolean attribute, neither value matches.
+    // Whether this kind of object has all these boolean attributes. A missing one matches neither true nor false.
     private static bool HasAll(HsmObject item, ObjectFlags flags) => (ObjectRules.FlagsOf(item.Class, item.KeyType) & flags) == flags;
 }

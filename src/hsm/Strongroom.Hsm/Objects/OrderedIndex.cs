@@ -66,9 +66,8 @@ internal sealed class OrderedIndex
         }
     }
 
-    /// <summary>Returns the next handles with this key.</summary>
+    /// <summary>Fills the span with the next handles that have this key, in order.</summary>
     /// <param name="after">Only higher handles are returned.</param>
-    /// <param name="handles">Receives the handles in order.</param>
     /// <returns>Number of handles. If it is less than the length of the span, there are no more.</returns>
     public int Next(ulong key, ObjectHandle after, Span<ObjectHandle> handles)
     {

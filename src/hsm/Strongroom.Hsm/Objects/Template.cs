@@ -140,18 +140,8 @@ internal sealed class Template
         return template;
     }
 
-    private static bool EqualsFirstOfItsType(ReadOnlySpan<RawAttribute> attributes, RawAttribute repeated)
-    {
-        foreach (RawAttribute first in attributes)
-        {
-            if (first.Type == repeated.Type)
-            {
-                return IsSame(first, repeated);
-            }
-        }
-
-        return false;
-    }
+    private static bool EqualsFirstOfItsType(ReadOnlySpan<RawAttribute> attributes, RawAttribute repeated) =>
+        IsSame(attributes.ToArray().First(attribute => attribute.Type == repeated.Type), repeated);
 
     private static bool IsSame(RawAttribute one, RawAttribute other) =>
         one.Type == other.Type
@@ -161,7 +151,7 @@ internal sealed class Template
 
     private Cause? Add(AttributeKinds.Row row, in RawAttribute raw, bool nested)
     {
-        if (row.Kind == ValueKind.Template && !nested && raw.Nested is not null)
+        if (row.Kind == ValueKind.Template && !nested && raw.Nested is not null) // only one level of nesting
         {
             Outcome<Template> inner = Decode(raw.Nested, nested: true);
             if (inner.IsOk)
@@ -190,10 +180,7 @@ internal sealed class Template
         return null;
     }
 
-    /// <summary>
-    /// Returns all attributes of this template, including booleans, as one blob. CKA_WRAP_TEMPLATE and similar attributes are stored in
-    /// this form.
-    /// </summary>
+    // Packs all attributes, including booleans. CKA_WRAP_TEMPLATE and similar attributes are stored in this form.
     private AttributeBlob Pack()
     {
         var all = new Dictionary<AttributeType, ReadOnlyMemory<byte>>(_values);

@@ -34,16 +34,8 @@ internal sealed class TokenObjects
     public HsmObject? Find(ObjectHandle handle) => _byHandle.GetValueOrDefault(handle);
 
     /// <summary>Returns the private RSA keys that have this key's modulus. It does not scan the objects.</summary>
-    public IEnumerable<HsmObject> PrivateHalvesOf(HsmObject key)
-    {
-        foreach (ObjectHandle handle in _byModulus.Find(key))
-        {
-            if (TryGet(handle, out HsmObject? other) && other.IsPrivateHalfOf(key))
-            {
-                yield return other;
-            }
-        }
-    }
+    public IEnumerable<HsmObject> PrivateHalvesOf(HsmObject key) =>
+        _byModulus.Find(key).Select(Find).OfType<HsmObject>().Where(other => other.IsPrivateHalfOf(key));
 
     /// <summary>Returns the keys that unwrap what this key wraps. There are none if a public key's private half is outside the cluster.</summary>
     public HsmObject[] UnwrappingKeysOf(HsmObject key) => key.Class == ObjectClass.SecretKey ? [key] : [.. PrivateHalvesOf(key)];
@@ -64,7 +56,7 @@ internal sealed class TokenObjects
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
         ObjectIndex? owned = IndexOf(new Viewer(Viewer.Kind.Owner, key.Owner));
-        Span<ObjectHandle> candidate = [ObjectHandle.None];
+        Span<ObjectHandle> candidate = [ObjectHandle.None]; // a page of one handle, which is also the cursor
         while (owned?.NextWithLabel(label, after: candidate[0], candidate) == 1)
         {
             HsmObject? other = Find(candidate[0]);

@@ -52,7 +52,7 @@ internal sealed class KeyOperations(
             return admitted.Cause;
         }
 
-        Outcome<KeyLease> lease = LeaseKey(caller, default, use, call.Number, handle, judgeOnly: true);
+        Outcome<KeyLease> lease = LeaseKey(caller, session: default, use, call.Number, handle, judgeOnly: true);
         if (!lease.IsOk)
         {
             return lease.Cause;
@@ -140,7 +140,7 @@ internal sealed class KeyOperations(
             DrawnIv iv = begun.Value.DrawnIv;
             DigestStream? data = journal.IsKept && Journal.IsSigned(use) ? new DigestStream(DigestAlgorithm.Sha256) : null;
             operation = new OpenOperation(use, mechanism, begun.Value, logins.Current(caller), heldKey, data);
-            Outcome opened = session.Open(operation);
+            Outcome opened = session.Open(operation); // the operation now owns heldKey
             return opened.IsOk ? iv : opened.Cause;
         }
         finally
@@ -172,11 +172,7 @@ internal sealed class KeyOperations(
 
     /// <summary>Processes one part. With a handle, the part is the value of that key (C_DigestKey).</summary>
     public Outcome Update(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
-        session
-            .Work(use, last: false, new Part(caller, session.Id, data, handle), output, (operation, part, into) =>
-                LogIfRefused(operation, part, part.Caller.Subject, Update(operation, part, into))
-            )
-            .WithoutValue();
+        session.Work(use, last: false, new Part(caller, session.Id, data, handle), output, UpdateOrLog).WithoutValue();
 
     /// <summary>Ends an operation in several parts, or its first pass.</summary>
     /// <returns>Whether the caller must send all input again.</returns>
@@ -192,7 +188,7 @@ internal sealed class KeyOperations(
             }
 
             counters.Count(operation.Use, operation.Mechanism.Name, who.Role, done.Rv);
-            if (!done.IsOk || !IsCipher(operation.Use))
+            if (!done.IsOk || !IsCipher(operation.Use)) // a cipher was already logged when it began
             {
                 LogEnd(operation, part.Session, who, done.Rv);
             }
@@ -304,7 +300,7 @@ internal sealed class KeyOperations(
         }
 
         AuditSubject who = part.Caller.Subject;
-        Outcome<KeyLease> lease = ring.Use(part.Key, Use.Digest, part.Caller, null);
+        Outcome<KeyLease> lease = ring.Use(part.Key, Use.Digest, part.Caller, mechanism: null); // C_DigestKey
         Outcome digested = lease.WithoutValue();
         if (lease.IsOk)
         {
@@ -339,8 +335,11 @@ internal sealed class KeyOperations(
         journal.UseWithDigest(who, session, operation.Use, operation.Mechanism.Number, key, result, operation.Data is null ? default : digest);
     }
 
-    private Outcome LogIfRefused(OpenOperation operation, Part part, AuditSubject who, Outcome outcome)
+    // Processes a part. A refusal ends the operation, so it is counted and logged here.
+    private Outcome UpdateOrLog(OpenOperation operation, Part part, IBufferWriter<byte> output)
     {
+        AuditSubject who = part.Caller.Subject;
+        Outcome outcome = Update(operation, part, output);
         if (!outcome.IsOk)
         {
             counters.Count(operation.Use, operation.Mechanism.Name, who.Role, outcome.Rv);

@@ -24,7 +24,7 @@ public static class AdminRefusals
         return codes.Length == 1 ? waits : waits with { Text = $"{waits.Text}. {note}" };
     }
 
-    /// <summary>Has the beginning of <see cref="Refusals.QuorumNeeded"/>, which CloudHSM's scripts look for.</summary>
+    /// <summary>Puts the words that CloudHSM's scripts look for in front of a "request waits" refusal.</summary>
     // With "now", released clients still report this refusal as ApprovalNeeded, and not as ApprovalPending.
     public static Cause Requested(Cause waits) =>
         waits with
@@ -40,7 +40,6 @@ public static class AdminRefusals
 
     public static Cause OfAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
 
-    /// <summary>Gives the position instead of the name, because an unknown name may be a password.</summary>
-    /// <param name="index">The index of the refused credential, from 0.</param>
+    /// <summary>Names a refused credential by its position, because an unknown name may be a password.</summary>
     public static Cause WrongAdmin(int index) => OfAdmin($"admin number {index + 1} of the command", Refusals.NoSuchAdmin);
 }

@@ -7,7 +7,6 @@ namespace Strongroom.Hsm.Outcomes;
 /// <param name="Text">The sentence. It is the same for each occurrence of this refusal.</param>
 public sealed record Cause(Rv Rv, string Text, AttributeType? Attribute = null)
 {
-    /// <summary>Returns the same refusal with the attribute that caused it.</summary>
     public Cause On(AttributeType attribute) => this with { Attribute = attribute };
 
     /// <summary>The text for clients and logs, at most 256 bytes.</summary>

@@ -33,7 +33,6 @@ public readonly record struct Outcome<T>
     /// <summary>Calls the next function with the value. After a refusal it is not called, and the refusal is returned.</summary>
     public Outcome<TNext> Then<TNext>(Func<T, Outcome<TNext>> next) => Cause is null ? next(_value) : Cause;
 
-    /// <summary>Returns success or the same refusal, without the value.</summary>
     public Outcome WithoutValue() => Cause is null ? Outcome.Ok : Cause;
 
     public override string ToString() => IsOk ? "OK" : $"{Rv}: {Cause}";

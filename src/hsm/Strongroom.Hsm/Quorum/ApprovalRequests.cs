@@ -109,7 +109,7 @@ public sealed class ApprovalRequests
         string id = $"{RandomNumber.Draw():x16}{RandomNumber.Draw():x16}";
         var wanted = new RequestRecord(id, 0, Now + Day, service, question, "", [.. lines], [.. new ulong[lines.Length]], []);
         Outcome<RequestInfo> opened = await _committer.TryAsync(view => Propose(view, wanted), cancel);
-        if (opened.IsOk && opened.Value.Id == id)
+        if (opened.IsOk && opened.Value.Id == id) // another id: an equal request was opened meanwhile
         {
             await _events.OpenedAsync(opened.Value, requester);
         }
@@ -195,9 +195,9 @@ public sealed class ApprovalRequests
         AuditSubject? requester = null
     )
     {
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
         {
-            return away.Cause;
+            return storeFailure.Cause;
         }
 
         if (Permit(operation, service, isFinal) is { } mandate)
@@ -209,7 +209,7 @@ public sealed class ApprovalRequests
         return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, operation) : opened.Cause;
     }
 
-    /// <summary>Opens the requests for one operation, and returns the first that lacks approvals.</summary>
+    /// <summary>Opens a request for each part of an operation. Returns the first that lacks approvals.</summary>
     internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(
         string operation,
         QuorumService service,
@@ -219,6 +219,7 @@ public sealed class ApprovalRequests
     {
         string[] parts = OperationTexts.Split(operation);
         int unopened = parts.Count(part => Find(part, service) is null);
+        // An operation with several parts must leave room for the requests of short ones.
         if (unopened > 1 && Waiting.Count() + unopened > MaxWaiting - ReservedForShortOperations)
         {
             return TooMany;
@@ -227,7 +228,7 @@ public sealed class ApprovalRequests
         List<RequestInfo> requests = [];
         foreach (string part in parts)
         {
-            Outcome<RequestInfo> opened = await OpenAsync(part, "", service, cancel, requester);
+            Outcome<RequestInfo> opened = await OpenAsync(part, question: "", service, cancel, requester);
             if (!opened.IsOk)
             {
                 return opened;
@@ -256,6 +257,8 @@ public sealed class ApprovalRequests
         );
     }
 
+    // Null if no request approves this part. The permission marks it as used with a random number, so that it
+    // recognizes its own mark if the change is evaluated again.
     private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
         ulong use = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
@@ -295,9 +298,9 @@ public sealed class ApprovalRequests
     internal async ValueTask<Outcome<RequestRecord>> FindByIdAsync(string id, CancellationToken cancel)
     {
         // Another HSM may have opened the request a moment ago.
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
         {
-            return away.Cause;
+            return storeFailure.Cause;
         }
 
         return ValidRequests.FirstOrDefault(request => request.Id == id) is { } found ? found : Unknown;
@@ -351,7 +354,7 @@ public sealed class ApprovalRequests
         return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => ended.End())]);
     }
 
-    // The release of an HSM does not use its operation up, but the HSM may have destroyed its keys since.
+    // Whether the request has let an HSM start to leave. That uses no operation up, but the HSM's keys may be gone.
     private bool HasReleasedHsm(ISealedView view, RequestRecord request)
     {
         Member[] named = [.. _state.Membership.Members.Values.Where(member => request.Operations.Contains(OperationTexts.WithdrawHsm(member.Hsm, _cluster)))];
@@ -371,10 +374,10 @@ public sealed class ApprovalRequests
         [
             .. StoredRequests.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
         ];
-        // Release 0.10.0 reads no request of the service Quorum.
+        // Release 0.10.0 can't read a request of the service Quorum, and can't read the format OnDemand either.
         bool isTooOld =
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
-        // Without a quorum, any admin's password approves a job.
+        // Admins need approval keys, except for a job without a quorum: any admin's password approves that.
         bool needsKeys = _state.Quorum.Of(wanted.Service) > 1 || !wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
         if (isTooOld)
         {

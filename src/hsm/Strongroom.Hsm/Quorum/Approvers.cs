@@ -7,7 +7,6 @@ namespace Strongroom.Hsm.Quorum;
 internal static class Approvers
 {
     /// <summary>Counts the admins who have registered a key. The change then depends on the record of every admin.</summary>
-    /// <param name="without">A user who is not counted.</param>
     public static int AmongAdmins(UserTable users, ISealedView view, UserId without = default)
     {
         int count = 0;
@@ -23,13 +22,13 @@ internal static class Approvers
         return count;
     }
 
-    /// <summary>Whether there would still be enough admins to approve the admins' services without this admin's key.</summary>
+    /// <summary>Whether enough approvers remain for the highest quorum without this admin's approval key.</summary>
     public static bool AreEnoughWithout(UserRecord admin, ClusterView state, ISealedView view)
     {
-        view.Version(QuorumRecord.Path);
+        view.Version(QuorumRecord.Path); // makes the change depend on the quorum settings
         int needed = state.Quorum.Highest;
-        bool isCounted = admin is { Approves: true, Role: Role.Admin } && needed >= 2;
-        return !isCounted || AmongAdmins(state.Users, view, admin.Id) >= needed;
+        bool affectsQuorum = admin is { Approves: true, Role: Role.Admin } && needed >= 2; // 1 means no quorum
+        return !affectsQuorum || AmongAdmins(state.Users, view, without: admin.Id) >= needed;
     }
 
     /// <summary>Returns the approvers whose key another approver has too. Users with the same name are one person.</summary>

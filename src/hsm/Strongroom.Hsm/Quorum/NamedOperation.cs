@@ -41,10 +41,11 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
             role
         );
 
-    /// <summary>Returns null if nothing is withdrawn.</summary>
+    /// <summary>Describes which of a user's keys are removed; null if none is.</summary>
     internal static string? Describe(KeyServices withdrawn) =>
         OperationTexts.RemovedKeys(withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor));
 
-    /// <summary>Whether a token for this operation permits another. Released clients ask for tokens without a key, which approvers see as "ANY key".</summary>
+    /// <summary>Whether a token for this operation permits the wanted one. Without a key, it permits any key.</summary>
+    // Released clients ask for such tokens, and approvers see them as "ANY key".
     internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });
 }

@@ -35,6 +35,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
             return Refusals.TooFewApprovers;
         }
 
+        // The service Quorum protects these settings, so no other service may need more approvals than it.
         QuorumSettings changed = state.Quorum.With(service, value);
         return Math.Max(changed.User, changed.Cluster) > changed.Quorum ? Refusals.QuorumAboveItsGuard : null;
     }

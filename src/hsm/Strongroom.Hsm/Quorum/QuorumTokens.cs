@@ -88,10 +88,8 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <summary>Takes an approved token of this login, or only checks whether there is one.</summary>
+    /// <summary>Takes an approved token of this login. With judgeOnly, it only checks that there is one.</summary>
     /// <param name="isGood">Whether its signers may still approve.</param>
-    /// <param name="judgeOnly">Whether to check only.</param>
-    /// <param name="approval">The taken token.</param>
     public bool Take(
         CallingInstance caller,
         Login? login,

@@ -40,7 +40,7 @@ internal sealed record RequestRecord(
     /// <summary>Takes the place of the key if an admin approves with a password. It matches no key, so older HSMs don't count the approval.</summary>
     public static byte[] PasswordMark(UserRecord admin) => Encoding.ASCII.GetBytes($"password {admin.Generation}");
 
-    /// <summary>Whether the admin still has the key or the password that has approved.</summary>
+    /// <summary>Whether an approval still counts: it has the admin's present key or password mark.</summary>
     public static bool IsCredentialOf(UserRecord admin, ReadOnlySpan<byte> key) =>
         (admin.Approves && key.SequenceEqual(admin.TokenKey.Span)) || (!admin.Locked && key.SequenceEqual(PasswordMark(admin)));
 

@@ -31,9 +31,9 @@ public sealed class AdminPasswordRequests
     public async ValueTask<Outcome> CheckAsync(IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         // Another HSM may have changed a password a moment ago.
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
         {
-            return away;
+            return storeFailure;
         }
 
         foreach (AdminCredential credential in credentials.Where(credential => !HasSecondFactor(credential.Name)))

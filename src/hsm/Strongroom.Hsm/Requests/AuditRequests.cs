@@ -84,7 +84,6 @@ public sealed class AuditRequests
     public (string Hsm, DateTimeOffset Left)[] ListDepartures() => FormerHsms.Of(_state, _cluster);
 
     /// <summary>Reads a part of an audit log segment. For admins.</summary>
-    /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
     /// <param name="offset">Offset in the file, in bytes.</param>
     public Outcome<AuditPart> Read(CallingInstance caller, uint segment, bool compressed, long offset)
     {
@@ -97,7 +96,7 @@ public sealed class AuditRequests
         return _log!.Read(segment, compressed, offset) is { } part ? part : Refusals.AuditSegmentGone;
     }
 
-    /// <summary>Decides whether the servers may answer a question about the logs that this HSM does not have. For admins and auditors.</summary>
+    /// <summary>Checks that an admin or auditor may query audit logs that the servers keep outside this HSM.</summary>
     /// <param name="ticket">The ticket of the instance's login, at any HSM.</param>
     /// <param name="signature">The instance's signature of the question. Tickets are not secret, so only this shows who asks.</param>
     /// <param name="answer">The digest to log. Empty if there is no answer yet.</param>
@@ -127,7 +126,7 @@ public sealed class AuditRequests
         }
 
         Outcome permitted = _logins.WhyNotResumed(login) ?? Permissions.Check(login, Permission.ReadAudit);
-        if (!permitted.IsOk || !answer.IsEmpty)
+        if (!permitted.IsOk || !answer.IsEmpty) // a permitted query is logged later, with its answer
         {
             var reader = new AuditSubject(login.Name, login.Role, instance, "");
             string detail = permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source;
@@ -163,18 +162,18 @@ public sealed class AuditRequests
     {
         if (_log is null || _mode == ClusterMode.Fips)
         {
-            return new EarlierGcmUse(true, 0, default);
+            return new EarlierGcmUse(IsComplete: true, Keys: 0, Last: default);
         }
 
         try
         {
             IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(MaxSearch, cancel);
             DateTimeOffset[] times = [.. keys.Where(key => _state.Objects.TryGet(new(key.Key), out _)).Select(key => key.Value)];
-            return new EarlierGcmUse(true, times.Length, times.DefaultIfEmpty().Max());
+            return new EarlierGcmUse(IsComplete: true, Keys: times.Length, Last: times.DefaultIfEmpty().Max());
         }
         catch (Exception e) when (e is TimeoutException or IOException or AuditFormatException or InvalidDataException)
         {
-            return new EarlierGcmUse(false, 0, default);
+            return new EarlierGcmUse(IsComplete: false, Keys: 0, Last: default);
         }
     }
 

@@ -78,14 +78,11 @@ public sealed class ClusterRequests
             : permitted.Cause;
     }
 
-    /// <summary>
-    /// Changes the named settings, either all of them or none. Other settings do not change. For admins, with the approvals that changes of
-    /// the cluster need.
-    /// </summary>
+    /// <summary>Changes all the named settings or none. For admins, with the approvals for cluster changes.</summary>
     public async ValueTask<Outcome> ChangeSettingsAsync(CallingInstance caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ClusterSettings> wanted = ApplyChanges(ClusterSettings.Default, changes);
+        Outcome<ClusterSettings> wanted = ApplyChanges(ClusterSettings.Default, changes); // only to check and log
         // Log only known names and values, not other text that the user has typed.
         var named = ClusterSetting.All.Where(setting => changes.Any(change => change.Name == setting.Name));
         string? detail = wanted.IsOk ? string.Join(' ', named.Select(setting => $"{setting.Name}={setting.Show(wanted.Value)}")) : null;
@@ -150,7 +147,7 @@ public sealed class ClusterRequests
     public ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<string> describe, Func<Mandate, ValueTask<Outcome>> renew)
     {
         string? operationText = _gate.CheckRole(caller, Permission.RenewCertificate).IsOk ? $"install the certificate {describe()}" : null;
-        return ChangeCertificateAsync(caller, Permission.RenewCertificate, null, renew, operationText);
+        return ChangeCertificateAsync(caller, Permission.RenewCertificate, detail: null, renew, operationText);
     }
 
     private Cause? RefuseSettings(ClusterSettings wanted)
@@ -164,7 +161,7 @@ public sealed class ClusterRequests
         return wanted.RequireFipsProvider && !_options.FipsProvider ? Refusals.NoFipsProvider : null;
     }
 
-    // `wanted` has only the changed values, and `settings` all of them.
+    // `wanted` is the defaults with the changes applied. `settings` is the present settings with them applied.
     private Proposal<Outcome> ProposeSettings(ISealedView view, ClusterSettings wanted, ClusterSettings settings)
     {
         bool changesUnwrap = settings.TrustedGcmUnwrap != _state.Settings.TrustedGcmUnwrap;

@@ -98,13 +98,13 @@ public sealed class DevelopmentRequests
         return done;
     }
 
-    // Returns the present record if it is like a new one.
+    // Reuses the user's record if it has this password and no failures, lock or key. Else returns a new record.
     private async ValueTask<UserRecord> FindOrCreateUserAsync(Role role, string name, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
         UserRecord? user = _state.Users.Find(role, name);
         if (user is { Failures: 0, Locked: false, TokenKey.IsEmpty: true })
         {
-            byte[] mac = new byte[32];
+            byte[] mac = new byte[32]; // remembers a verified password, because verifying the hash is slow
             ReadOnlyMemory<byte> hash = user.PasswordHash;
             HmacSha256.Compute(hash.Span, password.Span, mac);
             if (mac.AsSpan().SequenceEqual(_lastMatches.GetValueOrDefault(user.Path)) || await PasswordHash.VerifyAsync(password, hash, cancel))

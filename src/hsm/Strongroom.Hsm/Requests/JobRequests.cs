@@ -26,9 +26,9 @@ public sealed class JobRequests
     /// <param name="content">The job's record as the caller knows it.</param>
     public async ValueTask<Outcome<(JsonNode Arguments, Mandate Mandate)>> PermitAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancel)
     {
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
         {
-            return away.Cause;
+            return storeFailure.Cause;
         }
 
         return FindArguments() is { } arguments ? (arguments, new Mandate(Refuse)) : Unapproved;
@@ -40,17 +40,17 @@ public sealed class JobRequests
         Cause? Refuse(ISealedView view) => view.Version(JobRules.MarkPrefix + name) is null || FindArguments() is null ? Unapproved : null;
     }
 
-    /// <summary>Records that the holders of both sets have shown their shares to this HSM, to replace one by the other.</summary>
+    /// <summary>Records that the holders of both sets of shares agree to replace the present set.</summary>
     public async ValueTask<Outcome> NoteHoldersAsync(string presentSet, string newSet, CancellationToken cancel) =>
         _rules.FindApproved(Files.JobNames.Shares) is null
             ? Outcome.Ok
             : await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, Change.Put(JobRules.ConsentPath, HashOf(presentSet, newSet))), cancel);
 
-    /// <summary>Whether any HSM has called <see cref="NoteHoldersAsync"/> last for these sets.</summary>
+    /// <summary>Whether the last consent that <see cref="NoteHoldersAsync"/> recorded is for these two sets.</summary>
     public bool HaveHoldersAgreed(string presentSet, string newSet) =>
         _state.ModuleRecords.GetValueOrDefault(JobRules.ConsentPath)?.Content.Span.SequenceEqual(HashOf(presentSet, newSet)) == true;
 
-    // The holders agree to one job. After its cancellation, they must be asked again.
+    // The hash includes the job's record, so that the holders must agree again if the job is cancelled.
     private byte[] HashOf(string presentSet, string newSet) =>
         SHA256.HashData([
             .. Encoding.UTF8.GetBytes($"{presentSet}\n{newSet}\n"),

@@ -75,7 +75,6 @@ public sealed class KeyPartnerRequests
     }
 
     /// <summary>Allows the exchange of keys with a cluster. For admins.</summary>
-    /// <param name="name">A name that the admin chooses.</param>
     /// <param name="address">Any address from that cluster.</param>
     public ValueTask<Outcome> EnrolAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> address, CancellationToken cancel)
     {
@@ -106,11 +105,9 @@ public sealed class KeyPartnerRequests
             )
         );
 
-    /// <summary>Encrypts a multi-Region key for a partner. For KMS servers.</summary>
+    /// <summary>Returns a multi-Region key, encrypted for a partner's address. For KMS servers.</summary>
     /// <param name="tokens">All versions of its key material, oldest first.</param>
     /// <param name="details">Data for the partner's KMS; not secret.</param>
-    /// <param name="address">An address from the partner.</param>
-    /// <returns>The encrypted key.</returns>
     public Outcome<ReadOnlyMemory<byte>> Send(
         CallingInstance caller,
         KmsCall call,
@@ -139,12 +136,12 @@ public sealed class KeyPartnerRequests
     private Outcome MayList(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
-        return !permitted.IsOk || _secrets.Follow() ? permitted : Refusals.KmsNone;
+        return permitted.IsOk && !_secrets.Follow() ? Refusals.KmsNone : permitted;
     }
 
     private Cause? FindRefusal(KeyPartner partner)
     {
-        if (partner.Key.IsEmpty)
+        if (partner.Key.IsEmpty) // the address could not be read
         {
             return Refusals.KeyAddressWrong;
         }
@@ -163,7 +160,7 @@ public sealed class KeyPartnerRequests
             view =>
             {
                 string path = KmsRecords.PathOfPartner(partner.Name);
-                view.Version(path);
+                view.Version(path); // makes the change depend on the record
                 if (_state.Membership.WrittenForm < KmsRecords.FormOfPartners)
                 {
                     return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);

@@ -77,12 +77,8 @@ public sealed class KeyRequests
             _maker.GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, terms ?? KeyTerms.None, cancel)
         );
         KeyPairHandles pair = made.IsOk ? made.Value : default;
-        _creations.Events.Created(
-            caller,
-            Events.GenerateKeyPair.Of(who, made.Rv, session, mechanism.Number, pair.Private, pair.Public),
-            pair.Private,
-            pair.Public
-        );
+        var generated = Events.GenerateKeyPair.Of(who, made.Rv, session, mechanism.Number, pair.Private, pair.Public);
+        _creations.Events.Created(caller, generated, pair.Private, pair.Public);
         return made;
     }
 
@@ -131,7 +127,7 @@ public sealed class KeyRequests
     public Outcome<byte[]> DeriveSecret(CallingInstance caller, SessionId session, MechanismCall mechanism, ObjectHandle baseKey, ulong length)
     {
         AuditSubject who = caller.Subject;
-        ObjectHandle name = ObjectHandle.None;
+        ObjectHandle name = ObjectHandle.None; // an unused handle that stands for the secret in the audit log
         Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out name);
         Log(Events.DeriveKey, baseKey);
         if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
@@ -150,10 +146,7 @@ public sealed class KeyRequests
             _journal.Management(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? name : ObjectHandle.None, source));
     }
 
-    /// <summary>
-    /// C_EncapsulateKey. Generates a shared secret. Returns it as a key, together with the ciphertext from which the other party recovers
-    /// it.
-    /// </summary>
+    /// <summary>C_EncapsulateKey. Returns a new shared secret as a key, and its ciphertext for the peer.</summary>
     public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
         CallingInstance caller,
         SessionId session,

@@ -28,7 +28,7 @@ public sealed partial class KeyTokenRequests
             done = await _committer.TryAsync(view => ProposeDeletion(view, call.Key, days, version), cancel);
         }
 
-        LogManagement(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call, done.Rv);
+        _journal.Management(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call.ToString(), done.Rv);
         return done;
     }
 
@@ -36,13 +36,14 @@ public sealed partial class KeyTokenRequests
     /// <returns>When the key is deleted.</returns>
     public async ValueTask<Outcome<DateTimeOffset>> ScheduleEndAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
-        // 0 would cancel the deletion. -1 is refused as a waiting period.
-        Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, null, cancel);
+        // SetEndAsync takes 0 as a cancellation. So 0 becomes -1, which it refuses and logs as a wrong waiting period.
+        Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, version: null, cancel);
         return done.IsOk ? _ring.EndOf(call.Key) ?? _clock.Wall : done.Cause;
     }
 
     /// <summary>Cancels the deletion of a key, for servers of earlier releases.</summary>
-    public ValueTask<Outcome> CancelEndAsync(CallingInstance caller, KmsCall call, CancellationToken cancel) => SetEndAsync(caller, call, 0, null, cancel);
+    public ValueTask<Outcome> CancelEndAsync(CallingInstance caller, KmsCall call, CancellationToken cancel) =>
+        SetEndAsync(caller, call, days: 0, version: null, cancel);
 
     /// <summary>Returns the newest message about each key whose deletion was requested, ordered by key id.</summary>
     /// <param name="caller">A KMS server.</param>
@@ -65,7 +66,7 @@ public sealed partial class KeyTokenRequests
         string path = KmsRecords.PathOfEnd(key.ToString());
         ScheduledDeletion? scheduled = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
         bool isEnding = scheduled is { IsCancelled: false };
-        bool keepsState = isEnding == (days > 0);
+        bool keepsState = isEnding == (days > 0); // days is 0 for a cancellation
         bool isKnownOrOutdated = version is null ? keepsState : version <= scheduled?.Version;
         if (isKnownOrOutdated)
         {
@@ -83,7 +84,7 @@ public sealed partial class KeyTokenRequests
             return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
         }
 
-        if (keepsState)
+        if (keepsState) // the older record format has no version, so there is nothing to update
         {
             return Proposal.Refuse(Outcome.Ok);
         }

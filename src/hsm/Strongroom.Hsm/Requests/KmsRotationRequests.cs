@@ -74,8 +74,7 @@ public sealed class KmsRotationRequests
             next
         );
 
-    /// <summary>Sets the interval at which servers replace their identities. For admins.</summary>
-    /// <param name="days">The interval; 0: never.</param>
+    /// <summary>Sets the interval at which servers replace their identities; 0 days: never. For admins.</summary>
     public ValueTask<Outcome> ScheduleAsync(CallingInstance caller, ulong days, CancellationToken cancel)
     {
         string target = days.ToString(CultureInfo.InvariantCulture);
@@ -96,7 +95,7 @@ public sealed class KmsRotationRequests
         }
     }
 
-    /// <summary>Receives the epoch of the head of a server's records, and returns which keys the server must replace.</summary>
+    /// <summary>Stores which epoch's key encrypts a server's records. Returns which keys it must replace.</summary>
     public async ValueTask<Outcome<RotationOrders>> FollowAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
     {
         Outcome done = _ring.Admit(caller);
@@ -114,7 +113,7 @@ public sealed class KmsRotationRequests
             );
         }
 
-        // The rotation is read before the epoch, so that the epoch is never the older one.
+        // Read before MetadataEpoch, so that the answer never has a MetadataEpoch that is older than this value.
         ulong storedEpoch = Current.Reached;
         if (!done.IsOk)
         {
@@ -129,7 +128,7 @@ public sealed class KmsRotationRequests
         return new RotationOrders(_state.Kms.MetadataEpoch, storedEpoch, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
     }
 
-    /// <summary>Confirms the caller's own key as the server's only identity. Enrols another key as its next identity, if one is due.</summary>
+    /// <summary>Enrols a server's next identity if one is due, or confirms it if the caller already uses it.</summary>
     public async ValueTask<Outcome> ReplaceIdentityAsync(CallingInstance caller, InstanceKey next, CancellationToken cancel)
     {
         if (next != caller.Instance)
@@ -146,7 +145,7 @@ public sealed class KmsRotationRequests
         Outcome done = await ChangeAsync(
             caller,
             Events.ReplaceKmsIdentity,
-            null,
+            detail: null,
             server =>
                 server.NextKey != next
                     ? Proposal.Refuse(Outcome.Ok)
@@ -179,6 +178,7 @@ public sealed class KmsRotationRequests
     private EnrolledKmsServer? Find(ISealedView view, string name) =>
         view.Version(KmsRecords.PathOfServer(name)) is null ? null : _state.Kms.Servers.GetValueOrDefault(name);
 
+    // A change of the rotation may order the next epoch. So it must not share a commit with that epoch's creation.
     private void DependOnRotation(ISealedView view)
     {
         view.Version(KmsRecords.PathOfRotation);
@@ -194,22 +194,17 @@ public sealed class KmsRotationRequests
         CancellationToken cancel
     )
     {
-        Outcome done = _ring.Admit(caller);
-        if (done.IsOk)
-        {
-            done = await _committer.TryAsync(
-                view =>
-                {
-                    DependOnRotation(view);
-                    return _state.Kms.ServerWith(caller.Instance) is { } server && Find(view, server.Name) is not null
-                        ? change(server)
-                        : Proposal.Refuse<Outcome>(Refusals.NotAKmsServer);
-                },
-                cancel
-            );
-        }
-
+        Outcome admitted = _ring.Admit(caller);
+        Outcome done = admitted.IsOk ? await _committer.TryAsync(Propose, cancel) : admitted;
         _journal.Management(caller, kind, detail, done.Rv);
         return done;
+
+        Proposal<Outcome> Propose(ISealedView view)
+        {
+            DependOnRotation(view);
+            return _state.Kms.ServerWith(caller.Instance) is { } server && Find(view, server.Name) is not null
+                ? change(server)
+                : Proposal.Refuse<Outcome>(Refusals.NotAKmsServer);
+        }
     }
 }

@@ -83,7 +83,7 @@ public sealed class KmsServerRequests
             server.Name,
             Refusals.KmsServerName,
             OperationTexts.Target(server.Name, server.Key.ToArray()),
-            mandate => WriteAsync(mandate, server, cancel),
+            mandate => _committer.TryAsync(mandate, view => ProposeEnrolment(view, server), cancel),
             server.Key
         );
         if (done.IsOk)
@@ -98,11 +98,11 @@ public sealed class KmsServerRequests
     /// <summary>Withdraws a KMS server. Every HSM refuses its next request.</summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
         _enrolments.ChangeAsync(caller, Events.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
-            RemoveAsync(mandate, name, replacesKey: false, cancel)
+            _committer.TryAsync(mandate, view => ProposeRemoval(view, name, replacesKey: false), cancel)
         );
 
-    /// <summary>Enrols a server. Or withdraws it, and orders a new metadata key in the same commit. A change that is already made needs no approval.</summary>
-    /// <param name="key">Null to withdraw the server.</param>
+    /// <summary>Enrols or withdraws a server. A change that is already made needs no approval.</summary>
+    /// <param name="key">Null to withdraw the server, and to order a new metadata key in the same commit.</param>
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
     public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
@@ -111,7 +111,7 @@ public sealed class KmsServerRequests
         {
             string operation = key is { } given ? OperationTexts.EnrolKmsServer(name, given.ToArray()) : OperationTexts.WithdrawKmsServer(name);
             Outcome<Mandate> permitted = await _adminCredentials.ProveAsync(credentials, operation, cancel);
-            done = permitted.IsOk ? await CommitAsync(permitted.Value) : permitted.Cause;
+            done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, Propose, cancel) : permitted.Cause;
             await _journal.RecordAsync(
                 key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
                 $"{name}, by {_adminCredentials.NamesForAudit(credentials, done.IsOk)}",
@@ -125,8 +125,8 @@ public sealed class KmsServerRequests
 
         return done.IsOk ? _state.Kms.Rotation.Wanted : done.Cause;
 
-        ValueTask<Outcome> CommitAsync(Mandate mandate) =>
-            key is null ? RemoveAsync(mandate, name, replacesKey: true, cancel) : WriteAsync(mandate, new(name, key.Value), cancel);
+        Proposal<Outcome> Propose(ISealedView view) =>
+            key is null ? ProposeRemoval(view, name, replacesKey: true) : ProposeEnrolment(view, new(name, key.Value));
     }
 
     /// <summary>
@@ -157,65 +157,55 @@ public sealed class KmsServerRequests
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
     }
 
-    private ValueTask<Outcome> RemoveAsync(Mandate mandate, string name, bool replacesKey, CancellationToken cancel) =>
-        _committer.TryAsync(
-            mandate,
-            view =>
-            {
-                view.Version(KmsRecords.PathOfRotation);
-                view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
-                MetadataRotation rotation = _state.Kms.Rotation with { Wanted = _state.Kms.NewestEpoch + 1 };
-                if (view.Version(KmsRecords.PathOfServer(name)) is null)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
-                }
+    private Proposal<Outcome> ProposeRemoval(ISealedView view, string name, bool replacesKey)
+    {
+        view.Version(KmsRecords.PathOfRotation); // these two calls make the change depend on the records
+        view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
+        MetadataRotation rotation = _state.Kms.Rotation with { Wanted = _state.Kms.NewestEpoch + 1 };
+        if (view.Version(KmsRecords.PathOfServer(name)) is null)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
+        }
 
-                if (replacesKey && _state.Membership.WrittenForm < KmsRecords.FormOfRotation)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
-                }
+        if (replacesKey && _state.Membership.WrittenForm < KmsRecords.FormOfRotation)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
+        }
 
-                string renewalPath = KmsRecords.PathOfRenewal(name);
-                Change[] renewal = view.Version(renewalPath) is null ? [] : [Change.Delete(renewalPath)];
-                Change[] newKey = replacesKey ? [Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [];
-                return Proposal.Write(Outcome.Ok, [Change.Delete(KmsRecords.PathOfServer(name)), .. renewal, .. newKey]);
-            },
-            cancel
-        );
+        string renewalPath = KmsRecords.PathOfRenewal(name);
+        Change[] renewal = view.Version(renewalPath) is null ? [] : [Change.Delete(renewalPath)];
+        Change[] newKey = replacesKey ? [Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [];
+        return Proposal.Write(Outcome.Ok, [Change.Delete(KmsRecords.PathOfServer(name)), .. renewal, .. newKey]);
+    }
 
-    private ValueTask<Outcome> WriteAsync(Mandate mandate, EnrolledKmsServer server, CancellationToken cancel) =>
-        _committer.TryAsync(
-            mandate,
-            view =>
-            {
-                view.Version(KmsRecords.PathOfSecret(0));
-                Change[] changes =
-                [
-                    Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)),
-                    .. _secrets.Draw(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
-                ];
-                if (_state.Membership.WrittenForm < KmsRecords.Form)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld);
-                }
+    private Proposal<Outcome> ProposeEnrolment(ISealedView view, EnrolledKmsServer server)
+    {
+        view.Version(KmsRecords.PathOfSecret(0)); // so that only one enrolment creates the first secret
+        Change[] changes =
+        [
+            Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)),
+            .. _secrets.Draw(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
+        ];
+        if (_state.Membership.WrittenForm < KmsRecords.Form)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld);
+        }
 
-                if (_state.Kms.ServerWith(server.Key)?.Name == server.Name)
-                {
-                    return Proposal.Refuse(Outcome.Ok);
-                }
+        if (_state.Kms.ServerWith(server.Key)?.Name == server.Name)
+        {
+            return Proposal.Refuse(Outcome.Ok);
+        }
 
-                if (_state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.KmsServerThere);
-                }
+        if (_state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.KmsServerThere);
+        }
 
-                if (_state.Kms.Servers.Count >= MaxServers)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers);
-                }
+        if (_state.Kms.Servers.Count >= MaxServers)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers);
+        }
 
-                return Proposal.Write(Outcome.Ok, changes);
-            },
-            cancel
-        );
+        return Proposal.Write(Outcome.Ok, changes);
+    }
 }

@@ -88,7 +88,7 @@ public sealed class LoginRequests
 
     /// <summary>C_Login with "user:password". The password hash takes tens of milliseconds by design.</summary>
     public ValueTask<Outcome<Ticket>> LoginAsync(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
-        LoginAsync(caller, type, pin, 0, cancel);
+        LoginAsync(caller, type, pin, request: 0, cancel);
 
     /// <summary>C_Login for a request with a number.</summary>
     /// <param name="request">The number of the request in its instance. If a client does not get the answer, it repeats the request with
@@ -126,9 +126,7 @@ public sealed class LoginRequests
         return done;
     }
 
-    /// <summary>
-    /// Returns a challenge of 32 bytes that a user signs to log in. It accepts any name, so that it does not reveal which users exist.
-    /// </summary>
+    /// <summary>Returns 32 bytes to sign for a login. It accepts any name, to hide which users exist.</summary>
     public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name) => _loginService.BeginMfaLogin(caller, type, name);
 
     /// <summary>Logs in with "user:password" and a signature over a challenge of this instance.</summary>
@@ -159,9 +157,7 @@ public sealed class LoginRequests
     /// <summary>A Unix socket needs a login, because the HSM can't limit all resources that its peer uses in the kernel.</summary>
     public Outcome MayUseLocalSocket(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.UseLocalSocket);
 
-    /// <summary>
-    /// Returns the cause to show for a refusal. If the refusal only says that nobody is logged in, this returns what ended the login.
-    /// </summary>
+    /// <summary>Returns the refusal to show. "Not logged in" is replaced by the reason why the login ended.</summary>
     public Cause Explain(CallingInstance caller, Cause refusal)
     {
         bool lacksLogin = refusal == Refusals.NotLoggedIn || refusal == Refusals.LoginEnded;
@@ -181,12 +177,12 @@ public sealed class LoginRequests
     {
         AuditSubject who = caller.Subject;
         Outcome? result = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : (Outcome)Refusals.SessionReadOnly;
-        if (result is not { } done)
+        if (result is not { } done) // an earlier attempt of this request has made the change
         {
             return Outcome.Ok;
         }
 
-        string? userOfPin = null;
+        string? userOfPin = null; // without a login, the old PIN names the user
         if (who.User is "" && _users.SplitPin(oldPin, Role.CryptoUser) is { IsOk: true } split)
         {
             userOfPin = _users.NameForAudit(split.Value.Name, Role.CryptoUser);

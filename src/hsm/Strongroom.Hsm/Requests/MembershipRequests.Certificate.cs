@@ -12,8 +12,7 @@ public sealed partial class MembershipRequests
     /// <summary>The cluster's next TLS key, encrypted like <see cref="ClusterCertificate.SealedKey"/>; null if none was generated.</summary>
     public ReadOnlyMemory<byte>? NextKey => _membership.NextKey?.SealedKey;
 
-    /// <summary>Stores a new key pair as the cluster's next TLS key, unless there is already one.</summary>
-    /// <returns>The stored key.</returns>
+    /// <summary>Stores a key pair as the cluster's next TLS key, unless there is one. Returns the stored key.</summary>
     public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> generated, CancellationToken cancel)
     {
         Outcome done = await _committer.TryAsync(
@@ -32,10 +31,8 @@ public sealed partial class MembershipRequests
         return NextKey is { } stored ? stored : (Outcome<ReadOnlyMemory<byte>>)Refusals.HsmsChanged;
     }
 
-    /// <summary>Replaces the certificate of all HSMs.</summary>
+    /// <summary>Replaces the certificate of all HSMs. It and the certificate of its CA are in PEM.</summary>
     /// <param name="mandate">Permission for this change. Null while the cluster is being initialized and has no admin yet.</param>
-    /// <param name="certificate">PEM.</param>
-    /// <param name="customerCa">PEM of the CA that signed it.</param>
     /// <param name="nextKey">The cluster's next key, if the certificate is for that key. It then replaces the present key.</param>
     public async ValueTask<Outcome> ReplaceCertificateAsync(
         Mandate? mandate,

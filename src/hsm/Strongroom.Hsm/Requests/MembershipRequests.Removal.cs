@@ -58,11 +58,7 @@ public sealed partial class MembershipRequests
 
     /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
     public async ValueTask<Outcome> StayAsync(CancellationToken cancel) =>
-        await DecideAsync(
-            NoPermissionNeeded,
-            view => ClearOwnLeavingMark(view) is { Length: > 0 } changes ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse(Outcome.Ok),
-            cancel
-        );
+        await DecideAsync(NoPermissionNeeded, view => Proposal.Write(Outcome.Ok, ClearOwnLeavingMark(view)), cancel);
 
     /// <summary>
     /// Removes an HSM from the cluster, and begins a new epoch. So no copy of the removed HSM's disk or backups can decrypt later records.
@@ -70,7 +66,6 @@ public sealed partial class MembershipRequests
     /// because it has already lost its keys. An HSM that was already removed can be removed again, so that an interrupted removal can
     /// continue.
     /// </summary>
-    /// <param name="isErased">Whether the HSM has proved that it was erased.</param>
     /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>
     public async ValueTask<Outcome> WithdrawAsync(
         string hsm,
@@ -129,6 +124,7 @@ public sealed partial class MembershipRequests
 
     private Cause? RefuseWithdrawal(ISealedView view, string hsm, bool isErased)
     {
+        // An erased HSM has already lost the KMS's keys, so being their last holder is no reason to keep it.
         if (JudgeLeaving(view, hsm) is { } refusal && (!isErased || refusal != Refusals.LastHolder))
         {
             return refusal;
@@ -174,13 +170,12 @@ public sealed partial class MembershipRequests
         return Staying(hsm).Any(HasTokenKeys) ? null : Refusals.LastHolder;
     }
 
-    // Returns the members that have the cluster's keys after this one is removed. An HSM that agrees to the removal of another one stays
-    // itself.
+    // The other members that are not leaving. This HSM always counts, because it stays if it lets another one leave.
     private IEnumerable<Member> Staying(string without) => Others(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
 
     private bool HasTokenKeys(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
 
-    // Writes the record of the removal in addition to that of the member, because released HSMs read both.
+    // A member that also has a removal record counts as leaving. Released HSMs can already read both records.
     private Change MarkAsLeaving(string hsm)
     {
         var leaving = new WithdrawnRecord(WithdrawnRecord.PathOf(_membership.Members[hsm].IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: false);

@@ -75,13 +75,13 @@ public sealed partial class MembershipRequests
             {
                 if (!_membership.Members.TryGetValue(hsm, out Member? existing))
                 {
-                    return Proposal.Refuse(true);
+                    return Proposal.Refuse(true); // not a member, so nothing is written
                 }
 
                 Member moved = existing with { Address = address, Port = port, RecordForm = Member.NewestForm };
                 Change[] member = existing == moved ? [] : [Put(moved)];
                 Change[] changes = [.. member, .. RaiseForm([moved, .. Others(hsm)])];
-                return changes.Length > 0 ? Proposal.Write(true, changes) : Proposal.Refuse(true);
+                return Proposal.Write(true, changes);
             })
         );
 
@@ -137,12 +137,11 @@ public sealed partial class MembershipRequests
         return wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld : null;
     }
 
-    // Reads the latest state before the decision. A refusal writes nothing, so the store would not notice that it is based on outdated
-    // data.
+    // Reads the newest state first. A refusal writes nothing, so the store would not notice that its data is outdated.
     private async ValueTask<Outcome> DecideAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
-        await _committer.TryLookAsync(cancel) is { IsOk: false } away ? away : await _committer.TryAsync(mandate, change, cancel);
+        (await _committer.TryLookAsync(cancel)).Cause ?? await _committer.TryAsync(mandate, change, cancel);
 
-    // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
+    // Checks the admins' credentials. If there are none, the setting auto-join permits the step where that is allowed.
     private async ValueTask<Outcome<Mandate>> PermitAsync(
         IReadOnlyList<AdminCredential> credentials,
         bool allowsAutoJoin,
@@ -153,7 +152,7 @@ public sealed partial class MembershipRequests
         allowsAutoJoin && credentials.Count == 0 && _state.Settings.AutoJoin
             ? new Mandate(view =>
             {
-                view.Version(ClusterSettings.Path);
+                view.Version(ClusterSettings.Path); // makes the change depend on the settings
                 return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
             })
             : await _credentials.ProveAsync(credentials, statement, cancel, isFinal);

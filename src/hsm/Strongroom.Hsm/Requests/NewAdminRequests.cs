@@ -58,13 +58,13 @@ public sealed class NewAdminRequests
 
         if (!SignerKey.Verify(key, OperationTexts.DigestOfNewAdmin(_options.Cluster, normalName.Value), signature.Span))
         {
-            return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong;
+            return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong; // IsOne: a valid key
         }
 
         return NewAdmin.Seal(_keys, normalName.Value, password.Span, key.Span, _options.Clock.GetUtcNow());
     }
 
-    /// <summary>Creates the admin. An existing admin without an approval key can submit their own data, which introduces a quorum. For admins.</summary>
+    /// <summary>Creates an admin, or renews the caller if that admin has no approval key yet. For admins.</summary>
     /// <param name="encrypted">From <see cref="Prepare"/>.</param>
     public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> encrypted, CancellationToken cancel)
     {

@@ -47,7 +47,7 @@ public sealed class ObjectRequests
         RawAttribute[] template,
         CancellationToken cancel
     ) =>
-        _creations.MakeAsync(caller, session, Events.CreateObject, null, ObjectHandle.None, () =>
+        _creations.MakeAsync(caller, session, Events.CreateObject, mechanism: null, from: ObjectHandle.None, () =>
             _maker.CreateAsync(caller, session, creation, template, cancel)
         );
 
@@ -122,7 +122,6 @@ public sealed class ObjectRequests
         return open.IsOk ? _reader.Prefetch(caller, handles, types) : open.Cause;
     }
 
-    /// <returns>The size in bytes.</returns>
     public Outcome<ulong> GetSize(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
         Outcome<Session> open = _sessions.Require(caller, session);

@@ -23,7 +23,7 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (call.Bits is not (4 or 6 or 8 or 10 or 12 or 14 or 16))
+        if (call.Bits is not (4 or 6 or 8 or 10 or 12 or 14 or 16)) // the tag length in bytes
         {
             return MechanismRefusals.CcmTag;
         }
@@ -42,10 +42,12 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
         return call.Length is { } length && FitsBesideNonce(length, nonceLength) ? Outcome.Ok : MechanismRefusals.CcmLength;
     }
 
-    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, use == Use.Encrypt ? TagSize(call) : 0, 1, 0);
+    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
+        new(Fixed: 0, Add: use == Use.Encrypt ? TagSize(call) : 0, Block: 1, MaxInput: 0);
 
     protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => (ulong)length == call.Length!.Value;
 
+    // Callers give the length in the parameter with or without the tag, so both are accepted.
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) =>
         length >= TagSize(call) && ((ulong)(length - TagSize(call)) == call.Length!.Value || (ulong)length == call.Length!.Value);
 
@@ -66,13 +68,13 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
 
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
-        // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
+        // Copies the parameter, because the request's memory is freed. Hash = null: no second nonce is generated.
         var drawn = use == Use.Encrypt && MessageIv.IsDrawn(call) ? new DrawnIv(MessageIv.Draw(call)) : DrawnIv.None;
         var copy = call with { Iv = (drawn.Bytes ?? call.Iv!.Value).ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray(), Hash = null };
         return new HeldBackOperation(use, key!, WholeInputWork(use, copy, mode), drawn);
     }
 
-    // SP 800-38C A.1: the length of the message must fit into 15 - n bytes, where n is the length of the nonce.
+    // SP 800-38C A.1: a nonce of n bytes leaves 15 - n bytes for the length. With n below 12, every int fits.
     private static bool FitsBesideNonce(ulong length, int nonceLength) =>
         length <= int.MaxValue && (nonceLength < 12 || length < 1UL << (8 * (15 - nonceLength)));
 

@@ -23,15 +23,13 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (call.Bits is not (>= 1 and <= 128))
+        if (call.Bits is not (>= 1 and <= 128)) // the width of the counter
         {
             return MechanismRefusals.CounterBits;
         }
 
         return call.Iv is { Length: Block } ? Outcome.Ok : MechanismRefusals.IvLength;
     }
-
-    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, 0, 1, 0);
 
     protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => (ulong)length <= BytesLeft(call);
 
@@ -60,7 +58,7 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
         var bits = (int)call.Bits!.Value;
         if (bits == 128)
         {
-            return ulong.MaxValue;
+            return ulong.MaxValue; // a counter that fills the block may wrap, because no block can repeat
         }
 
         var counterValues = UInt128.One << bits;

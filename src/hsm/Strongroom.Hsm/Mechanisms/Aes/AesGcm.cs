@@ -42,14 +42,14 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 
         if (mode == ClusterMode.Fips && use is (Use.Encrypt or Use.Wrap))
         {
-            return AsksForIv(iv) ? Outcome.Ok : MechanismRefusals.IvGiven;
+            return AsksForIv(iv) ? Outcome.Ok : MechanismRefusals.IvGiven; // only the HSM may choose the IV
         }
 
         return iv.Length is >= 1 and <= Aead.MaxNonceSize ? Outcome.Ok : MechanismRefusals.IvLength;
     }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        new(0, use is Use.Encrypt or Use.Wrap ? TagSize(call) : 0, 1, 0);
+        new(Fixed: 0, Add: use is Use.Encrypt or Use.Wrap ? TagSize(call) : 0, Block: 1, MaxInput: 0);
 
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length >= TagSize(call);
 
@@ -94,7 +94,7 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
             return MechanismRefusals.IvLength;
         }
 
-        return fips ? MessageIv.Check(call, GeneratedIvSize * 8) : MessageIv.Check(call);
+        return fips ? MessageIv.Check(call, fewestBits: GeneratedIvSize * 8) : MessageIv.Check(call);
     }
 
     private static bool AsksForIv(ReadOnlySpan<byte> iv) => iv.Length == GeneratedIvSize && !iv.ContainsAnyExcept((byte)0);

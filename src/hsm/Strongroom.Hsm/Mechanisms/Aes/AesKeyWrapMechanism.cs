@@ -32,7 +32,9 @@ public abstract class AesKeyWrapMechanism(ulong number, string name) : CipherMec
     }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        use is Use.Encrypt or Use.Wrap ? new OutputLength(0, HalfBlock, HalfBlock, MaxPlaintext) : new OutputLength(0, 0, 1, MaxPlaintext + 2 * HalfBlock);
+        use is Use.Encrypt or Use.Wrap
+            ? new OutputLength(Fixed: 0, Add: HalfBlock, Block: HalfBlock, MaxInput: MaxPlaintext)
+            : new OutputLength(Fixed: 0, Add: 0, Block: 1, MaxInput: MaxPlaintext + 2 * HalfBlock);
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {

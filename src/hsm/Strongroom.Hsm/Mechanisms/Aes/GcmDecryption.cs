@@ -35,8 +35,8 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
 
         if (_pass is null)
         {
-            _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first: null);
-            _pass.Take(_held.WrittenSpan, output);
+            _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first: null); // too long to buffer
+            _pass.Take(_held.WrittenSpan, output); // can't fail in the first pass
             _held.Clear();
         }
 
@@ -55,7 +55,7 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
             return MechanismRefusals.DecryptionFailed;
         }
 
-        if (!_pass.IsSecond)
+        if (!_pass.IsSecond) // the tag is valid, so the caller now sends the input again to get the plaintext
         {
             var first = _pass;
             _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first);

@@ -28,7 +28,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
     /// <returns>False if the second pass gets other data than the first one.</returns>
     public bool Take(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        var ivPart = Math.Min(_iv.Length - _ivCount, data.Length);
+        var ivPart = Math.Min(_iv.Length - _ivCount, data.Length); // the input may begin with the IV
         data[..ivPart].CopyTo(_iv.AsSpan(_ivCount));
         _ivCount += ivPart;
         data = data[ivPart..];
@@ -45,7 +45,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
                     return false;
                 }
 
-                _buffer.AsSpan(Piece).CopyTo(_buffer);
+                _buffer.AsSpan(Piece).CopyTo(_buffer); // the last bytes are held back, because they may be the tag
                 _buffered = tagSize;
             }
         }
@@ -80,6 +80,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
         _key.Dispose();
     }
 
+    // The first pass only stores the piece's digest. The second outputs the plaintext if the piece is unchanged.
     private bool ProcessPiece(int length, IBufferWriter<byte> output)
     {
         _cipher ??= new AeadOpenStream(_key.Span, _iv, associated);

@@ -10,18 +10,16 @@ internal static class MessageIv
     private const int MaxGeneratedLength = 64;
     private const int MinBits = 64;
 
-    /// <summary>Whether the call names a generator, as messages do.</summary>
+    /// <summary>Whether the call has a CK_GENERATOR_FUNCTION for its IV. The field Hash carries it.</summary>
     public static bool IsNamed(in MechanismCall call) => call.Hash is not null;
 
-    /// <summary>Whether the HSM generates the IV.</summary>
-    public static bool IsDrawn(in MechanismCall call) => call.Hash is not null and not (ulong)Generator.None;
+    /// <summary>Whether the HSM generates the IV. The field Hash carries the CK_GENERATOR_FUNCTION.</summary>
+    public static bool IsDrawn(in MechanismCall call) => call.Hash is not null and not Ckg.NoGenerate;
 
-    /// <summary>Checks the generator. The mechanism itself checks an IV from the caller.</summary>
-    /// <param name="call">The call, which names a generator.</param>
-    /// <param name="fewestBits">The minimum number of random bits.</param>
+    /// <summary>Checks the generator (in Hash) and the random bits. The mechanism checks a caller's own IV.</summary>
     public static Outcome Check(in MechanismCall call, int fewestBits = MinBits)
     {
-        if (call.Hash is not ((ulong)Generator.None or (ulong)Generator.Any or (ulong)Generator.Random))
+        if (call.Hash is not (Ckg.NoGenerate or Ckg.Generate or Ckg.GenerateRandom)) // Generate: the HSM chooses how
         {
             return MechanismRefusals.IvGenerator;
         }
@@ -57,13 +55,5 @@ internal static class MessageIv
         }
 
         return iv;
-    }
-
-    // CKG_…; with CKG_GENERATE the HSM chooses the method.
-    private enum Generator : ulong
-    {
-        None = Ckg.NoGenerate,
-        Any = Ckg.Generate,
-        Random = Ckg.GenerateRandom,
     }
 }

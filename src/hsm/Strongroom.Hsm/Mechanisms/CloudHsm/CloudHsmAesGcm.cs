@@ -32,7 +32,7 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
     }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        new(0, use is Use.Encrypt or Use.Wrap ? IvSize + TagSize(call) : 0, 1, 0);
+        new(Fixed: 0, Add: use is Use.Encrypt or Use.Wrap ? IvSize + TagSize(call) : 0, Block: 1, MaxInput: 0);
 
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length >= IvSize + TagSize(call);
 
@@ -56,8 +56,9 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
     {
         if (use == Use.Decrypt)
         {
-            var copy = call with { Aad = call.Aad.GetValueOrDefault().ToArray() };
-            return new GcmDecryption((SecretKey)key!, null, copy.Aad!.Value, TagSize(call), WholeInputWork(use, copy, mode));
+            var copy = call with { Aad = call.Aad.GetValueOrDefault().ToArray() }; // outlives the request's memory
+            var decryptWhole = WholeInputWork(use, copy, mode);
+            return new GcmDecryption((SecretKey)key!, iv: null, copy.Aad!.Value, TagSize(call), decryptWhole);
         }
 
         var iv = new byte[IvSize];

@@ -30,7 +30,8 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
     protected override DerivationPart[] PartsOf(in MechanismCall call)
     {
         var given = call.Parts ?? [];
-        return Array.TrueForAll(given, part => part.Kind <= VendorByteArray) ? InGivenOrder(given) : InFixedOrder(given);
+        bool hasOnlyCurrentTypes = Array.TrueForAll(given, part => part.Kind <= VendorByteArray);
+        return hasOnlyCurrentTypes ? InGivenOrder(given) : InFixedOrder(given);
     }
 
     // An empty byte array adds nothing, so it is left out.
@@ -41,7 +42,7 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
     {
         if (given.Any(part => !Order.Contains(part.Kind)) || given.Count(part => part.Kind == Label) > 1 || given.Count(part => part.Kind == Context) > 1)
         {
-            return [];
+            return []; // CheckCall refuses an empty list
         }
 
         var hasLabelOrContext = given.Any(part => part.Kind is Label or Context);
@@ -68,7 +69,7 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
                 VendorIterationVariable or CounterFormat => IterationVariable,
                 VendorDerivedLength or KeyLengthFormat => DerivedLength,
                 VendorByteArray or Label or Context or Bytes => ByteArray,
-                _ => 0,
+                _ => 0, // not a type of the standard, so CheckCall refuses it
             },
         };
 }

@@ -19,7 +19,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (call.Hash != Ckd.Null && HashOf(call.Hash) is null)
+        if (call.Hash != Ckd.Null && HashOf(call.Hash) is null) // Hash carries the KDF
         {
             return MechanismRefusals.KdfUnknown;
         }
@@ -29,7 +29,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
             return MechanismRefusals.SharedDataUnused;
         }
 
-        if (mode == ClusterMode.Fips && key is RawKey)
+        if (mode == ClusterMode.Fips && key is RawKey) // X25519
         {
             return MechanismRefusals.NotApproved;
         }
@@ -37,6 +37,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
         return PointOf(key, call).IsEmpty ? MechanismRefusals.PeerInvalid : Outcome.Ok;
     }
 
+    // Without a KDF, the default length is that of the shared secret. With one, the template must give it.
     protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
         call.Hash == Ckd.Null ? (baseKey as EcKey)?.Curve.Size ?? RawCurve.KeySize : null;
 
@@ -44,12 +45,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
     {
         var key = (AsymmetricKey)baseKey;
         using var peer = PeerOf(key, call);
-        if (peer is null)
-        {
-            return MechanismRefusals.PeerInvalid;
-        }
-
-        using var secret = key.Evp.Agree(peer);
+        using var secret = peer is null ? null : key.Evp.Agree(peer);
         if (secret is null)
         {
             return MechanismRefusals.PeerInvalid;
@@ -68,7 +64,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
 
     private static ReadOnlySpan<byte> PointOf(KeyMaterial key, in MechanismCall call)
     {
-        var given = call.Iv.GetValueOrDefault().Span;
+        var given = call.Iv.GetValueOrDefault().Span; // Iv carries the other party's public point
         return key is EcKey ec ? EcPoint.FromAttribute(ec.Curve, given) : RawImport.PointOf(given);
     }
 
@@ -83,7 +79,6 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
         return EvpKey.TryOpenEcPublic(((EcKey)key).Curve, point, out var peer) ? peer : null;
     }
 
-    // CKD_…_KDF.
     private static DigestAlgorithm? HashOf(ulong? function) =>
         function switch
         {

@@ -26,6 +26,7 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
+        // Bits selects the form (0 to OfDigest), and Iv carries the context.
         if (call.Bits is > OfDigest || call.Iv.GetValueOrDefault().Length > Ed25519Variant.LongestContext)
         {
             return MechanismRefusals.ParameterShape;
@@ -34,7 +35,8 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
         return mode == ClusterMode.Fips && IsVariant(call) ? MechanismRefusals.NotApproved : Outcome.Ok;
     }
 
-    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(Ed25519.SignatureSize, 0, 1, 0);
+    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
+        new(Fixed: Ed25519.SignatureSize, Add: 0, Block: 1, MaxInput: 0);
 
     protected override Outcome<DrawnIv> PerformChecked(
         Use use,
@@ -102,5 +104,6 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
             _ => Ed25519Form.Context,
         };
 
+    // Whether the call is Ed25519ph or Ed25519ctx (Iv carries the context), and not plain Ed25519.
     internal static bool IsVariant(in MechanismCall call) => FormOf(call) != Ed25519Form.Context || !call.Iv.GetValueOrDefault().IsEmpty;
 }

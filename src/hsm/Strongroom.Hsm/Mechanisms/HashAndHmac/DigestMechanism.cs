@@ -14,7 +14,8 @@ public sealed class DigestMechanism(ulong number, string name, DigestAlgorithm h
 
     public override FipsApproval Approval => hash.ApprovedForSigning ? FipsApproval.Full : FipsApproval.Legacy;
 
-    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(hash.Size, 0, 1, 0);
+    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
+        new OutputLength(Fixed: hash.Size, Add: 0, Block: 1, MaxInput: 0);
 
     protected override Outcome<DrawnIv> PerformChecked(
         Use use,

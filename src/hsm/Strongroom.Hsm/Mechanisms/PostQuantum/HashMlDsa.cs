@@ -15,7 +15,7 @@ public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA
             return MechanismRefusals.HashUnknown;
         }
 
-        Outcome common = base.CheckCall(use, call with { Hash = null }, key, mode);
+        Outcome common = base.CheckCall(use, call with { Hash = null }, key, mode); // the base refuses any Hash
         return common.IsOk ? CheckHash(use, hash, key, mode) : common;
     }
 

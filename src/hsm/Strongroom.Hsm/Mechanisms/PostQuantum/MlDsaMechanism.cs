@@ -21,13 +21,14 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         type == KeyType.MlDsa && objectClass == (use == Use.Sign ? ObjectClass.PrivateKey : ObjectClass.PublicKey);
 
+    // Bits carries the hedge variant (0 to Deterministic), and Iv the context.
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         call.Bits is > Deterministic || call.Iv.GetValueOrDefault().Length > MlDsaParameterSet.LongestContext || call.Hash is not null
             ? MechanismRefusals.ParameterShape
             : Outcome.Ok;
 
     protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        new(SetOf((PostQuantumKey)key!).SignatureSize, 0, 1, LongestInput(call));
+        new(Fixed: SetOf((PostQuantumKey)key!).SignatureSize, Add: 0, Block: 1, MaxInput: LongestInput(call));
 
     /// <summary>Length of the longest input in bytes; 0: no limit.</summary>
     protected virtual int LongestInput(in MechanismCall call) => 0;

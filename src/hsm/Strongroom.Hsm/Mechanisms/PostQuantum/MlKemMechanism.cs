@@ -15,7 +15,8 @@ public sealed class MlKemMechanism() : Mechanism(Ckm.MlKem, "CKM_ML_KEM")
         type == KeyType.MlKem && objectClass == (use == Use.Encapsulate ? ObjectClass.PublicKey : ObjectClass.PrivateKey);
 
     // C_EncapsulateKey returns this if the caller only asks for the length.
-    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(SetOf(key!).CiphertextSize, 0, 1, 0);
+    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
+        new(Fixed: SetOf(key!).CiphertextSize, Add: 0, Block: 1, MaxInput: 0);
 
     protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => MlKemParameterSet.SecretSize;
 

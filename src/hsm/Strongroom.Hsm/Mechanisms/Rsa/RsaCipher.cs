@@ -14,7 +14,9 @@ internal static class RsaCipher
     }
 
     public static OutputLength LengthOf(Use use, in RsaEncryption scheme, RsaKey key) =>
-        use is Use.Encrypt or Use.Wrap ? new OutputLength(key.Size, 0, 1, scheme.LongestInput(key.Size)) : new OutputLength(0, 0, 1, key.Size);
+        use is Use.Encrypt or Use.Wrap
+            ? new OutputLength(Fixed: key.Size, Add: 0, Block: 1, MaxInput: scheme.LongestInput(key.Size))
+            : new OutputLength(Fixed: 0, Add: 0, Block: 1, MaxInput: key.Size);
 
     public static Outcome<DrawnIv> Encrypt(in RsaEncryption scheme, RsaKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output, Cause tooLong)
     {

@@ -74,8 +74,8 @@ public sealed class RsaPkcs() : RsaPkcsMechanism(Ckm.RsaPkcs, "CKM_RSA_PKCS")
             return MechanismRefusals.WrappedKeyLength;
         }
 
-        // A private key can have any length, but random bytes never have its structure. So wrong padding is refused at the same place as a
-        // wrong structure.
+        // Against Bleichenbacher's attack, a message whose length does not fit the template is replaced by a
+        // pseudo-random substitute. For a private key any length fits: a substitute later fails as a wrong structure.
         var maskByLength = new byte[key.Size + 1];
         List<int> lengths = [.. Enumerable.Range(1, RsaEncryption.Pkcs1.LongestInput(key.Size)).Where(FitsTemplate)];
         if (lengths.Count == 0)
@@ -102,7 +102,8 @@ public sealed class RsaPkcs() : RsaPkcsMechanism(Ckm.RsaPkcs, "CKM_RSA_PKCS")
             target.Class != ObjectClass.SecretKey || (SecretKey.IsLengthValid(target.Type, length) && (target.Length ?? length) == length);
     }
 
-    // Returns the substitute's length. Like a real key, a substitute is the same for all templates of its length, and unrelated to other lengths.
+    // Derives the stand-in for a wrong key, and returns its length. As with a real key, its bytes depend on that length
+    // but on nothing else in the template, and are unrelated for different lengths.
     private static int DeriveSubstitute(RsaKey key, ReadOnlySpan<byte> wrapped, List<int> lengths, Span<byte> output)
     {
         using var exponent = key.Evp.ReadNumber("d");

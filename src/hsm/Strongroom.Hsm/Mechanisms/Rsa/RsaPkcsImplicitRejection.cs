@@ -62,7 +62,7 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
         DeriveKey(key, ciphertext, derivationKey.Span);
         Expand(derivationKey.Span, "message"u8, message);
         var length = ChooseLength(derivationKey.Span, RsaEncryption.Pkcs1.LongestInput(key.Size));
-        ShiftLeft(message, key.Size - length);
+        ShiftLeft(message, key.Size - length); // the substitute is the last `length` bytes
         return key.Evp.DecryptPkcs1OrSubstitute(ciphertext, message, length);
     }
 
@@ -90,7 +90,8 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
         }
     }
 
-    // Returns the last candidate that fits, in constant time. An attacker who learns this length can recognize the substitute.
+    // Picks the substitute message's length: the last pseudo-random candidate that is not too long. It runs in
+    // constant time, because an attacker who learns this length can recognize the substitute.
     private static int ChooseLength(ReadOnlySpan<byte> key, int longest)
     {
         using var candidates = SecretBuffer.Allocate(LengthCandidates * sizeof(ushort));
@@ -100,7 +101,7 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
         for (var at = 0; at < candidates.Length; at += sizeof(ushort))
         {
             var candidate = BinaryPrimitives.ReadUInt16BigEndian(candidates.Span[at..]) & mask;
-            var tooLongMask = (longest - candidate) >> 31;
+            var tooLongMask = (longest - candidate) >> 31; // all ones if it is too long, else 0
             length = (length & tooLongMask) | (candidate & ~tooLongMask);
         }
 
@@ -112,7 +113,7 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
     {
         for (var step = 1; step < bytes.Length; step *= 2)
         {
-            var moveMask = -(distance & step) >> 31;
+            var moveMask = -(distance & step) >> 31; // all ones if the distance has this bit, else 0
             for (var at = 0; at + step < bytes.Length; at++)
             {
                 bytes[at] = (byte)((bytes[at + step] & moveMask) | (bytes[at] & ~moveMask));

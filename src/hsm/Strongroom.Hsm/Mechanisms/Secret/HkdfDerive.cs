@@ -30,7 +30,7 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
             return MechanismRefusals.HashUnknown;
         }
 
-        if (call.Bits is not (1 or 2 or 3))
+        if (call.Bits is not (1 or 2 or 3)) // extract, expand, or both
         {
             return MechanismRefusals.HkdfSteps;
         }
@@ -39,6 +39,7 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
         return hasSaltKey || call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData ? Outcome.Ok : MechanismRefusals.HkdfSalt;
     }
 
+    // Mgf carries the salt type, and Length the handle of the salt key.
     public override ObjectHandle? OtherKeyOf(in MechanismCall call) => call.Mgf is Ckf.HkdfSaltKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;
 
     protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
@@ -48,7 +49,7 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
     {
         var hash = HashMechanisms.FromMechanism(call.Hash)!;
         var steps = StepsOf(call);
-        if (length > (steps == HkdfSteps.Extract ? hash.Size : 255 * hash.Size))
+        if (length > (steps == HkdfSteps.Extract ? hash.Size : 255 * hash.Size)) // RFC 5869 2.3
         {
             return KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
         }

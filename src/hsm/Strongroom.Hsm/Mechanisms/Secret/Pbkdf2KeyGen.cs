@@ -33,7 +33,7 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
             return MechanismRefusals.Pbkdf2Function;
         }
 
-        bool isWeak = call.Bits < MinApprovedIterations || salt.Length < MinApprovedSalt;
+        bool isWeak = call.Bits < MinApprovedIterations || salt.Length < MinApprovedSalt; // Bits: the iterations
         if (call.Bits is not (>= 1 and <= MaxIterations) || (isFips && isWeak))
         {
             return MechanismRefusals.Pbkdf2Weak;
@@ -63,7 +63,7 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
             : new SecretKey(type, Pbkdf2.DeriveKey(hash, password, salt, call.Bits.Value, length.Value));
     }
 
-    // CKP_PKCS5_PBKD2_HMAC_….
+    // Maps the numbers of CKP_PKCS5_PBKD2_HMAC_SHA1 and so on. Null if the function is not supported.
     private static DigestAlgorithm? HashOf(ulong? function) =>
         function switch
         {

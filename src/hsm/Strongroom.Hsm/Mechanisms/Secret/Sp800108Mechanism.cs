@@ -31,10 +31,7 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
     /// <summary>Whether the function can be used with the key's type: HMAC needs generic secrets, AES-CMAC needs AES keys.</summary>
     protected virtual bool TakesKey(bool isCmac, KeyType type) => isCmac == (type == KeyType.Aes);
 
-    /// <summary>
-    /// Returns the data parameters, with the types of the standard, in the order in which the function gets them. They are checked after
-    /// this.
-    /// </summary>
+    /// <summary>Returns the PRF's inputs in order, with the standard's types. They are checked afterwards.</summary>
     protected virtual DerivationPart[] PartsOf(in MechanismCall call) => call.Parts ?? [];
 
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
@@ -54,7 +51,7 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
         }
 
         var parts = PartsOf(call);
-        int maxCounters = FeedsBack ? 1 : 0;
+        int maxCounters = FeedsBack ? 1 : 0; // in counter mode, the iteration variable is already the counter
         bool hasRightCounts = Count(IterationVariable) == 1 && Count(Counter) <= maxCounters && Count(DerivedLength) <= 1;
         return hasRightCounts && Array.TrueForAll(parts, IsValid) ? Outcome.Ok : MechanismRefusals.Sp800108Layout;
 
@@ -104,9 +101,10 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
 
     private static DigestAlgorithm? HashOf(ulong? prf) => (MechanismCatalog.Find(prf.GetValueOrDefault()) as HmacMechanism)?.PseudoRandomFunction;
 
+    // The value of a DKM length field: the bits of the key, or of all computed blocks. Both arguments are in bytes.
     private static ulong BitsOf(DerivationPart length, int key, int segments) => 8UL * (ulong)(length.Method == SumOfKeys ? key : segments);
 
-    // In feedback mode the iteration variable is the previous block, and has no width.
+    // Whether a number fits the part's width. Width 0 is the previous block in feedback mode, which holds no number.
     private static bool Fits(DerivationPart part, ulong value) =>
         part.Kind == ByteArray || part.WidthInBits is 0 or >= 64 || value >> (int)part.WidthInBits == 0;
 
