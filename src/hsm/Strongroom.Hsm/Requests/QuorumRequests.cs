@@ -48,9 +48,7 @@ public sealed class QuorumRequests
     /// <summary>How many approvals the admins' services need, and how long tokens are valid. No login needed.</summary>
     public QuorumSettings Settings => _state.Quorum;
 
-    /// <summary>
-    /// Generates a token that is valid only in this login. An admin can have one for each service. For keys there can be any number.
-    /// </summary>
+    /// <summary>Generates a token for this login only. An admin can have one per service, but many for keys.</summary>
     /// <param name="key">The key, for services that concern a key; else None.</param>
     /// <returns>The approval data. Its SHA-256 is the token, which the approvers sign.</returns>
     public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, QuorumService service, ObjectHandle key)
@@ -78,7 +76,7 @@ public sealed class QuorumRequests
             or ApprovedOperation.ChangePassword
             or ApprovedOperation.DeleteKeyOwner
             or ApprovedOperation.ReplacePassword => NormalizeUserOperation(operation) is { } normal
-                ? _gate.Generate(caller, QuorumService.User, null, normal)
+                ? _gate.Generate(caller, QuorumService.User, key: null, normal)
                 : Refusals.UserNameInvalid,
             ApprovedOperation.EnrolKmsServer
             or ApprovedOperation.WithdrawKmsServer
@@ -89,7 +87,7 @@ public sealed class QuorumRequests
             or ApprovedOperation.EndLogins
             or ApprovedOperation.ScheduleClusterRotation
             or ApprovedOperation.WithdrawKeyPartner => Enrolments.IsName(operation.Target)
-                ? _gate.Generate(caller, QuorumService.Cluster, null, operation with { Role = Role.None })
+                ? _gate.Generate(caller, QuorumService.Cluster, key: null, operation with { Role = Role.None })
                 : Refusals.KmsServerName,
             _ => Refusals.QuorumServiceWrong,
         };
@@ -105,14 +103,14 @@ public sealed class QuorumRequests
         ObjectHandle key = _gate.KeyOf(caller, approvalData.Span);
         Outcome<IReadOnlyList<string>> done = _gate.Approve(caller, approvalData, signatures);
 
-        // Each signer has an event. A caller without a login can't make the log grow this way.
+        // Log one event for each known signer. A caller without a login can't make the log grow this way.
         IEnumerable<(string? Name, Role Role)> signers =
             from signature in signatures.Take(who.Role == Role.None ? 0 : ClusterLimits.MaxQuorumSignatures)
             where Enum.IsDefined(signature.Role) && signature.Role != Role.None
             let name = _state.Users.NameForAudit(signature.User, signature.Role)
             where name is not null
             select (name, signature.Role);
-        foreach ((string? name, Role role) in signers.Distinct().DefaultIfEmpty())
+        foreach ((string? name, Role role) in signers.Distinct().DefaultIfEmpty()) // Without signers, log one event.
         {
             _journal.Management(caller, Events.ApproveToken.Of(who, done.Rv, key, name, role, done.IsOk ? $"by {name}" : null));
         }
@@ -158,7 +156,7 @@ public sealed class QuorumRequests
         return permitted;
     }
 
-    /// <summary>Sets how many approvals a service of the admins needs; 1: none.</summary>
+    /// <summary>Sets how many approvals a service of the admins needs. With 1, one admin acts alone.</summary>
     public async ValueTask<Outcome> SetValueAsync(CallingInstance caller, QuorumService service, int value, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
@@ -205,9 +203,8 @@ public sealed class QuorumRequests
             : permitted.Cause;
     }
 
-    /// <summary>Registers the user's own key for approvals.</summary>
+    /// <summary>Registers the user's own key for approvals, after <see cref="BeginKeyRegistration"/>.</summary>
     /// <param name="key">SubjectPublicKeyInfo.</param>
-    /// <param name="challenge">From <see cref="BeginKeyRegistration"/>.</param>
     /// <param name="signature">Over the SHA-256 of the challenge, by the new key.</param>
     public async ValueTask<Outcome> RegisterKeyAsync(
         CallingInstance caller,
@@ -248,7 +245,7 @@ public sealed class QuorumRequests
                 return await _accounts.RegisterQuorumKeyAsync(_gate.Admit(login), login, key, cancel);
             }
 
-            // Otherwise a password could approve after all, with a key that it has registered.
+            // Passwords must not count as approvals. So a password must not be enough to register an approval key.
             string operationText = $"register the approval key with the SHA-256 {SignerKey.Fingerprint(key.Span)}";
             return await _gate.RunAsync(
                 caller,
@@ -259,7 +256,7 @@ public sealed class QuorumRequests
         }
     }
 
-    // Returns null if the target is not valid. It is a user's name, and for some operations a second word.
+    // The target is a user's name, for two operations followed by the new owner or the overlap. Null: it is not valid.
     private static NamedOperation? NormalizeUserOperation(NamedOperation operation)
     {
         string[] words = operation.Target.Split(' ');

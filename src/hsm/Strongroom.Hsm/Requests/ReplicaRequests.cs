@@ -84,7 +84,7 @@ public sealed class ReplicaRequests
         return done;
     }
 
-    // This does not use a request up, because the admin must export the same record again when the destination's admins have approved it.
+    // The approval request stays open, because the admin exports again when the destination's admins have approved.
     private async ValueTask<Outcome<Replica>> ReleaseAsync(CallingInstance caller, Export export, CancellationToken cancel)
     {
         Outcome<Mandate> permitted = await _gate.AdmitOrRequestAsync(caller, Permission.Replicate, $"send {export.Name} to a clone", isFinal: false, cancel);
@@ -93,7 +93,7 @@ public sealed class ReplicaRequests
             return permitted.Cause;
         }
 
-        permitted.Value.End(null);
+        permitted.Value.End(cause: null);
         return new Replica(export.Path, Seal(export.Path, export.Record));
     }
 
@@ -135,7 +135,7 @@ public sealed class ReplicaRequests
             return new Import(_names.Of(user), ObjectHandle.None, [], () => Refuse(user)) { User = user with { Generation = RandomNumber.Draw() } };
         }
 
-        HsmObject item = ObjectRecord.Read(sent.Path, 0, content.Span.ToArray());
+        HsmObject item = ObjectRecord.Read(sent.Path, version: 0, content.Span.ToArray());
         if (item.Sealed is null)
         {
             return new Import(_names.Of(item, []), item.Handle, ObjectRecord.Write(item), () => Refuse(item));
@@ -156,7 +156,8 @@ public sealed class ReplicaRequests
             return Refusals.ReplicaThere;
         }
 
-        return item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null) ? Refusals.ReplicaUserMissing : _history.RefuseMark(item);
+        bool lacksUser = item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null);
+        return lacksUser ? Refusals.ReplicaUserMissing : _history.RefuseMark(item);
     }
 
     private async ValueTask<Outcome<ObjectHandle>> PutAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)
@@ -178,7 +179,7 @@ public sealed class ReplicaRequests
             permitted.Value,
             view =>
             {
-                view.Version(path);
+                view.Version(path); // Makes the commit depend on this record.
                 view.DependOnAll(ObjectRecord.Prefix); // a trusted public key needs its private half
                 if (import.Refuse() is { } refusal)
                 {

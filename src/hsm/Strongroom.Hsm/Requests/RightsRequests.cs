@@ -20,8 +20,8 @@ public sealed class RightsRequests
     }
 
     /// <summary>Permits a KMS server to give out a right once, or opens a request for it.</summary>
-    /// <param name="operation">Describes the right. Empty only asks for the setting.</param>
-    /// <returns>Whether the setting is on.</returns>
+    /// <param name="operation">Describes the right. If it is empty, the call only reads the setting.</param>
+    /// <returns>Whether the setting approve-rights is on. A missing approval is a refusal.</returns>
     public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string operation, CancellationToken cancel)
     {
         if (_ring.Admit(caller) is { IsOk: false } refusal)

@@ -86,7 +86,7 @@ public sealed class RotationRequests
         Outcome done = await _store.Committer.TryAsync(
             view =>
             {
-                view.Version(MemberRecord.PathOf(hsm));
+                view.Version(MemberRecord.PathOf(hsm)); // Makes the commit depend on this record.
                 Member? changed = _state.Membership.Members.GetValueOrDefault(hsm)?.WithWrappingKey(key);
                 if (changed is null)
                 {

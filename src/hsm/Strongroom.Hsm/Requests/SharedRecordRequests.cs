@@ -87,28 +87,28 @@ public sealed class SharedRecordRequests
         SharedRecordSet next = current.With(record, default);
         if (!IsSupported)
         {
-            return Refuse(TooOld);
+            return WriteNothing(TooOld);
         }
 
         if (current.Version != version)
         {
-            return Refuse(0ul);
+            return WriteNothing(0ul); // 0 tells the caller that its version is outdated.
         }
 
         if (next.ByName.Count > MaxRecords)
         {
-            return Refuse(TooMany);
+            return WriteNothing(TooMany);
         }
 
         if (record.Content.IsEmpty && !exists)
         {
-            return Refuse(version);
+            return WriteNothing(version); // The record is already deleted.
         }
 
         Requirement requirement = _guard.Judge(view, record);
         if (requirement.Refusal is { } refusal)
         {
-            return Refuse(refusal);
+            return WriteNothing(refusal);
         }
 
         Change change = record.Content.IsEmpty ? Change.Delete(path) : Change.Put(path, record.Write());
@@ -123,8 +123,8 @@ public sealed class SharedRecordRequests
         }
 
         unapproved = requirement.OperationText;
-        return Refuse(requirement.IsStep ? MachineListRules.Unapproved : Refusals.QuorumNeeded);
+        return WriteNothing(requirement.IsStep ? MachineListRules.Unapproved : Refusals.QuorumNeeded);
 
-        static Proposal<Outcome<ulong>> Refuse(Outcome<ulong> answer) => Proposal.Refuse(answer);
+        static Proposal<Outcome<ulong>> WriteNothing(Outcome<ulong> answer) => Proposal.Refuse(answer);
     }
 }

@@ -75,7 +75,8 @@ public sealed class UserReports
 
     private UserRecord? FindCryptoUser(string name) => _state.Users.FindTyped(Role.CryptoUser, name);
 
-    // A search can't tell two own objects apart, and prefers them to shared ones. So the new owner's programs could get the wrong one.
+    // Returns the user's objects whose label or id the heir already sees on another object. A search can't tell two own
+    // objects apart, and prefers them to shared ones. So the heir's programs could get the wrong one.
     private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
     {
         var shared = _state
@@ -88,7 +89,7 @@ public sealed class UserReports
 
     private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(_state.Objects.Find).OfType<HsmObject>();
 
-    // Returns one key more than a page has, if there are enough.
+    // Collects more keys than fit on a page if it can, so that the caller sees whether another page follows.
     private List<ObjectHandle> NextKeysOf(Viewer viewer, ObjectHandle after)
     {
         var found = new List<ObjectHandle>();

@@ -101,7 +101,7 @@ public sealed class UserRequests
     public ValueTask<Outcome> ChangePasswordAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         ChangePasswordAsync(caller, name, role, password, KeyServices.None, cancel);
 
-    /// <summary>Changes a password, and ends the use of the user's public key for the named functions.</summary>
+    /// <summary>Changes a password. The user's public key is no longer used for the withdrawn services.</summary>
     public async ValueTask<Outcome> ChangePasswordAsync(
         CallingInstance caller,
         string name,
@@ -157,9 +157,7 @@ public sealed class UserRequests
         }
     }
 
-    /// <summary>
-    /// C_InitPIN, for admins, with "user:password". Creates this crypto-user. If the user exists, sets this password and unlocks the user.
-    /// </summary>
+    /// <summary>C_InitPIN with "user:password", for admins. Creates, or resets and unlocks, the crypto-user.</summary>
     public ValueTask<Outcome> InitPinAsync(CallingInstance caller, SessionId session, ReadOnlyMemory<byte> pin, CancellationToken cancel)
     {
         // First check the caller, so that callers who are not admins learn nothing about the PIN.
@@ -185,9 +183,7 @@ public sealed class UserRequests
     public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role) =>
         _loginService.BeginMfaRegistration(caller, name, role);
 
-    /// <summary>
-    /// Turns a user's second factor on or off. For the user and for admins. All logins of the user end, except for the caller's own.
-    /// </summary>
+    /// <summary>Turns a second factor on or off, by its user or an admin. Ends the user's other logins.</summary>
     public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
@@ -214,7 +210,7 @@ public sealed class UserRequests
         int count = Math.Min(users.Count, UsersPerPage);
         while (count < users.Count && count > 1 && users[count].Name == users[count - 1].Name)
         {
-            count--;
+            count--; // Do not split the users with the same name between two pages.
         }
 
         return new UserPage(users.GetRange(0, count), count < users.Count);

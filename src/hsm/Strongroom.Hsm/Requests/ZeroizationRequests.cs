@@ -69,6 +69,7 @@ public sealed class ZeroizationRequests
         return done;
     }
 
+    // This is only a check. Proposal.Refuse writes nothing, so it also returns the success.
     private Proposal<Outcome> RefuseIfLast(ISealedView view) =>
         _membership.JudgeLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
 

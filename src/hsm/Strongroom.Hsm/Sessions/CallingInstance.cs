@@ -10,6 +10,7 @@ namespace Strongroom.Hsm.Sessions;
 /// </summary>
 public sealed class CallingInstance
 {
+    private const int NotGranted = 0;
     private const int ForAnyUse = 1;
     private const int ForSingleCall = 2;
 
@@ -29,7 +30,6 @@ public sealed class CallingInstance
         Objects = new SessionObjects(budget.Objects);
     }
 
-    /// <summary>The public key that identifies the instance.</summary>
     public InstanceKey Instance { get; }
 
     /// <summary>Allows one login, logout or change of login at a time.</summary>
@@ -77,9 +77,6 @@ public sealed class CallingInstance
         set => _ended = value;
     }
 
-    /// <summary>Removes this login, unless it was already replaced.</summary>
-    internal bool TryRemove(Login login) => TryReplace(login, null);
-
     /// <summary>Replaces a login, or no login, unless it has changed meanwhile.</summary>
     internal bool TryReplace(Login? before, Login? after) => ReferenceEquals(Interlocked.CompareExchange(ref _login, after, before), before);
 
@@ -119,7 +116,6 @@ public sealed class CallingInstance
     /// <summary>The position up to which the audit log must be durable before this instance gets another reply.</summary>
     internal long MustBeDurable => Volatile.Read(ref _mustBeDurable);
 
-    /// <summary>Advances <see cref="MustBeDurable"/>.</summary>
     internal void AuditedUpTo(long ordinal)
     {
         long current = MustBeDurable;
@@ -129,9 +125,7 @@ public sealed class CallingInstance
         }
     }
 
-    /// <summary>
-    /// Records a context-specific login that was made outside an operation. It is for the next use of a CKA_ALWAYS_AUTHENTICATE key.
-    /// </summary>
+    /// <summary>Records a context-specific login outside an operation, for one CKA_ALWAYS_AUTHENTICATE use.</summary>
     /// <param name="ofAnyKind">Whether it is also valid for an operation with a C_…Init function. Programs of earlier releases need this,
     /// because they do not say which operation they confirm.</param>
     internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextLogins, ofAnyKind ? ForAnyUse : ForSingleCall);
@@ -144,13 +138,14 @@ public sealed class CallingInstance
             return true;
         }
 
-        return use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate
-            ? Interlocked.Exchange(ref _contextLogins, 0) != 0
-            : Interlocked.CompareExchange(ref _contextLogins, 0, ForAnyUse) == ForAnyUse;
+        bool isSingleCall = use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate;
+        return isSingleCall
+            ? Interlocked.Exchange(ref _contextLogins, NotGranted) != NotGranted
+            : Interlocked.CompareExchange(ref _contextLogins, NotGranted, ForAnyUse) == ForAnyUse;
     }
 
     /// <summary>Ends the context-specific login when the user logs out.</summary>
-    internal void EndContextLogin() => Volatile.Write(ref _contextLogins, 0);
+    internal void EndContextLogin() => Volatile.Write(ref _contextLogins, NotGranted);
 
     private sealed record CachedSubject(Login? Login, string Address, EnrolledKmsServer? Server, AuditSubject Subject);
 

@@ -17,7 +17,6 @@ internal sealed class Challenges
     private readonly List<Challenge> _open = [];
 
     /// <summary>Generates a challenge of 32 bytes. If there are too many, the oldest one is removed.</summary>
-    /// <param name="purpose">What a signature over it will prove.</param>
     /// <param name="user">Path of the user's record.</param>
     /// <param name="now">The present time of the boot clock.</param>
     public byte[] Draw(ChallengePurpose purpose, string user, TimeSpan now)

@@ -64,7 +64,7 @@ public sealed class KeptReplies
         }
     }
 
-    /// <summary>Whether this is a part that was already processed, or that has arrived after a newer one.</summary>
+    /// <summary>Whether this part of a multi-part operation is already processed, or comes after a newer one.</summary>
     public bool IsLate(ulong request, ReplyKind kind)
     {
         lock (_lock)
@@ -131,7 +131,7 @@ public sealed class KeptReplies
         }
     }
 
-    /// <summary>The <see cref="Sweeper"/> calls this every 30 seconds.</summary>
+    /// <summary>Removes expired replies. The <see cref="Sweeper"/> calls this every 30 seconds.</summary>
     internal void Age() => RemoveWhere(reply => !reply.IsRunning && ++reply.Sweeps >= (reply.IsSecret ? SweepsOfSecret : SweepsOfChange));
 
     internal void ForgetSecrets() => RemoveWhere(reply => reply.IsSecret);
@@ -164,22 +164,19 @@ public sealed class KeptReplies
     // Gives the reply a buffer. Only one secret reply is kept, so a new one replaces the former, and reuses its buffer if it fits.
     private bool TryMakeRoom(KeptReply reply, int length)
     {
-        if (reply.IsSecret && _secretReply is { } former)
+        KeptReply? former = reply.IsSecret ? _secretReply : null;
+        if (former is not null && former.Buffer.Length >= length)
         {
-            if (former.Buffer.Length >= length)
-            {
-                reply.Buffer = former.Buffer;
-                reply.Charged = former.Charged;
-                former.Charged = 0;
-                Remove(former);
-                return true;
-            }
-
+            reply.Buffer = former.Buffer;
+            reply.Charged = former.Charged;
+            former.Charged = 0;
             Remove(former);
+            return true;
         }
 
+        Remove(former);
         int size = reply.IsSecret ? length + SpareBytes : length;
-        bool hasRoom = _bytes.TryAdd(size + BytesOfEntry);
+        bool hasRoom = _bytes.TryAdd(size + BytesOfEntry); // Short replies are kept even without room.
         reply.Charged = hasRoom ? size + BytesOfEntry : 0;
         if (!hasRoom && length > ShortReply)
         {
@@ -190,11 +187,11 @@ public sealed class KeptReplies
         return true;
     }
 
-    // Most of the room is reserved for the output of parts.
+    // Keeps fewer replies once a quarter of the memory is used. The rest is reserved for multi-part output.
     private void RemoveOldest(KeptReply newest)
     {
-        int count = _bytes.Count > SessionLimits.KeptOutput / 4 ? _minCount : _maxCount;
-        for (int at = _replies.Count - count - 1; at >= 0; at--)
+        int keptCount = _bytes.Count > SessionLimits.KeptOutput / 4 ? _minCount : _maxCount;
+        for (int at = _replies.Count - keptCount - 1; at >= 0; at--)
         {
             KeptReply reply = _replies[at];
             if (!reply.IsRunning && !reply.IsSecret && reply != newest)

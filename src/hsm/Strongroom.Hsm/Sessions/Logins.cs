@@ -24,7 +24,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return Current(caller);
         }
 
-        if (caller.TryRemove(login))
+        if (caller.TryReplace(login, after: null))
         {
             RecordEnd(caller, login, cause);
             Clear(caller);
@@ -50,6 +50,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return Refusals.LoginOfDeletedUser;
         }
 
+        // During an overlap, logins with the former password stay valid.
         if (!login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation)
         {
             return Refusals.LoginOfOldPassword;
@@ -80,7 +81,8 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return cause;
         }
 
-        return Begin(caller, login) || caller.Login?.User == login.User ? Outcome.Ok : Refusals.OtherLoggedIn;
+        bool isLoggedIn = Begin(caller, login) || caller.Login?.User == login.User;
+        return isLoggedIn ? Outcome.Ok : Refusals.OtherLoggedIn;
     }
 
     /// <summary>Returns what ended the instance's last login; null if it was a logout, or if there was no login.</summary>
@@ -114,9 +116,9 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public bool HasChangedPin(CallingInstance caller, ulong request) =>
         request != 0 && state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfChange(request)), out _);
 
-    /// <summary>Returns the records by which other HSMs recognise a repeated C_SetPIN, and the login that continues after it.</summary>
+    /// <summary>Returns the records by which other HSMs recognise a repeated C_SetPIN and continue its login.</summary>
     /// <param name="request">0 if the client does not repeat the request.</param>
-    /// <param name="generation">The generation of the new credentials.</param>
+    /// <param name="generation">Of the new credentials. The records store it in place of an object handle.</param>
     public DoneRequest[] RecordsOfPinChange(CallingInstance caller, ulong request, Login? login, ulong generation)
     {
         if (request == 0)
@@ -128,7 +130,8 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         return login is null ? [done] : [done, done with { Request = new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)) }];
     }
 
-    // C_SetPIN ends all logins of the user except the caller's. The HSM that made the change may fail before the caller has a new ticket.
+    // Returns the login that continues after the caller's own C_SetPIN, or null. All other logins of the user end.
+    // The HSM that made the change may fail before the caller has a new ticket.
     private Login? AfterOwnPinChange(CallingInstance caller, Login login)
     {
         if (!state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)), out RecentCreations.Result change))

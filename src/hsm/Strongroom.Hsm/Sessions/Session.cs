@@ -92,7 +92,6 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
         }
     }
 
-    /// <summary>Ends an operation without a result, if it is open.</summary>
     public void Drop(Use use)
     {
         lock (_lock)

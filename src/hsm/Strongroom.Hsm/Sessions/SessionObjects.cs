@@ -8,7 +8,6 @@ internal sealed class SessionObjects(Tally tally)
 {
     private readonly ConcurrentDictionary<ObjectHandle, HsmObject> _byHandle = new();
 
-    /// <summary>An index of the objects in the dictionary, for searches.</summary>
     public ObjectIndex Index { get; } = new();
 
     public KeysInUse InUse { get; } = new();

@@ -14,7 +14,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
             return session;
         }
 
-        if (id.Value < 2)
+        if (id.Value < 2) // An id is twice a positive number, plus 1 for a read-write session.
         {
             return Refusals.SessionUnknown;
         }
@@ -35,7 +35,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
             return opened;
         }
 
-        caller.Budget.Sessions.Subtract();
+        caller.Budget.Sessions.Subtract(); // Another thread has just opened the same session.
         return caller.Sessions.TryGetValue(id, out session) ? session : Refusals.SessionUnknown;
     }
 

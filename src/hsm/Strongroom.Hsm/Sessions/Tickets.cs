@@ -91,6 +91,7 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
         TimeSpan sincePassword = passwordAge + (age > TimeSpan.Zero ? age : TimeSpan.Zero);
         return new Login(user, name, role, generation, new Moment(now.BootId, now.SinceBoot - sincePassword, now.Wall - sincePassword))
         {
+            // A ticket of an earlier format ends before the login's epoch.
             Epoch = reader.PeekState() == CborReaderState.EndArray ? 0 : Math.Min(reader.ReadUInt64(), ticket.Epoch),
         };
     }

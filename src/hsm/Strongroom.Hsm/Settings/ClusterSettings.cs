@@ -77,12 +77,12 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     {
         if (TrustedGcmUnwrap)
         {
-            return (this with { TrustedGcmUnwrap = false }).Write();
+            return (this with { TrustedGcmUnwrap = false }).Write(); // That setting has its own record.
         }
 
         var writer = new CborWriter(CborConformanceMode.Canonical);
         writer.WriteStartArray(2);
-        if (this == new ClusterSettings(Pkcs1Decryption))
+        if (this == new ClusterSettings(Pkcs1Decryption)) // All other settings have their default values.
         {
             writer.WriteInt32(FormatOfPkcs1Alone);
             writer.WriteBoolean(Pkcs1Decryption);

@@ -11,7 +11,6 @@ public sealed record QuorumSettings(int User, int Quorum, int Cluster, TimeSpan 
     /// <summary>The settings of a new cluster: no approvals needed, ten minutes.</summary>
     public static QuorumSettings Initial { get; } = new(1, 1, 1, TimeSpan.FromMinutes(10), TimeSpan.FromMinutes(10));
 
-    /// <summary>The most approvals that any service needs.</summary>
     public int Highest => Math.Max(User, Math.Max(Quorum, Cluster));
 
     /// <summary>Returns the number of approvals that a service of the admins needs.</summary>
@@ -24,7 +23,6 @@ public sealed record QuorumSettings(int User, int Quorum, int Cluster, TimeSpan 
             _ => throw new ArgumentOutOfRangeException(nameof(service), service, "This is not a service of the admins."),
         };
 
-    /// <summary>Returns the settings with another number for one service.</summary>
     public QuorumSettings With(QuorumService service, int value) =>
         service switch
         {

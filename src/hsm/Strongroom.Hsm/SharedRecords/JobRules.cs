@@ -8,7 +8,6 @@ namespace Strongroom.Hsm.SharedRecords;
 /// <summary>
 /// Decides who can open and finish a job. Other machines act on a job without a person, so it needs an admin even in a cluster without a quorum.
 /// </summary>
-/// <param name="hsm">This HSM.</param>
 internal sealed class JobRules(ClusterView state, string hsm)
 {
     public const string Prefix = "jobs/";
@@ -28,7 +27,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
 
     public static bool IsMeant(string record) => record.StartsWith(Prefix, StringComparison.Ordinal) || IsOfOneHsm(record);
 
-    /// <summary>For an accepted store, which may lack the cancellation of a job.</summary>
+    /// <summary>Deletes all jobs. An older store that admins accept may lack the cancellation of a job.</summary>
     public static async Task CancelAllAsync(Committer committer, ClusterView state, CancellationToken cancel)
     {
         Change[] jobs =
@@ -57,6 +56,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
         return isApproved ? ArgumentsOf(SharedJson.Read(job)) : null;
     }
 
+    /// <summary>Returns what a change of a job needs. A mark is the record with the hash of an approved job.</summary>
     public Requirement Of(ISealedView view, SharedRecord record)
     {
         if (IsOfOneHsm(record.Name))
@@ -102,7 +102,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
         return new(operation) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
     }
 
-    /// <summary>Whether a record only puts the repository of an approved job into effect.</summary>
+    /// <summary>Whether a record sets the repository of an approved job, and leaves the region key as it is.</summary>
     public bool Permits(SharedRecord record) =>
         FindApproved(JobNames.Repository) is { } job
         && record.Name == RetentionRules.Regions + (string?)job["region"]

@@ -55,7 +55,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
     private Requirement CheckUpdate(ListedMachine before, ListedMachine after)
     {
-        // Without its HSMs, a machine would count as lost in BeginsList. A second machine can lose its vote.
+        // BeginsList would take a machine without HSMs for lost. Marking a machine as second can take its etcd vote.
         bool losesHsms = HasHsm(before) && !HasHsm(after);
         bool cancelsRemoval = before.IsBeingRemoved && !after.IsBeingRemoved;
         if (losesHsms || cancelsRemoval || (after.IsSecond && !before.IsSecond))
@@ -70,9 +70,9 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         }
 
         bool isStolenNow = after.IsStolen && !before.IsStolen;
-        bool hides = before.IsBeingRemoved && HidesFromRemoval(before, after);
+        bool evadesRemoval = before.IsBeingRemoved && HidesFromRemoval(before, after);
         bool clearsStolen = before.IsStolen && !after.IsStolen;
-        if (hides || clearsStolen || (isStolenNow && !MayMarkAsStolen(before, after)))
+        if (evadesRemoval || clearsStolen || (isStolenNow && !MayMarkAsStolen(before, after)))
         {
             return Refused;
         }
@@ -91,21 +91,22 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         return after.Stage == before.Stage ? Requirement.None : Refused;
     }
 
-    // This operation has only the machine's name. So CheckUpdate also requires the operation of the removal, which has the certificate.
+    // This approval names only the machine. So CheckUpdate also requires that of the removal, with the certificate.
     private bool MayMarkAsStolen(ListedMachine before, ListedMachine after) =>
         after.IsBeingRemoved
         && after.Stage == before.Stage
         && requests.Permit(MachineOperationTexts.TreatAsStolen(before.Name), QuorumService.Cluster, isFinal: false) is not null;
 
-    // A continued removal withdraws only the HSMs and the KMS server that are still listed.
+    // Whether the update unlists an HSM or the KMS server. A resumed removal withdraws only those that are listed.
     private bool HidesFromRemoval(ListedMachine before, ListedMachine after) =>
         before.Hsms.Except(after.Hsms).Any(state.Membership.Members.ContainsKey) || (before.KmsServer is not null && before.KmsServer != after.KmsServer);
 
-    // After init, a move, a restore or a recovery, a machine lists itself for its new etcd.
+    // Whether this is the first machine of a new etcd. It lists itself after init, a move, a restore or a recovery.
     private bool BeginsList(ListedMachine? displaced, ListedMachine first) =>
         !ListMachinesOf(first.Store).Any() && (displaced is null || displaced.Store == ListedMachine.Removed || IsOfAbandonedEtcd(displaced));
 
-    // A leaving machine has no HSM either, but the other machines of its etcd do. The survivor of a recovery has the cluster's only HSM.
+    // Whether the machine's etcd is out of use: its other machines have no HSM. The machine itself has none either, or
+    // it has the cluster's only HSM, as the survivor of a recovery. A machine that only leaves does not count.
     private bool IsOfAbandonedEtcd(ListedMachine machine) =>
         !ListMachinesOf(machine.Store).Any(other => other.Name != machine.Name && HasHsm(other)) && (!HasHsm(machine) || state.Membership.IsAlone);
 
@@ -115,7 +116,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             .Select(record => ListedMachine.Read(record)!)
             .Where(machine => machine.Store == store);
 
-    // The admission of the machine's HSM uses the request. So a machine that was removed since can't return with it.
+    // Requires an approved, unused request to add the machine. Joining uses it up, so a removed machine can't return.
     private Requirement CheckAddition(ListedMachine machine)
     {
         byte[] pin = machine.ComputePin();
@@ -125,7 +126,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             .FirstOrDefault(Adds);
         return approved is null ? Refused : new(approved, IsStep: true);
 
-        // The record does not state the root of trust, so any word of the operation can stand for it.
+        // The approved text names the root of trust, but the record does not. So try each word of the text for it.
         bool Adds(string operation) =>
             operation.Split(' ').Any(word => operation == MachineOperationTexts.Add(machine.Name, machine.Address, machine.Zone, word, pin));
     }

@@ -70,7 +70,7 @@ internal static class RetentionRules
         return $"keep the audit logs {retention.Describe()}{stops}{string.Concat(changed)}";
     }
 
-    // A wrong protocol or CA also ends the delivery to a receiver.
+    // Describes the receivers whose protocol or CA changes, because a wrong one also ends the delivery.
     private static IEnumerable<string> ChangedConnections(JsonNode? before, JsonNode? after)
     {
         ILookup<string?, string> earlier = Receivers(before).ToLookup(AddressOf, ConnectionOf);
@@ -103,7 +103,8 @@ internal static class RetentionRules
         }
     }
 
-    // Each setting of a repository can keep backups from arriving, or from being read. A further repository takes a region's backups away from the first.
+    // Once any region has a repository, every change needs approval: it can keep backups from arriving or from being
+    // read, and a further repository takes a region's backups away from the first. Null: no approval is needed.
     private static string? DescribeRepositoryChange(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
     {
         string operation = after is null
@@ -127,7 +128,7 @@ internal static class RetentionRules
             ", ",
             from setting in store?.AsObject() ?? []
             where setting.Value is not null
-            orderby setting.Key != "store"
+            orderby setting.Key != "store" // Puts "store" first.
             select $"{JsonEncodedText.Encode(setting.Key)} {(setting.Key is "s3_authorities" or "s3_secret" ? Fingerprint(setting.Value) : setting.Value!.ToJsonString())}"
         );
 

@@ -26,10 +26,10 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
 
     public void NoteAcceptedBackup() => _restoreEnds = clock.Now.SinceBoot + RestoreWithin;
 
-    /// <summary>Call this in the transaction of the change.</summary>
+    /// <summary>Returns the approval that a change needs, or its refusal. Call this in its transaction.</summary>
     public Requirement Judge(ISealedView view, SharedRecord record)
     {
-        view.Version(QuorumRecord.Path);
+        view.Version(QuorumRecord.Path); // Makes the commit depend on the quorum settings.
         if (record.Name == QuorumMark.Name)
         {
             return new(Refusal: Malformed);
@@ -44,10 +44,10 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         {
             if (JobRules.IsMeant(record.Name))
             {
-                return RequireReadable(jobs.Of(view, record));
+                return RefuseUnreadable(jobs.Of(view, record));
             }
 
-            return HasQuorum ? RequireReadable(Judge(record)) : Requirement.None;
+            return HasQuorum ? RefuseUnreadable(Judge(record)) : Requirement.None;
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {
@@ -55,7 +55,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
     }
 
-    private static Requirement RequireReadable(Requirement requirement) =>
+    private static Requirement RefuseUnreadable(Requirement requirement) =>
         requirement.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             ? new(Refusal: Malformed)
             : requirement;

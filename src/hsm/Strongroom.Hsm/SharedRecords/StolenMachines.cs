@@ -19,7 +19,7 @@ internal static class StolenMachines
         "the HSM's machine is marked as stolen, so its receipt does not count. Run `strongroom machine delete` with --stolen"
     );
 
-    /// <summary>Refuses a new mark if the machine has no HSM whose removal could end the tickets.</summary>
+    /// <summary>Refuses to mark a machine as stolen if it has no HSM whose removal could end the tickets.</summary>
     public static Cause? RefuseMark(ClusterView state, ISealedView view, SharedRecord record)
     {
         if (ReadMachine(record) is not { IsStolen: true } marked || ReadMachine(state.Shared.ByName.GetValueOrDefault(record.Name)) is { IsStolen: true })
@@ -30,7 +30,7 @@ internal static class StolenMachines
         return marked.Hsms.Any(hsm => view.Version(MemberRecord.PathOf(hsm)) is not null) ? null : TooLate;
     }
 
-    /// <summary>Refuses the receipt of a stolen machine's HSM, because a removal with a receipt ends no ticket.</summary>
+    /// <summary>Refuses the erasure receipt of a stolen machine's HSM, because such a removal ends no ticket.</summary>
     public static Cause? RefuseReceipt(ClusterView state, ISealedView view, string hsm)
     {
         foreach (SharedRecord record in state.Shared.ByName.Values)
@@ -40,7 +40,7 @@ internal static class StolenMachines
                 continue;
             }
 
-            // After a mark in the same commit, the removal is evaluated again.
+            // Depend on the record, in case the same commit marks the machine as stolen.
             view.Version(SharedRecord.Prefix + record.Name);
             if (machine.IsStolen)
             {
@@ -51,7 +51,7 @@ internal static class StolenMachines
         return null;
     }
 
-    // A cluster without a quorum stores any content.
+    // Returns null for other records, and for malformed ones, which a cluster without a quorum can store.
     private static ListedMachine? ReadMachine(SharedRecord? record)
     {
         try

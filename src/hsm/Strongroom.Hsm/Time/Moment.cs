@@ -6,7 +6,6 @@ namespace Strongroom.Hsm.Time;
 /// </summary>
 internal readonly record struct Moment(Guid BootId, TimeSpan SinceBoot, DateTimeOffset Wall)
 {
-    /// <summary>Returns the point in time after this duration.</summary>
     public Moment In(TimeSpan time) => new(BootId, SinceBoot + time, Wall + time);
 
     /// <summary>Returns the time since <paramref name="earlier"/>. It is negative if that is in the future.</summary>

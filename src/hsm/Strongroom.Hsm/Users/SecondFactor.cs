@@ -40,5 +40,6 @@ internal readonly struct SecondFactor
             _ => null,
         };
 
+    /// <summary>False only if a signature was given and is wrong.</summary>
     public bool Holds(UserRecord user) => _kind != Kind.Signature || SignerKey.Verify(user.TokenKey, _challenge.Span, _signature.Span);
 }

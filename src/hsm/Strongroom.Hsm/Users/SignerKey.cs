@@ -47,13 +47,12 @@ internal static class SignerKey
         return oid switch
         {
             Rsa => Convert.ToHexString(new AsnReader(bits, AsnEncodingRules.DER).ReadSequence().ReadIntegerBytes().Span),
-            Ec => Convert.ToHexString(bits, 1, 32),
+            Ec => Convert.ToHexString(bits, 1, 32), // x follows the byte for the point's format.
             _ => Convert.ToHexString(bits),
         };
     }
 
-    /// <summary>Whether a signature was made by this key over this value.</summary>
-    /// <param name="value">32 bytes.</param>
+    /// <summary>Whether a signature was made by this key over this value of 32 bytes.</summary>
     public static bool Verify(ReadOnlyMemory<byte> info, ReadOnlySpan<byte> value, ReadOnlySpan<byte> signature)
     {
         using EvpKey? key = value.Length == ValueSize ? TryOpen(info) : null;
@@ -62,12 +61,12 @@ internal static class SignerKey
             return false;
         }
 
-        if (key.Raw is not null)
+        if (key.Raw is not null) // Ed25519
         {
             return key.VerifyWhole(value, signature);
         }
 
-        if (key.Curve is null)
+        if (key.Curve is null) // RSA
         {
             return key.Verify(SignatureScheme.Pkcs1(DigestAlgorithm.Sha256), value, signature);
         }

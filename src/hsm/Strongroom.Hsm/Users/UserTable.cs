@@ -37,7 +37,6 @@ internal sealed class UserTable
     /// <summary>Whether the first admin has set a password.</summary>
     public bool IsActive => _byPath.Values.Any(user => user.Role == Role.Admin);
 
-    /// <summary>Returns the user and the password of a PIN.</summary>
     public Outcome<(string Name, ReadOnlyMemory<byte> Password)> SplitPin(ReadOnlyMemory<byte> pin, Role role) =>
         TakesShortPins && !pin.Span.Contains((byte)':')
             ? (role == Role.Admin ? UserNames.FirstAdmin : Files.DevelopmentCluster.User, pin)

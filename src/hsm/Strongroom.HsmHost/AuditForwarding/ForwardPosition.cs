@@ -23,7 +23,7 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
         }
         catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)
         {
-            return new(0, 0);
+            return new(0, 0); // Without a readable file, forwarding starts at the beginning of the log.
         }
     }
 
@@ -38,7 +38,8 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
             using var reader = await feed.OpenAsync(Segment, cancel);
             if (reader is null)
             {
-                return await feed.NextAsync(0, cancel) > Segment; // The oldest segments were deleted.
+                var oldestSegment = await feed.NextAsync(0, cancel);
+                return oldestSegment > Segment; // Then this segment was only deleted as one of the oldest.
             }
 
             return reader.Next() == SegmentStep.Record

@@ -10,7 +10,6 @@ namespace Strongroom.HsmHost.Backups;
 /// <param name="Hsm">The id of the HSM that made the backup. Only its root of trust can open the backup.</param>
 /// <param name="Mode">The cluster's mode: FIPS or NON_FIPS.</param>
 /// <param name="RootOfTrust">The backup's root of trust: "file", "passphrase" or "shares".</param>
-/// <param name="Made">When the backup was made, in UTC.</param>
 internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, string RootOfTrust, DateTimeOffset Made)
 {
     /// <summary>The maximum length of the line in bytes.</summary>
@@ -22,15 +21,10 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
     private const int FormWithKms = 3;
     private const string Time = "yyyy-MM-ddTHH:mm:ssZ";
 
-    /// <summary>
-    /// Whether the backup has an item for the keys of the KMS's token epochs. If so, it has format 2 or later, otherwise format 1.
-    /// </summary>
+    /// <summary>Whether the backup has an item for the keys of the KMS's token epochs: from format 2 on.</summary>
     public bool HasTokenKeys { get; init; }
 
-    /// <summary>
-    /// Whether the backup also contains the records and files of the KMS. If so, it has format 3, in which the item for token keys may be
-    /// empty.
-    /// </summary>
+    /// <summary>Whether the backup has the KMS's records and files: format 3. Its token keys may be empty.</summary>
     public bool HasKms { get; init; }
 
     private int Form =>

@@ -37,17 +37,17 @@ internal static class BackupInspection
 
             var cluster = await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel));
             var kms = reader.Header.HasKms ? await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel)) : default;
-            return new InspectBackupReply("", cluster.Epoch, cluster.Sequence, kms.Sequence);
+            return new InspectBackupReply(Damage: "", cluster.Epoch, cluster.Sequence, kms.Sequence);
         }
         catch (StateException failed)
         {
-            // A key file that can't be read says nothing about the backup.
+            // An unreadable key file is the caller's error. Any other failure is reported as damage of the backup.
             if (isOpeningRoot)
             {
                 throw new IdentityException(failed.Message);
             }
 
-            return new InspectBackupReply(StepRunner.Shorten(failed.Message), 0, 0, 0);
+            return new InspectBackupReply(StepRunner.Shorten(failed.Message), Epoch: 0, Sequence: 0, KmsSequence: 0);
         }
     }
 

@@ -23,9 +23,7 @@ internal sealed class BackupReader : IDisposable
     /// <summary>The customer's CA in PEM.</summary>
     public const string TrustAnchor = "customerCA.crt";
 
-    /// <summary>
-    /// The keys of the KMS's token epochs, in the same format as in the state directory. Only in backups of format 2 or later.
-    /// </summary>
+    /// <summary>The keys of the KMS's token epochs, as in the state directory. Only from backup format 2 on.</summary>
     public const string TokenKeys = "kms-keys";
 
     // The longest frame contains 512 KiB of records and then a record of 1.5 MB, plus the overhead of CBOR.
@@ -87,8 +85,7 @@ internal sealed class BackupReader : IDisposable
     public SecretBuffer Item(BackupSeal seal, string item) => seal.TryOpenItem(item, _items[item]) ?? throw Damaged($"its item {item} was changed");
 
     /// <summary>Returns the records in pages. The file is read and checked to its end.</summary>
-    /// <param name="kind"><see cref="BackupSeal.Page"/> for the cluster's records, <see cref="BackupSeal.KmsPage"/> for the KMS's
-    /// records.</param>
+    /// <param name="kind"><see cref="BackupSeal.Page"/> (cluster) or <see cref="BackupSeal.KmsPage"/> (KMS).</param>
     /// <exception cref="StateException">A page was changed, moved or removed, or the file is incomplete.</exception>
     public async IAsyncEnumerable<IReadOnlyList<StoredRecord>> ReadAsync(BackupSeal seal, byte kind, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -157,7 +154,7 @@ internal sealed class BackupReader : IDisposable
         {
             var reader = new CborReader(page, CborConformanceMode.Canonical);
             var count = (reader.ReadStartArray() ?? 0) / 2;
-            var records = new List<StoredRecord>();
+            var records = new List<StoredRecord>(); // A backup has no revisions, so each record gets revision 1.
             for (var i = 0; i < count; i++)
             {
                 records.Add(new StoredRecord(reader.ReadTextString(), reader.ReadByteString(), new Revision(1)));

@@ -61,7 +61,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             }
             catch (Exception e) when (attempt < Attempts && e is StoreException or StateException { InnerException: StoreException })
             {
-                // The copied revision was compacted, because much was written in the meantime. Try again.
+                // Try again: the copied revision was compacted, or a key was replaced during the backup.
             }
         }
     }
@@ -211,7 +211,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         using var reopenedSeal = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
         using var keys = EpochKeyItem.Read(reader.Item(reopenedSeal, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
 
-        // The commit that begins an epoch is encrypted with the previous key, so the verification would not miss the new key.
+        // The verification can't notice that the newest key is missing, because the commit that begins an epoch is
+        // encrypted with the previous key. So read the store, and compare the epochs.
         _ = await cluster.Module.FindStoreTroubleAsync(cancel);
         if (cluster.Identity.Keys.CurrentEpoch > keys.CurrentEpoch)
         {

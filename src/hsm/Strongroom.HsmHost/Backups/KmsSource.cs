@@ -6,9 +6,7 @@ using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;
 
-/// <summary>
-/// The KMS that is included in a backup of the cluster. Its keys are in this cluster. The KMS keeps serving during the backup.
-/// </summary>
+/// <summary>The KMS to back up with the cluster that has its keys. It keeps serving during the backup.</summary>
 /// <param name="Location">The location of the KMS's records, in the same format as a store in hsm.json. Empty if the backup gets only files.</param>
 /// <param name="Files">The other files of the KMS, and the deployment's settings.</param>
 internal sealed record KmsSource(string Location, WireBackupFile[] Files)

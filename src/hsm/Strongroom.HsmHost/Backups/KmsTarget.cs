@@ -88,7 +88,7 @@ internal sealed record KmsTarget(string Location, string Folder)
             return;
         }
 
-        if (place.Folder is null)
+        if (place.Folder is null) // The store is in etcd, not in a local file.
         {
             var aside = new StoreLocation($"{place.Name}-before-restore-{now.ToUnixTimeMilliseconds()}{Location[place.Name.Length..]}");
             await place.MoveOthersAsync(readPages, aside, () => File.AppendAllLines(Path.Combine(Folder, MovedRecords), [aside.Name]), cancel);

@@ -83,7 +83,8 @@ internal static class AnchoredStore
                 anchor.Remember(head.Position, head.Hash);
             }
 
-            // From now on, the store counts as a restored backup. Admins must accept it, and this HSM becomes the only member.
+            // In a recovery, the highest sequence marks the store as a restored backup. So admins must accept it, and
+            // this HSM becomes the only member.
             if (state.Has(Files.HsmPlace.RecoveryFileName))
             {
                 new KnownMembers(state, root).KeepAsLost();
@@ -107,7 +108,7 @@ internal static class AnchoredStore
         return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted, others);
     }
 
-    // Nothing was written yet, so the HSM only refuses the request, which can be repeated.
+    // With a full store, the HSM only refuses the request. Nothing was written yet, so it can be repeated.
     private static async Task<IStore> CreateStoreAsync(StoreLocation store, CancellationToken cancel)
     {
         try

@@ -112,7 +112,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
             if (epochKey is not null)
             {
-                identity.TryKeepKeys(oldest: 0);
+                identity.TryKeepKeys(oldest: 0); // BeginEpoch has added a key, so store all keys.
             }
 
             if (decision is { WaivesFipsProvider: true } && module.Cluster.RequiresFipsProvider)
@@ -216,7 +216,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 ownHead = anchor.Newest;
 
                 // This comes before any commit, so that repeated attempts can't move an old anchor forward.
-                if (HandedAnchor is { } handed && (decision is not null || IsBefore(ownHead, handed)))
+                if (HandedAnchor is { } handed && (decision is not null || IsOlderOrForked(ownHead, handed)))
                 {
                     throw new StateException("the HSM's files were put back during its restart. Unseal it only if you know why");
                 }
@@ -232,8 +232,8 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
     private static bool MayLackEpochKey(StoreException failed, StoreAcceptance.Decision? decision) =>
         (decision is not null || StoreAcceptance.IsOfUnknownEpoch(failed)) && !PassingFault.Is(failed);
 
-    // Another head at the same position counts too.
-    private static bool IsBefore(HeadId head, HeadId other) => head.Position < other.Position || (head.Position == other.Position && head.Hash != other.Hash);
+    private static bool IsOlderOrForked(HeadId head, HeadId other) =>
+        head.Position < other.Position || (head.Position == other.Position && head.Hash != other.Hash);
 
     private void Notice(string text) => Log.Audit(logger, text);
 

@@ -22,7 +22,6 @@ internal sealed class ClusterService : IAsyncDisposable
     private volatile HeadComparison? _heads;
 
     /// <param name="cluster">The cluster. The caller must dispose it after this object.</param>
-    /// <param name="logger">The log for the HSM's life cycle.</param>
     public ClusterService(OpenCluster cluster, StateDirectory state, ILoggerFactory loggers, ILogger logger, Action<Exception> fail)
     {
         _cluster = cluster;
@@ -38,7 +37,6 @@ internal sealed class ClusterService : IAsyncDisposable
 
     public Receivers Receivers { get; }
 
-    /// <summary>Whether the HSM serves applications.</summary>
     public bool IsListening => _listener is not null;
 
     public void Listen(ServingHsm hsm, System.Net.IPEndPoint endPoint, TimeProvider clock)

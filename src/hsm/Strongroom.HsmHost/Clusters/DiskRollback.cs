@@ -10,8 +10,8 @@ namespace Strongroom.HsmHost.Clusters;
 internal static class DiskRollback
 {
     /// <summary>
-    /// If the TPM shows that the disk is an older copy, makes the HSM remember a head that only a new epoch can pass. The HSM then waits until
-    /// admins accept the store, also after a restart. Call this before the cluster is opened.
+    /// If the TPM shows that the disk is an older copy, makes the HSM wait until admins accept the store. For that, it
+    /// stores a head that only a new epoch can pass, so the wait survives restarts. Call this before the cluster opens.
     /// </summary>
     public static void RequireAcceptanceIfFound(StateDirectory state, RootOfTrust trust, RootKey root)
     {

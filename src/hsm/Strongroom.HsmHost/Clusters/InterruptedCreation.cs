@@ -25,13 +25,13 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
         try
         {
             await using var store = await location.OpenAsync(cancel);
-            var page = await store.ReadAsync(new("", Limit: MaxRecords), cancel);
+            var page = await store.ReadAsync(new("", Limit: MaxRecords), cancel); // A creation fits on one page.
             if (page is not { Next: null, Records: { } records } || (records.Count > 0 && !await IsOwnAndUnusedAsync(records, cluster, cancel)))
             {
                 return false;
             }
 
-            // Later starts would report the old heads in the history as damage.
+            // Compact the history too. Otherwise later starts would report its old heads as damage.
             var emptyFrom = records.Count == 0 ? page.At : await DeleteAsync(store, records, cancel);
             await store.CompactAsync(emptyFrom, cancel);
             return true;

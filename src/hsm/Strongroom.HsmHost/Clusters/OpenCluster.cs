@@ -46,11 +46,11 @@ internal sealed class OpenCluster(
     }
 
     /// <summary>If the store names a former wrapping key of this HSM, replaces that key and the cluster key.</summary>
-    /// <returns>Null, or why this is not possible now.</returns>
+    /// <returns>Why this is not possible now. Null if it is done or not needed.</returns>
     public async Task<string?> PublishMemberKeyAsync()
     {
         using var key = MemberKey.WasReplaced(state) ? MemberKey.Open(state, root) : null;
-        _newMemberKey = key?.ReadPoint();
+        _newMemberKey = key?.ReadPoint(); // UsesFormerMemberKey compares this with the store.
         try
         {
             if (!UsesFormerMemberKey)

@@ -12,14 +12,17 @@ internal sealed class PendingEvents(StateDirectory state, RootKey root)
 {
     private const string Item = "events.sealed";
 
-    public void Add(AuditOperation operation, IEnumerable<string> texts) =>
-        state.WriteSealed(root, Item, Encoding.UTF8.GetBytes(string.Join('\n', Read().Union(texts.Select(text => $"{operation} {text}")))));
+    public void Add(AuditOperation operation, IEnumerable<string> texts)
+    {
+        var lines = Read().Union(texts.Select(text => $"{operation} {text}"));
+        state.WriteSealed(root, Item, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+    }
 
     public async Task LogAsync(Module module)
     {
         foreach (var parts in Read().Select(line => line.Split(' ', 2)))
         {
-            // No login succeeds while the cluster is closed.
+            // A line is "operation text". Logins are failures, because none succeeds while the cluster is closed.
             var operation = Enum.Parse<AuditOperation>(parts[0]);
             await (operation == AuditOperation.Login ? module.Audit.RecordWrongPasswordAsync(parts[1]) : module.Audit.RecordAsync(operation, parts[1]));
         }

@@ -25,6 +25,7 @@ internal sealed class RestoreClaim(string hsm, string file)
 
         if (await FindAsync(store, Head.Path, cancel) is { } head)
         {
+            // The store is complete. It is this HSM's if EndAsync has written the head's revision to the file.
             return File.Exists(file) && await File.ReadAllTextAsync(file, cancel) == head.Modified.ToString();
         }
 
@@ -32,7 +33,7 @@ internal sealed class RestoreClaim(string hsm, string file)
         return true;
     }
 
-    /// <summary>Removes the extra record. Call this when the store is complete.</summary>
+    /// <summary>Removes the claim from a complete store. A file with the head's revision takes its place.</summary>
     public async Task EndAsync(IStore store, CancellationToken cancel)
     {
         if (await FindAsync(store, Path, cancel) is { } claim && await FindAsync(store, Head.Path, cancel) is { } head)

@@ -62,8 +62,8 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         await (claim?.EndAsync(store, cancel) ?? Task.CompletedTask);
     }
 
-    /// <summary>Moves all records to an empty store, unless they are the beginning of a backup's records. A record is removed only when all are copied.</summary>
-    /// <param name="onCopied">Called before the first record is removed.</param>
+    /// <summary>Moves all records to another, empty store, unless they are the backup's own.</summary>
+    /// <param name="onCopied">Called when all records are copied, before the first is removed.</param>
     public async Task MoveOthersAsync(
         Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages,
         StoreLocation aside,
@@ -74,7 +74,7 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         await using var store = await OpenOrCreateAsync(cancel);
         if (await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel) is not null)
         {
-            return;
+            return; // The store is empty, or has only the first records of this backup.
         }
 
         var moved = new List<StoreCompare>();
@@ -105,8 +105,8 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
 
     /// <summary>
-    /// Used before a new cluster is created. Nothing has changed yet, so if the store does not answer, the step is refused and the HSM does
-    /// not fail.
+    /// Throws if the store of a new cluster already exists. If the store does not answer, the step is only refused and
+    /// the HSM does not fail, because nothing has changed yet.
     /// </summary>
     public async Task RequireAbsentAsync(string leftBehind, CancellationToken cancel)
     {

@@ -18,10 +18,10 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     /// <summary>Returns the heads of others that have stopped this HSM before.</summary>
     public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, missing => !missing.IsOwn && CanStopCluster(missing));
 
-    /// <summary>Also sends the members this HSM's own head, so that they stop if their store lacks it.</summary>
+    /// <summary>Returns the heads of the members and backups. Members stop if they lack this HSM's head.</summary>
     public async Task<WitnessedHead[]> CollectAsync(IStore store, HeadId ownHead, ReportedBackups backups, CancellationToken cancel)
     {
-        // A restored backup needs an acceptance anyway, and a drill must not reach production.
+        // A restored backup needs an acceptance anyway, and a restore drill must not contact production HSMs.
         var isRestoredBackup = ownHead.Position.Sequence == ulong.MaxValue;
         if (isRestoredBackup)
         {
@@ -41,7 +41,8 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     }
 
     /// <summary>
-    /// For a store that can't be decrypted. If both sides of a fork have replaced the cluster key, only the members can distinguish the fork from damage.
+    /// Asks the members whether a store that can't be decrypted is forked, and notes it. If both sides of a fork have
+    /// replaced the cluster key, only the members can distinguish the fork from damage.
     /// </summary>
     public async Task ReportAsync(HeadId ownHead, CancellationToken cancel)
     {

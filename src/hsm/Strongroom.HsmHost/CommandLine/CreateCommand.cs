@@ -100,7 +100,7 @@ internal static class CreateCommand
             {
                 Module = Path.GetFullPath(module),
                 Config = Path.GetFullPath(config),
-                Certificate = certificate is null ? null : NumberOrZero(certificate),
+                Certificate = certificate is null ? null : NumberOrZero(certificate), // 0 is refused later.
             },
             _ => throw new StateException("a FIPS provider needs both --fips-module and --fips-config"),
         };
@@ -109,7 +109,7 @@ internal static class CreateCommand
 
     private static int NumberOrZero(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    // The path names the state directory of another HSM, or a backup.
+    // The path is another HSM's state directory, or a backup. From a backup, only the shares can be taken.
     private static RootFile? FindRootFile(string path)
     {
         if (!File.Exists(path))

@@ -46,8 +46,6 @@ internal static class PassphraseInput
     /// because passphrases set with earlier releases are the text as typed, not normalised. Those set with the first release are the exact bytes
     /// of the line, including a byte-order mark and a carriage return.
     /// </summary>
-    /// <param name="fromPipe">Whether to read the first line of standard input.</param>
-    /// <param name="prompt">The text to show on standard error.</param>
     public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt) => fromPipe ? FromPipe(isNew: false) : Forms(FromTerminal(prompt).Span);
 
     /// <summary>Sends the forms of a passphrase until one is accepted, and clears them. Use it only where refusals are not counted.</summary>
@@ -69,10 +67,7 @@ internal static class PassphraseInput
         }
         finally
         {
-            foreach (var passphrase in passphrases)
-            {
-                CryptographicOperations.ZeroMemory(passphrase.Span);
-            }
+            Array.ForEach(passphrases, passphrase => CryptographicOperations.ZeroMemory(passphrase.Span));
         }
     }
 
@@ -93,7 +88,7 @@ internal static class PassphraseInput
         return isUnchanged ? Forms(line.Text.Span) : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
     }
 
-    // The file's byte-order mark is already removed. Any further one has always been part of the passphrase.
+    // FormsOf would drop a byte-order mark. But the file's own is already removed, so this one is part of the secret.
     private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
         text.StartsWith("\uFEFF"u8) ? [TypedText.Normalize(text), .. TypedText.FormsOf(text)] : [.. TypedText.FormsOf(text)];
 
@@ -106,7 +101,6 @@ internal static class PassphraseInput
     }
 
     /// <summary>Reads a line from the terminal without showing it. The line can be empty.</summary>
-    /// <param name="prompt">The text to show on standard error.</param>
     /// <param name="what">Names the secret in messages.</param>
     public static Memory<byte> ReadHidden(string prompt, string what)
     {
@@ -115,7 +109,7 @@ internal static class PassphraseInput
             throw new PassphraseException($"there is no terminal to ask for {what}; give it on standard input with --passphrase-stdin");
         }
 
-        var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true);
+        var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true); // Room for one more UTF-8 character.
         var length = ReadKeys(bytes, prompt);
         return length <= MaxLength ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
     }

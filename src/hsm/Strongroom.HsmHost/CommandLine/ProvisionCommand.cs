@@ -28,9 +28,9 @@ internal static class ProvisionCommand
                     secrets.Keep(from: 0);
                     break;
                 case "restore":
-                    // The backup's secret follows the new HSM's, unless they are the same.
+                    // In the input, the backup's secret follows the new HSM's, unless the two are the same.
                     var root = RootFile.Find(step["--state"]);
-                    var hasPassphrase = root?.Kind.HasPassphrase() != false; // Only HSMs with shares or a TPM have that file.
+                    var hasPassphrase = root is null || root.Kind.HasPassphrase(); // root.json is for shares or a TPM.
                     var isSameSet = !hasPassphrase && root?.Shares?.Set.Id == ShareSetIdOf(step["--backup"]);
                     secrets.Keep(isSameSet ? 0 : endOfOwnSecret, orFromStart: hasPassphrase);
                     break;
@@ -55,7 +55,7 @@ internal static class ProvisionCommand
         }
         catch (StateException)
         {
-            return ""; // The step reports the damage.
+            return ""; // This matches no set. The restore step reports the damage.
         }
     }
 }

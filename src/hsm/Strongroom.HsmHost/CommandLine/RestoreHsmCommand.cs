@@ -11,7 +11,7 @@ namespace Strongroom.HsmHost.CommandLine;
 /// </summary>
 internal static class RestoreHsmCommand
 {
-    private const int Unusable = 4;
+    private const int UnusableExitCode = 4;
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
@@ -23,7 +23,7 @@ internal static class RestoreHsmCommand
         catch (StateException damaged) when (atLeast is not null)
         {
             await Console.Error.WriteLineAsync($"strongroom-hsm: {damaged.Message}");
-            return Unusable;
+            return UnusableExitCode;
         }
 
         return await RestoreAsync(arguments, atLeast);
@@ -37,7 +37,8 @@ internal static class RestoreHsmCommand
             ? (epoch, sequence, kmsSequence)
             : throw new UsageException("--at-least needs three numbers with dots between them");
 
-    // The sets must be the same. Otherwise, access to the key would be enough to replace the share holders.
+    // Decrypts the backup's secret with this HSM's external key, or returns null. Both must have the same share set.
+    // Otherwise, access to the key would be enough to replace the share holders.
     private static Memory<byte>? TryExternalKey(string state, BackupReader backup)
     {
         if (
@@ -128,6 +129,6 @@ internal static class RestoreHsmCommand
         }
 
         await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}");
-        return isUnusable ? Unusable : 1;
+        return isUnusable ? UnusableExitCode : 1;
     }
 }

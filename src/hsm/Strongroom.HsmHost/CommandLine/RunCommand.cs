@@ -30,7 +30,8 @@ internal static class RunCommand
         }
 
         string[] switches = arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : [];
-        throw new StartRefusedException(restart.Run(["run", "--state", state, .. switches]));
+        var failure = restart.Run(["run", "--state", state, .. switches]); // Returns only if execve fails.
+        throw new StartRefusedException(failure);
     }
 
     private static async Task<(int ExitCode, RestartSteps? Restart)> ServeAsync(string folder, Arguments arguments)
@@ -78,8 +79,8 @@ internal static class RunCommand
                 if (hsm.Zeroizing.IsZeroizing)
                 {
                     await hsm.Zeroizing.Zeroized;
-                    await Task.Delay(AnswerLeavesWithin);
-                    _ = ExitAfterAsync(CleanStopWithin);
+                    await Task.Delay(AnswerLeavesWithin); // Lets the reply reach the caller.
+                    _ = ExitAfterAsync(CleanStopWithin); // In case a running step blocks the clean stop.
                 }
 
                 return (FailedExitCode, null);

@@ -48,20 +48,20 @@ internal sealed class SecretPipe : Stream
             return _input.ReadByte();
         }
 
-        var read = _next == _length ? _input.ReadByte() : -1;
-        if (read >= 0)
+        var newByte = _next == _length ? _input.ReadByte() : -1; // Kept bytes are replayed before more is read.
+        if (newByte >= 0)
         {
             if (_length == MaxKept)
             {
                 throw new PassphraseException("standard input is too long for passphrases and shares");
             }
 
-            _kept.Span[_length++] = (byte)read;
+            _kept.Span[_length++] = (byte)newByte;
         }
 
         var hasEndedAtRestart = _next == _length && _next == _restart;
         _next = hasEndedAtRestart ? 0 : _next;
-        _restart = -1;
+        _restart = -1; // Only the first read after Keep can go back to the start.
         return _next < _length ? _kept.Span[_next++] : -1;
     }
 

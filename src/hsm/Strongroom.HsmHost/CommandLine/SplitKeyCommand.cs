@@ -78,7 +78,7 @@ internal static class SplitKeyCommand
         };
     }
 
-    // Each share is combined with the ones that follow it, and must open a trial key.
+    // Checks that each share, combined with the next ones, opens a trial key. That key has no HSM, so the id is empty.
     private static void Verify(ShareSet set, Share[] shares)
     {
         using var trial = RootKey.Generate("");

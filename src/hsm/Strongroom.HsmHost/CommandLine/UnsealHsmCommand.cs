@@ -42,7 +42,7 @@ internal static class UnsealHsmCommand
         try
         {
             var publicText = PublicText.Describe(forms[0].Span);
-            var isGuess = !isUnattended && publicText is null;
+            var isGuess = !isUnattended && publicText is null; // A person gave it, and it can be a passphrase.
             var needsNoTrial = isGuess && forms.Length == 1;
             var rightForm = needsNoTrial ? null : await FindRightFormAsync(state, forms, isGuess);
             if (rightForm is not null || isGuess)
@@ -70,7 +70,7 @@ internal static class UnsealHsmCommand
         hsm.Fips?.Load();
         SecretArena.Initialize();
 
-        // A guess is sent in its first form if no other form is right.
+        // A guess's first form needs no trial, because the caller sends it anyway if this returns null.
         foreach (var form in isGuess ? forms[1..] : forms)
         {
             if (await trust.IsPassphraseAsync(form, CancellationToken.None))
@@ -85,12 +85,12 @@ internal static class UnsealHsmCommand
     // Succeeds if the input ends after an accepted share, because each holder may run the command separately.
     private static async Task<int> GiveSharesAsync(string[] states, ShareSet set, bool fromPipe)
     {
-        var waiting = new List<string>();
-        foreach (var state in states)
+        List<string> waiting = [states[0]];
+        foreach (var sibling in states[1..])
         {
-            if (state == states[0] || await IsSealedAsync(state))
+            if (await IsSealedAsync(sibling))
             {
-                waiting.Add(state);
+                waiting.Add(sibling);
             }
         }
 

@@ -41,7 +41,6 @@ internal static class Usage
           strongroom-hsm unseal --state .strongroom/hsms/hsm-abcdefghijk
         """;
 
-    /// <returns>The exit status, 0.</returns>
     public static int Print(TextWriter to)
     {
         to.WriteLine(Text);

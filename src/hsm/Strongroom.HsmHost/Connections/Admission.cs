@@ -72,7 +72,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
             if (waitingSince < before && LosesNothing(place.Connection!))
             {
                 oldest = place;
-                before = waitingSince;
+                before = waitingSince; // From now on, only a connection that has been idle longer counts.
             }
         }
 
@@ -89,10 +89,11 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         return _handshakes.Count + _open.Count >= limits.Connections ? counters.ConnectionLimit : null;
     }
 
-    // The client connects again for its next call, and its ticket restores the login. A closing connection does not keep the instance.
+    // Whether the connection can be closed without harm. The client reconnects, and its ticket restores the login.
     private bool LosesNothing(DataConnection connection) =>
         !connection.HasRunningRequests && (connection.Caller is not { } caller || HasOtherConnection(caller) || !caller.HasStateToLose);
 
+    // Closing connections do not count, because they do not keep the instance's state.
     private bool HasOtherConnection(Hsm.Sessions.CallingInstance caller) =>
         caller.Connections - _closing.Count(closing => closing.Connection?.Caller == caller) > 1;
 

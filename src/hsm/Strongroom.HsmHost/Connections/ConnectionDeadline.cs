@@ -44,11 +44,10 @@ internal sealed class ConnectionDeadline : IAsyncDisposable
     private void CheckDeadline()
     {
         _connection.LookForClose();
-        var due = Volatile.Read(ref _due);
+        var due = Volatile.Read(ref _due); // 0: no deadline is set.
         if (due != 0 && _clock.GetTimestamp() > due)
         {
-            var cause = $"no {_awaited} within the deadline";
-            Log.TurnedAway(_logger, _address, cause);
+            Log.TurnedAway(_logger, _address, $"no {_awaited} within the deadline");
             _connection.Abort();
         }
     }

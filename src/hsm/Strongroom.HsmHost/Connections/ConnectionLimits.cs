@@ -17,19 +17,12 @@ internal sealed record ConnectionLimits
     public int Connections { get; init; } =
         AppContext.TryGetSwitch("Strongroom.FewConnections", out var areFew) && areFew ? 16 : Math.Min(2048, OpenFiles.Max / 2);
 
-    /// <summary>
-    /// The maximum number of unfinished TLS handshakes. Each handshake needs a signature, so a flood of them must not use all processor
-    /// cores.
-    /// </summary>
+    /// <summary>Limits unfinished TLS handshakes. Each needs a signature, and a flood must not use all cores.</summary>
     public int Handshakes { get; init; } = Math.Min(256, OpenFiles.Max / 8);
 
-    /// <summary>The maximum number of connections to the port of the metrics.</summary>
     public int MetricsConnections { get; init; } = Math.Min(32, OpenFiles.Max / 16);
 
-    /// <summary>
-    /// The maximum number of requests of a connection that run outside its reading loop. A long frame counts as several requests, see
-    /// <see cref="BytesPerRequest"/>.
-    /// </summary>
+    /// <summary>Limits a connection's requests outside its reading loop. A long frame counts as several.</summary>
     public int RequestsInFlight { get; init; } = 128;
 
     /// <summary>A frame counts as one more request for each block of this many bytes. So 128 requests have at most 4 MiB.</summary>
@@ -48,9 +41,7 @@ internal sealed record ConnectionLimits
     /// <summary>The time limit from the handshake until the application has proved that it has its instance key.</summary>
     public TimeSpan ProofWithin { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The time limit from the first byte of a frame to its last. A connection without a partial frame can be idle for any time.
-    /// </summary>
+    /// <summary>The time limit from a frame's first byte to its last. Idle connections have no limit.</summary>
     public TimeSpan FrameWithin { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a client can leave its replies unread before the connection is ended.</summary>
@@ -62,7 +53,6 @@ internal sealed record ConnectionLimits
     /// </summary>
     public TimeSpan KeepAliveAfter { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>See <see cref="KeepAliveAfter"/>.</summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>The time limit for running requests when the HSM stops.</summary>

@@ -12,10 +12,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     /// <summary>How many bytes may be read before they are served. A frame with quota is read only to its end.</summary>
     public int ReadLimit => _frameQuota > 0 ? Frames.PrefixSize + _frameQuota : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
 
-    /// <summary>
-    /// Waits for quota before the rest of a long frame is read. While it waits, nothing more is read from the socket, and no time limit
-    /// runs.
-    /// </summary>
+    /// <summary>Waits for quota for the rest of a long frame. Reading and the time limit pause meanwhile.</summary>
     public async ValueTask TakeForRestAsync(ReadOnlySequence<byte> part)
     {
         if (_frameQuota > 0 || Frames.Announced(part) is not { } length || length <= hsm.Limits.SmallFrame)

@@ -119,7 +119,7 @@ internal sealed class DataConnection : IAsyncDisposable
     private async Task ReadAsync()
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
-        var singleRequests = 0;
+        var singleRequests = 0; // Reads in a row with one request each. They show a client with only one caller.
         while (await _socket.WaitAsync(mayPoll: singleRequests == SingleCallerReads))
         {
             var batchBytes = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
@@ -284,7 +284,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
         if (replyBytes > 0)
         {
-            _exchange.Start(frame);
+            _exchange.Start(frame); // ReplyBytes has read the fields, so start again.
         }
 
         // Wait only for events that this thread logs. Other requests of the same instance log events on other threads. A signature must not
@@ -317,6 +317,5 @@ internal sealed class DataConnection : IAsyncDisposable
     }
 
     /// <param name="IsFull">Whether a frame must wait until running requests have ended.</param>
-    /// <param name="Requests">The number of frames that were served.</param>
     private readonly record struct Progress(bool IsFull, ulong Requests);
 }

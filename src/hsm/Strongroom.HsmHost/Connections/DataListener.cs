@@ -66,7 +66,7 @@ internal sealed class DataListener : IAsyncDisposable
     /// <summary>Stops listening. Accepts no new connections or requests, and waits for the running requests, up to the time limit.</summary>
     public ValueTask DisposeAsync() => StopAsync(extraTime: default);
 
-    /// <summary>Disposes the listener, and gives the running requests more time than usual.</summary>
+    /// <summary>Like <see cref="DisposeAsync"/>, with extra time. Requests that still run then are aborted.</summary>
     public async ValueTask StopAsync(TimeSpan extraTime)
     {
         _clients.Dispose();

@@ -41,7 +41,6 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
 
     public void CountRefusal() => Interlocked.Increment(ref _refused);
 
-    /// <summary>Returns the counters for /metrics and `strongroom status`.</summary>
     public IEnumerable<Counter> Read() =>
         [
             new("strongroom_connections", (ulong)Math.Max(0, Connections), IsGauge: true),

@@ -3,9 +3,7 @@ using Strongroom.HsmHost.Lifecycle;
 
 namespace Strongroom.HsmHost.Control;
 
-/// <summary>
-/// A function of the control channel. It reads the fields of a request, runs a step of the HSM's life cycle, and writes the reply.
-/// </summary>
+/// <summary>A function of the control channel: reads a request, runs a life cycle step, writes the reply.</summary>
 internal abstract class ControlFunction
 {
     public abstract Function Function { get; }
@@ -46,11 +44,11 @@ internal abstract class ControlFunction
             var outcome = await handler(hsm, reader.Fields<TRequest>(), cancel);
             if (outcome.IsOk)
             {
-                writer.Reply(output, id, 0, 0, outcome.Value);
+                writer.Reply(output, id, epoch: 0, sequence: 0, outcome.Value);
             }
             else
             {
-                writer.Refusal(output, id, (ulong)outcome.Rv, 0, 0, outcome.Cause.ToString());
+                writer.Refusal(output, id, (ulong)outcome.Rv, epoch: 0, sequence: 0, outcome.Cause.ToString());
             }
         }
     }

@@ -74,11 +74,13 @@ internal sealed class ControlListener : IAsyncDisposable
                 or Function.ListDepartures
                 or Function.PermitReading;
 
-    // Routine functions have no event, unless they open a request or permit a reader. A full log must not prevent the destruction of keys in an emergency.
+    // Whether the function writes an audit event. Zeroize is exempt, because a full log must not prevent it.
     private static bool NeedsRoom(Function function) =>
-        function is Function.OpenRequest or Function.PermitReading || !(IsRoutine(function) || function == Function.Zeroize);
+        function is Function.OpenRequest or Function.PermitReading // The only routine functions with events.
+        || (!IsRoutine(function) && function != Function.Zeroize);
 
-    // While the store is away, callers give up and ask again. Their old requests would take all connections, and the HSM would seem to hang.
+    // Cancels the answer when the caller disconnects. While the store is away, callers give up and ask again. Their old
+    // requests would take all connections, and the HSM would seem to hang.
     private static async Task WhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
     {
         using var wanted = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -191,7 +193,7 @@ internal sealed class ControlListener : IAsyncDisposable
                 Log.ControlRefused(_logger, head.Function, cause.Text);
             }
 
-            writer.Refusal(output, head.Id, (ulong)cause.Rv, 0, 0, cause.Text);
+            writer.Refusal(output, head.Id, (ulong)cause.Rv, epoch: 0, sequence: 0, cause.Text);
         }
     }
 }

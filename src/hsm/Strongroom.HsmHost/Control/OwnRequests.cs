@@ -50,7 +50,7 @@ internal static class OwnRequests
         where TReply : struct, IWireFields<TReply>
     {
         var request = new FrameBuffer();
-        new FrameWriter().Request<TRequest, TReply>(request, 1, 0, 0, fields);
+        new FrameWriter().Request<TRequest, TReply>(request, id: 1, epoch: 0, sequence: 0, fields);
         await stream.WriteAsync(request.Written);
         request.Wipe();
         var input = PipeReader.Create(stream);

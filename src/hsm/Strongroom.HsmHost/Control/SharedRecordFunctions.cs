@@ -22,12 +22,12 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
     {
         if (Serving is not { } module)
         {
-            return new(NotServing, 0, 0, [], false);
+            return WithoutRecords(NotServing);
         }
 
         if (await module.FindStoreTroubleAsync(cancel) is { } trouble)
         {
-            return new(StepRunner.Shorten($"the HSM can't read the cluster's store: {trouble}"), 0, 0, [], false);
+            return WithoutRecords(StepRunner.Shorten($"the HSM can't read the cluster's store: {trouble}"));
         }
 
         var (version, age, records) = module.SharedRecords.Read();
@@ -47,7 +47,9 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
             bytes += record.Name.Length + record.Content.Length;
         }
 
-        return new("", version, (ulong)age.TotalSeconds, [.. page], isFull);
+        return new(Cause: "", version, (ulong)age.TotalSeconds, [.. page], More: isFull);
+
+        static ReadSharedRecordsReply WithoutRecords(string cause) => new(cause, Version: 0, Age: 0, [], More: false);
     }
 
     public async Task<Outcome<OpenRequestReply>> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel)
@@ -76,7 +78,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
     public async Task<Outcome<ChangeKmsServerReply>> ChangeKmsServerAsync(ChangeKmsServerRequest request, AdminCredential[] admins, CancellationToken cancel)
     {
         var module = Serving ?? throw new NotNowException(NotServing);
-        if (request.PublicKey.Length is not (0 or InstanceKey.Size))
+        if (request.PublicKey.Length is not (0 or InstanceKey.Size)) // An empty key withdraws the server.
         {
             return KmsServers.KeyLength;
         }

@@ -72,7 +72,8 @@ internal sealed class TrailFunctions(RunningHsm running)
             return new(NotServing());
         }
 
-        // An HSM that is cut off does not know which logins have ended. The first check skips this, because anybody can cause it.
+        // A cut-off HSM does not know which logins have ended. The first call, which has no answer yet, skips this
+        // read of the store, because anybody can make that call.
         if (!request.Answer.IsEmpty && await module.FindStoreTroubleAsync(cancel) is not null)
         {
             return new("the HSM can't read the cluster's store");

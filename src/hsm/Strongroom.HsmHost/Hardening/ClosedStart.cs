@@ -59,7 +59,6 @@ public static partial class ClosedStart
         return clean;
     }
 
-    /// <summary>Returns <see cref="CleanEnvironment"/> in the form NAME=VALUE.</summary>
     public static IEnumerable<string> ListCleanVariables() => CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}");
 
     /// <summary>Returns why this environment can't come from the launcher, or null if it can.</summary>

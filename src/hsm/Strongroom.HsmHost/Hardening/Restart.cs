@@ -20,7 +20,7 @@ internal static class Restart
 
         // An emulator, as on Apple's processors, can put itself before the program in the command line.
         var arguments = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1];
-        if (Path.GetFileName(Environment.ProcessPath) != "dotnet")
+        if (Path.GetFileName(Environment.ProcessPath) != "dotnet") // The dotnet host needs its own arguments too.
         {
             arguments = arguments[^Environment.GetCommandLineArgs().Length..];
         }

@@ -3,7 +3,6 @@ namespace Strongroom.HsmHost.Identity;
 /// <summary>A certificate that the HSM or its cluster needs, and when it expires.</summary>
 /// <param name="Name">The type of the certificate: cluster, customer-ca, hardware-owner, hardware-manufacturer or client-ca-….</param>
 /// <param name="Subject">The subject in the format of RFC 4514.</param>
-/// <param name="NotAfter">The last moment at which the certificate is valid.</param>
 internal sealed record CertificateExpiry(string Name, string Subject, DateTimeOffset NotAfter)
 {
     private static readonly int[] WarningDays = [7, 30, 60, 90];

@@ -11,7 +11,7 @@ internal static class CertificateNames
     // A request has at most 4096 characters.
     private const int MaxNamesLength = 3800;
 
-    /// <summary>The hash binds an approval to exactly this text.</summary>
+    /// <summary>Returns the hash and the names. The hash binds an approval to exactly this text.</summary>
     public static string WithHash(string pem) => $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(pem)))}: {Of(pem)}";
 
     public static string Of(string pem)
@@ -29,10 +29,7 @@ internal static class CertificateNames
         }
         finally
         {
-            foreach (var certificate in certificates)
-            {
-                certificate.Dispose();
-            }
+            certificates.ToList().ForEach(certificate => certificate.Dispose());
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed partial class ClusterIdentity
     {
         using var certificate = Pem.OneCertificate(certificatePem, "the signed certificate");
         var isForNextKey = !_tlsKey.IsKeyOf(certificate);
-        if (isForNextKey && (nextKey is not { } next || !IsFor(certificate, next)))
+        if (isForNextKey && (nextKey is not { } next || !IsForKey(certificate, next)))
         {
             throw new IdentityException("the signed certificate's public key is not the one of this cluster's CSR");
         }
@@ -46,7 +46,7 @@ internal sealed partial class ClusterIdentity
         var installed = new ClusterCertificate(isForNextKey ? nextKey!.Value : default, Pem.Certificate(certificate), anchorPem);
         lock (_changing)
         {
-            PrepareRenewal(installed, identity, now)?.Dispose();
+            PrepareRenewal(installed, identity, now)?.Dispose(); // Take opens the new key again.
         }
 
         var published = await publish(installed.Certificate, installed.CustomerCa, isForNextKey ? nextKey : null);
@@ -122,7 +122,7 @@ internal sealed partial class ClusterIdentity
         }
     }
 
-    private bool IsFor(X509Certificate2 certificate, ReadOnlyMemory<byte> sealedKey)
+    private bool IsForKey(X509Certificate2 certificate, ReadOnlyMemory<byte> sealedKey)
     {
         using var key = ClusterTlsKey.OpenPair(Keys, sealedKey);
         return key.IsKeyOf(certificate);

@@ -48,7 +48,6 @@ internal sealed partial class ClusterIdentity : IDisposable
         Keys = keys;
     }
 
-    /// <summary>The cluster's id, cluster-….</summary>
     public StoreClusterId Cluster { get; }
 
     /// <summary>The cluster keys, one for each epoch.</summary>
@@ -147,11 +146,7 @@ internal sealed partial class ClusterIdentity : IDisposable
         write(BackupReader.TrustAnchor, System.Text.Encoding.UTF8.GetBytes(Anchor));
     }
 
-    /// <summary>
-    /// Imports the items from <see cref="Export"/> into the state directory of another HSM. They take effect when <see cref="Complete"/> is
-    /// called.
-    /// </summary>
-    /// <param name="read">Returns an item of the backup.</param>
+    /// <summary>Imports the items of <see cref="Export"/>. They take effect with <see cref="Complete"/>.</summary>
     /// <param name="now">The current time, at which the validity of the new certificate begins.</param>
     public static ClusterIdentity Import(
         StateDirectory state,
@@ -180,11 +175,8 @@ internal sealed partial class ClusterIdentity : IDisposable
         return new ClusterIdentity(state, root, cluster, key, EpochKeyItem.Read(state, root, cluster));
     }
 
-    /// <summary>
-    /// Returns the cluster keys of all epochs, in the format that <see cref="EpochKeyItem.Read(SecretBuffer, StoreClusterId, string)"/> reads.
-    /// The caller must dispose them.
-    /// </summary>
-    public SecretBuffer CopyKeys() => Keys.Export(0);
+    /// <summary>Returns the cluster keys of all epochs, as in <see cref="EpochKeyItem"/>. Dispose the result.</summary>
+    public SecretBuffer CopyKeys() => Keys.Export(from: 0);
 
     /// <summary>Adds the key of a new epoch, which another HSM has begun.</summary>
     public void AddEpoch(ulong epoch, ReadOnlySpan<byte> key)

@@ -23,7 +23,6 @@ internal sealed class ClusterTlsKey : IDisposable
         _signatures = new KeySignatures(key);
     }
 
-    /// <summary>The public key in the format that .NET needs for certificates.</summary>
     public PublicKey PublicKey => _signatures.PublicKey;
 
     /// <summary>The SHA-256 of the SubjectPublicKeyInfo in lower-case hexadecimal. Clients recognise the key by it.</summary>
@@ -41,8 +40,7 @@ internal sealed class ClusterTlsKey : IDisposable
         return new ClusterTlsKey(key);
     }
 
-    /// <summary>Stores a key pair from a backup or from another HSM.</summary>
-    /// <param name="encoded">The key pair in PKCS#8.</param>
+    /// <summary>Stores a key pair in PKCS#8 from a backup or from another HSM.</summary>
     public static ClusterTlsKey Import(StateDirectory state, RootKey root, ReadOnlySpan<byte> encoded)
     {
         var key = EvpKey.FromPkcs8(encoded) ?? throw new StateException("the backup contains no key pair of the cluster");

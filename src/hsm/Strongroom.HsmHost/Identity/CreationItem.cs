@@ -45,7 +45,7 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     public static CreationItem Read(StateDirectory state, RootKey root)
     {
         using var item = state.ReadSealed(root, Name);
-        var count = item.Span[0] switch
+        var count = item.Span[0] switch // The first byte is the format. Earlier formats have fewer digests.
         {
             FormatVersion => PublicFiles.Length,
             2 => ClaimFiles,
@@ -61,6 +61,7 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     /// <exception cref="StateException">A file is missing or was changed.</exception>
     public void RequireSameFiles(StateDirectory state, string[] renewed)
     {
+        // Before the cluster is initialised, the first files (its certificate and the CA) do not exist yet.
         for (var i = IsClaimed ? 0 : ClaimFiles; i < Digests.Count; i++)
         {
             if (renewed.Contains(PublicFiles[i]))

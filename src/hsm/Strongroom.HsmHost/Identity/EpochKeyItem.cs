@@ -37,7 +37,6 @@ internal static class EpochKeyItem
     public static ClusterKeys Read(StateDirectory state, RootKey root, StoreClusterId cluster) => Read(state.ReadSealed(root, Name), cluster, state.File(Name));
 
     /// <param name="storedKeys">The stored keys. This method disposes them.</param>
-    /// <param name="path">The path of the item, for error messages.</param>
     public static ClusterKeys Read(SecretBuffer storedKeys, StoreClusterId cluster, string path)
     {
         using var record = storedKeys;

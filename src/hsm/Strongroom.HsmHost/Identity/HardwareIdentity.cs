@@ -51,7 +51,6 @@ internal sealed class HardwareIdentity : IDisposable
     /// <summary>The manufacturer's certificate in PEM. Empty before the ceremony.</summary>
     public string ManufacturerCertificate => _state.ReadText(ManufacturerItem);
 
-    /// <summary>Whether the HSM has both certificates from the ceremony.</summary>
     public bool IsCertified => _state.Has(OwnerItem) && _state.Has(ManufacturerItem);
 
     public void RequireCertified()

@@ -24,7 +24,6 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     public byte[] SignAsCluster(ReadOnlySpan<byte> data) => cluster.Sign(data);
 
     /// <summary>Returns the request for a certificate of the cluster's next key. The first call generates this key.</summary>
-    /// <param name="mandate">The permission to renew the certificate.</param>
     /// <returns>The request in PEM, and the key's SHA-256 for the clients' configurations.</returns>
     public async ValueTask<Outcome<(string Request, string KeySha256)>> RequestForNextKeyAsync(Mandate mandate, CancellationToken cancel)
     {

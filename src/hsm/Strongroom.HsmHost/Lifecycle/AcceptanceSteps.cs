@@ -15,7 +15,6 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// Accepts a store that is older than the anchor, and begins a new epoch. This needs as many admins as the quorum requires. If admins
     /// have already accepted the store on another HSM, this HSM uses their decision.
     /// </summary>
-    /// <param name="credentials">The names, passwords and signatures of the admins.</param>
     /// <returns>A refusal if a name, a password or a second factor is wrong.</returns>
     public Task<Outcome<AcceptStoreReply>> AcceptStoreAsync(
         IReadOnlyList<AdminCredential> credentials,
@@ -69,7 +68,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// <summary>Checks passwords before a procedure changes anything. See CheckAdmins in docs/reference/protocol.md.</summary>
     public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copy, CancellationToken cancel)
     {
-        // While the HSM serves, a copy must not be a way around the lockout.
+        // `copy` is the path of a copy of the store, or empty. While the HSM serves, it must not bypass the lockout.
         if (running is { State: HsmState.Active, Cluster: { } cluster } && await cluster.Module.FindStoreTroubleAsync(cancel) is null)
         {
             return await cluster.Module.AdminPasswords.CheckAsync(credentials, cancel);
@@ -114,7 +113,8 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         return result;
     }
 
-    // The event is stored first, because the caller can cancel the wait. It names nobody: a typed name may be a password.
+    // Logs a wrong password, and only then delays the answer, because the caller can cancel the wait.
+    // The event names nobody: a typed name may be a password.
     private async Task PunishAsync(CancellationToken cancel)
     {
         try

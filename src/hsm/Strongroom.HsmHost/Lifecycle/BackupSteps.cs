@@ -79,8 +79,7 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
     /// <summary>Counts the keys that a backup with this sequence lacks. This does not wait for other steps.</summary>
     public ulong CountNewKeys(ulong sequence) => running.State == HsmState.Active ? running.Cluster?.Module.Cluster.CountKeysAfter(sequence) ?? 0 : 0;
 
-    /// <summary>Restores a backup to this blank HSM. The HSM serves when admins have accepted the store.</summary>
-    /// <param name="path">The absolute path of the backup.</param>
+    /// <summary>Restores a backup (absolute path) to this blank HSM. It serves when admins accept the store.</summary>
     /// <returns>False if the passphrase or key file is wrong.</returns>
     /// <seealso cref="ClusterBackups.RestoreAsync"/>
     public Task<bool> RestoreAsync(string path, ReadOnlyMemory<byte> passphrase, string rootKeyFile, KmsTarget? kms, CancellationToken cancel) =>

@@ -109,7 +109,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 var installed = await cluster.Identity.InstallAsync(
                     signedCert,
                     trustAnchor,
-                    null,
+                    nextKey: null,
                     running.Identity!,
                     clock.GetUtcNow(),
                     (certificate, anchor, _) => cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)

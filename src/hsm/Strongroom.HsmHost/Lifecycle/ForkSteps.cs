@@ -27,19 +27,19 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
             cancel
         );
 
-    /// <summary>Takes the list of the newest backups. This is not a step, because the start waits for it.</summary>
+    /// <summary>Stops the HSM if the newest backups show a fork. Not a step, because the start waits for it.</summary>
     public async Task<CompareBackupsReply> CompareAsync(WireBackupProof[] proofs, CancellationToken cancel)
     {
         running.Backups.Take(proofs);
         if (running is not { State: HsmState.Active, Cluster: { } cluster })
         {
-            return new(0, 0, "");
+            return new(Epoch: 0, Sequence: 0, KmsHeads: "");
         }
 
         var backups = running.Backups.Open(cluster.Identity.Keys);
         if (await cluster.Module.FindStoreTroubleAsync(cancel) is not null)
         {
-            return new(0, 0, "");
+            return new(Epoch: 0, Sequence: 0, KmsHeads: "");
         }
 
         var guard = new ForkGuard(state, cluster.Module, steps.Fail);

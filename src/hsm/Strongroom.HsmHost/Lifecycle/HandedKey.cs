@@ -28,8 +28,8 @@ internal sealed class HandedKey : IDisposable
 
     private string RootOfTrust { get; set; } = "";
 
-    /// <summary>Returns a pipe for <see cref="Receive"/>.</summary>
-    /// <param name="program">The descriptor of the next program, which that closes.</param>
+    /// <summary>Returns a pipe with the root key and the HSM's state, for <see cref="Receive"/>.</summary>
+    /// <param name="program">The file descriptor of the next program. That program closes it.</param>
     public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId anchor, int program) =>
         KeyPipe.Fill(root.Bytes, string.Join('\0', Format, Describe(hsm), trust.Name, trust.IsRecovered, anchor, program));
 
@@ -40,6 +40,7 @@ internal sealed class HandedKey : IDisposable
         var facts = KeyPipe.Drain(descriptor, handed._key)?.Split('\0');
         if (facts is [Format, var earlierSettings, var rootOfTrust, var recovered, var anchor, var program] && earlierSettings == Describe(hsm))
         {
+            // Close the descriptor through which this program was started.
             new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
             handed.RootOfTrust = rootOfTrust;
             handed.IsRecovered = recovered == bool.TrueString;
@@ -59,7 +60,7 @@ internal sealed class HandedKey : IDisposable
     {
         var root = new RootKey(SecretBuffer.CopyOf(_key), hsm);
         Dispose();
-        if (trust.Name == RootOfTrust && trust.Described?.IsSignedBy(root) != false)
+        if (trust.Name == RootOfTrust && (trust.Described is not { } rootFile || rootFile.IsSignedBy(root)))
         {
             return root;
         }

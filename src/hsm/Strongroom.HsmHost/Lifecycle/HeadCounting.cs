@@ -25,7 +25,8 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         }
     }
 
-    /// <summary>Returns whether it has used the TPM. A TPM that fails does not stop a running HSM, but the next start will need recovery shares.</summary>
+    /// <summary>Advances the TPM's counter if the head is new. Returns whether it has used the TPM.</summary>
+    /// <remarks>A failing TPM does not stop the HSM, but the next start will need recovery shares.</remarks>
     public bool CountNewHead()
     {
         if (trust.IsRecovered || running.Cluster?.Module.Newest is not { } head || head.Position == _countedPosition)

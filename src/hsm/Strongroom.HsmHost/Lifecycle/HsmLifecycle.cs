@@ -21,7 +21,6 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class HsmLifecycle : IAsyncDisposable
 {
     private readonly StateDirectory _state;
-    private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
     private readonly ListenerCounters _counters = new(new ConnectionLimits());
@@ -39,7 +38,6 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     {
         _state = state;
         _trust = new TrustInUse(state);
-        _loggers = loggers;
         _logger = loggers.CreateLogger("Strongroom.Life");
         _steps = new StepRunner(_logger, clock, () => _running!.Service is not null, () => _ = _running!.Service?.StopListeningAsync());
         _clock = clock;
@@ -77,13 +75,9 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public ErasureSteps Erasure { get; }
     public ZeroizingSteps Zeroizing { get; }
     public SharedRecordFunctions SharedRecords { get; }
-
     public TrailFunctions Trails { get; }
-
     public ForkSteps Forks { get; }
-
     public RestartSteps Restarts { get; }
-
     public JobSteps Jobs { get; }
 
     /// <summary>The root key from before a planned restart. The start uses it up.</summary>
@@ -208,7 +202,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             cluster.Module,
             lost,
             cancel => lost.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
-            new StoreLocation(_state).Folder is null,
+            isShared: new StoreLocation(_state).Folder is null,
             _clock,
             guard,
             _logger
@@ -271,7 +265,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             UnusableKeys = _backups.UnusableKeys,
             FullDisks = [.. _disks.Full()],
             LostFiles = FindLostFiles(),
-            ReplacedFiles = [.. Files.ReplacedCode.Of(null).Take(4)],
+            ReplacedFiles = [.. Files.ReplacedCode.Of(pid: null).Take(4)],
             FailingReceivers = receivers?.NamesOf(receiver => receiver.Failure is not null) ?? [],
             RejectingReceivers = receivers?.NamesOf(receiver => receiver.IsRejecting) ?? [],
             Limits = [.. module?.ReadLimits() ?? [], .. _counters.ReadLimits()],

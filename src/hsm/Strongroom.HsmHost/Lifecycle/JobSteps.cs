@@ -17,7 +17,7 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
         }
 
         var (arguments, mandate) = permitted.Value;
-        switch (request.CheckOnly ? null : request.Name)
+        switch (request.CheckOnly ? null : request.Name) // A check runs nothing.
         {
             case JobNames.Shares:
                 await roots.ReplaceSharesAsync((string)arguments["share_set"]!, cancel);
@@ -49,7 +49,7 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
             throw new NotNowException($"this HSM still sends to another receiver named {receiver.Name}. Restart it first");
         }
 
-        // The socket's time shows that the HSM runs with the file's settings.
+        // If the HSM now runs with the settings of hsm.json, show that in the control socket's modification time.
         if (Format(written with { Store = "" }) == Format(state.Hsm with { Store = "", RootOfTrust = written.RootOfTrust }))
         {
             File.SetLastWriteTimeUtc(state.ControlSocket, DateTime.UtcNow);

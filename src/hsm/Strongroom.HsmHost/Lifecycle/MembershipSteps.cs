@@ -36,9 +36,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         );
 
     /// <summary>Admits another HSM to this HSM's cluster, and gives it the cluster's keys.</summary>
-    /// <param name="bytes">The application of the other HSM.</param>
-    /// <param name="issued">The hardware certificates of the other HSM in PEM, if they were issued after it applied. Null: they are in the
-    /// application.</param>
+    /// <param name="issued">Its hardware certificates in PEM. Null if they are in the application.</param>
     /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
     /// <param name="credentials">The names, passwords and signatures of admins. Empty if the setting auto-join is on.</param>
     public Task<Outcome<byte[]>> AdmitAsync(

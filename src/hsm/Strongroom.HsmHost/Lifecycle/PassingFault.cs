@@ -4,12 +4,10 @@ using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
-/// <summary>
-/// Temporary problems: a store that does not answer, or a full disk. Because of them, the HSM refuses requests, but it never stops.
-/// </summary>
+/// <summary>A store that does not answer, or a full disk. The HSM then refuses requests, but never stops.</summary>
 internal static class PassingFault
 {
-    /// <summary>Whether an exception was caused by such a problem.</summary>
+    /// <summary>Whether the cause is temporary: a store that does not answer, or a full disk.</summary>
     public static bool Is(Exception failed) => failed is StoreException { Fatal: false } || LacksRoom(failed);
 
     /// <summary>Returns a text with the problem and what an administrator can do about it.</summary>

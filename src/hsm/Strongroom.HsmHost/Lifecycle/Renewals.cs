@@ -44,7 +44,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
-    /// <summary>This HSM's part of an approved job. Admins have not seen the certificates, so they must differ from the present ones only by their dates.</summary>
+    /// <summary>Installs a job's certificates. Admins have not seen them, so only their dates may be new.</summary>
     /// <exception cref="IdentityException">A certificate is missing, or has another key, name or CA.</exception>
     public async Task<Outcome> OfJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
     {
@@ -63,7 +63,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             await (EndsLater(request.Owner, identity.OwnerCertificate) ? OfIdentityAsync(request) : Task.CompletedTask);
         }
 
-        // All HSMs share the cluster's certificate. A late part must not replace one that admins have installed since the job began.
+        // All HSMs share the cluster's certificate. Do not replace one that admins have installed since the job began.
         var isReplaced = (string?)arguments["replaces"] is { } former && !HasSha256(former, cluster.Identity.Certificate);
         if ((bool?)arguments["with_cluster"] != true || isReplaced || !EndsLater((string)arguments["cluster"]!, cluster.Identity.Certificate))
         {

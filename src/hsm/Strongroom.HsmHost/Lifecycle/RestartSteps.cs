@@ -26,11 +26,11 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     /// <summary>The pipe with the root key. Null until the HSM has stopped serving for a restart.</summary>
     public SafeFileHandle? Pipe { get; private set; }
 
-    /// <summary>Returns why the HSM can't stay unsealed. Otherwise returns null, and plans the restart.</summary>
+    /// <summary>Plans a restart that keeps the HSM unsealed. Returns why that is not possible, or null.</summary>
     /// <exception cref="NotNowException">The HSM would not start again, even with its root of trust.</exception>
     public async Task<string?> PlanAsync(RestartRequest request, CancellationToken cancel)
     {
-        // All checks are about this file, whatever root installs later. The HSM's user can pause the process for any time.
+        // Pin the checked file. The HSM's user can pause the process until root has installed another one.
         using var pinned = Program.Pin();
         if (FindObstacle(request.Program) is { } obstacle)
         {
@@ -85,12 +85,12 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
 
         await running.RecordAsync(AuditOperation.Unseal, text);
         _nextProgram = (int)pinned.DangerousGetHandle();
-        pinned.SetHandleAsInvalid();
+        pinned.SetHandleAsInvalid(); // Keeps the descriptor open when the caller disposes the handle.
         _planned.SetResult();
         return null;
     }
 
-    // The caller may end this HSM instead. It must not do that if the installed program fails.
+    // Without a handover, the caller may simply end this HSM. So check first that the installed program starts.
     private async Task RequireStartAsync(RestartRequest request, CancellationToken cancel)
     {
         var getsNoKey = running.State == HsmState.Active && (StartsWithoutPerson || !running.Cluster!.Module.Cluster.AllowsUnsealedRestart);

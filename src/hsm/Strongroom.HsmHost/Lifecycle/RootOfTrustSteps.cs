@@ -33,7 +33,8 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    /// <summary>This HSM's part of an approved job. Without the holders, admins must not get shares that open the backups, so the holders must have agreed at any HSM.</summary>
+    /// <summary>Replaces the shares for an approved job. The holders must have agreed to it at any HSM.</summary>
+    /// <remarks>Otherwise admins could get shares that open the backups.</remarks>
     public async Task ReplaceSharesAsync(string shareSet, CancellationToken cancel)
     {
         if (trust.Current is not { Described.Shares.Set: var present } || trust.Current.Kind.HasPassphrase())
@@ -89,7 +90,7 @@ internal sealed class RootOfTrustSteps(
                 }
                 finally
                 {
-                    if (IsInstalled(previous))
+                    if (IsInstalled(previous)) // The change has failed.
                     {
                         _ = TpmLeftovers.RemoveUnused(state.Path);
                         if (running.Cluster is { } cluster)
@@ -147,9 +148,9 @@ internal sealed class RootOfTrustSteps(
         }
     }
 
-    // A TPM, external key or passphrase proves only that the caller may start the HSM. With other shares, another TPM or another external key,
-    // the caller could open its backups or its key.
-    // Returns the variables that admins have approved, or null if the change needs no approval.
+    // Requires the present shares or the admins' approval for other shares, another TPM or another external key. With
+    // these, a caller who has only proven that it may start the HSM could open its backups or its key.
+    // Returns the external key's variables as admins have approved them, or null if the change needs no approval.
     private async Task<string?> RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
         if (!request.Shares.IsEmpty || !ClusterIdentity.Exists(state) || trust.Current.Described is not { Shares.Set: var set } present)
@@ -217,7 +218,7 @@ internal sealed class RootOfTrustSteps(
         var keepsShares = choice.Set is not null && choice.Set.Statement == previous.Described?.Shares?.Set.Statement;
         var keepsPassphrase = !choice.Kind.HasPassphrase() || CryptographicOperations.FixedTimeEquals(request.Passphrase.Span, request.NewPassphrase.Span);
 
-        // Each update of the firmware needs two such changes. They retire no secret that a person has, so the cluster key stays.
+        // A firmware update seals the key to the TPM again twice. No person's secret changes, so the cluster key stays.
         var onlySealsAgain = choice.Kind.HasTpm() && choice.Kind == previous.Kind && keepsShares && keepsPassphrase;
         var hasCluster = ClusterIdentity.Exists(state);
         using var root = RootKey.Generate(state.Hsm.Hsm);
@@ -268,6 +269,6 @@ internal sealed class RootOfTrustSteps(
         ];
     }
 
-    // Reads the disk, because writing root.json can fail after the file was replaced.
+    // Compares with root.json on disk, because a write can fail after replacing it. Some roots of trust have no file.
     private bool IsInstalled(RootOfTrust wanted) => RootFile.Find(state.Path)?.Tag.AsSpan().SequenceEqual(wanted.Described?.Tag) ?? wanted.Described is null;
 }

@@ -96,7 +96,6 @@ internal sealed class RunningHsm(
             : throw new NotNowException("this HSM has no initialized cluster, which others could join or leave");
     }
 
-    /// <summary>Writes an audit event if the cluster is open.</summary>
     public async Task RecordAsync(AuditOperation operation, string text)
     {
         if (_cluster is { } cluster)
@@ -105,7 +104,7 @@ internal sealed class RunningHsm(
         }
     }
 
-    /// <summary>Can be repeated after a problem with the store or a disk.</summary>
+    /// <summary>Opens the identity and the cluster, if any. Can be repeated after a store or disk problem.</summary>
     public async Task OpenAsync(RootKey root, CancellationToken cancel)
     {
         var identity = HardwareIdentity.Open(state, root);
@@ -127,7 +126,7 @@ internal sealed class RunningHsm(
         _root = root;
     }
 
-    /// <summary>If the store is consistent but is not what this HSM remembers, an admin must decide about it. Any other damage makes this HSM fail.</summary>
+    /// <summary>Opens the cluster. A consistent but unexpected store waits for admins; other damage is fatal.</summary>
     public async Task OpenClusterAsync(RootKey root, CancellationToken cancel)
     {
         var watch = Stopwatch.StartNew();
@@ -218,7 +217,7 @@ internal sealed class RunningHsm(
         }
     }
 
-    /// <summary>Waits longer than other reads do, because a store that has just started needs more time for the first read.</summary>
+    /// <summary>Waits until the store answers. A store that has just started needs longer for its first read.</summary>
     public async Task FindStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(state) && await new StoreLocation(state).ExistsAsync(cancel);
 
     public void WaitForAcceptance(Acceptance acceptable, string cause, RootKey root)
@@ -246,7 +245,8 @@ internal sealed class RunningHsm(
         return true;
     }
 
-    // In a fork between machines, the store is checked again. That tells members that have started since, and keeps the admins' question current.
+    // Follows an acceptance on another HSM. In a fork between machines, it also tries to open the store again. That
+    // tells members that have started since, and keeps the admins' question current.
     private async Task CheckStoreAgainAsync(Acceptance asked, RootKey root)
     {
         var isBetweenMachines = asked is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null;

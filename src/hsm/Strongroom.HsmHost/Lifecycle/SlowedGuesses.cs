@@ -19,6 +19,5 @@ internal sealed class SlowedGuesses(TimeProvider clock)
         return Task.Delay(wait < MaxDelay ? wait : MaxDelay, clock, cancel);
     }
 
-    /// <summary>Resets the delay after a correct guess.</summary>
     public void Forgive() => Wrong = 0;
 }

@@ -12,7 +12,6 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// </summary>
 /// <param name="watchesStore">Whether <see cref="Clusters.ClusterService"/> watches the store and the audit log, and stops the HSM if one of them is
 /// permanently broken.</param>
-/// <param name="stopServing">Called when the HSM has failed.</param>
 internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> watchesStore, Action stopServing) : IAsyncDisposable
 {
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -37,6 +36,7 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
         }
         catch (Exception e) when (PassingFault.Is(e) || (e is StoreException or AuditFailedException && watchesStore()))
         {
+            // If the store or the log is broken for good, their watcher stops the HSM.
             throw new NotNowException($"{PassingFault.Describe(e)}. Try again later");
         }
         catch (Exception e) when (e is not (IdentityException or ShareException or NotNowException or OperationCanceledException))

@@ -47,7 +47,7 @@ internal sealed class UnsealingSteps(
 
                 if (await TryPassphraseAsync(passphrase, cancel) is not { } root)
                 {
-                    if (_failedUnseals.Add())
+                    if (_failedUnseals.Add()) // True when the limit of wrong passphrases is reached.
                     {
                         _ = await zeroizing.DestroyAsync($"after {state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizingSteps.ZeroizeAloneWithin);
                         throw new NotNowException(Zeroization.Describe(state.Path));
@@ -173,7 +173,8 @@ internal sealed class UnsealingSteps(
             }
         }
 
-        if ((earlierTrouble is null || root is not null) && TpmLeftovers.RemoveUnused(state.Path) is { } leftovers)
+        var failsAgain = earlierTrouble is not null && root is null;
+        if (!failsAgain && TpmLeftovers.RemoveUnused(state.Path) is { } leftovers)
         {
             Log.Banner(logger, leftovers);
         }
@@ -245,7 +246,7 @@ internal sealed class UnsealingSteps(
         await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
     }
 
-    // Writes one event for each holder, because the text of an event has a maximum length.
+    // Opens the HSM after a passphrase or shares were entered. Each holder has an event, as its text must be short.
     private async Task OpenForPeopleAsync(RootKey root, IEnumerable<string> events, CancellationToken cancel)
     {
         guesses.Forgive();
@@ -265,7 +266,7 @@ internal sealed class UnsealingSteps(
         }
     }
 
-    // Opens the HSM after a passphrase or shares were entered. It does not wait for the store, because a person is waiting for the answer.
+    // Does not wait for the store, because a person is waiting for the answer.
     private async Task OpenOnceAsync(RootKey root, CancellationToken cancel)
     {
         running.WaitsFor = new(SealedReason.Opening, "is being opened");
@@ -299,7 +300,8 @@ internal sealed class UnsealingSteps(
     // Programs up to release 0.10.0 distinguish a sealed HSM from a starting one by the words "recovery shares".
     private WaitCause SealedCause()
     {
-        if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _shares is null))
+        var expectsPassphrase = trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _shares is null;
+        if (trust.Current.Described?.Shares?.Set is not { } set || expectsPassphrase)
         {
             return new(SealedReason.Passphrase, "waits for its passphrase");
         }

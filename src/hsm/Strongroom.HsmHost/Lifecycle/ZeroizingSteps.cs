@@ -39,7 +39,7 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         _ = await DestroyAsync(reason, ZeroizeWithin);
     }
 
-    /// <summary>This is a step, because a concurrent removal of an HSM could otherwise make the other HSMs rely on this one again.</summary>
+    /// <summary>Runs as a step. Otherwise a concurrent removal could make other HSMs rely on this one again.</summary>
     public async Task<Outcome<ZeroizeAsAdminReply>> ZeroizeAsAdminAsync(CallingInstance admin, Mandate mandate, CancellationToken cancel)
     {
         try
@@ -60,7 +60,7 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         }
     }
 
-    /// <summary>Returns whether everything was destroyed in time.</summary>
+    /// <summary>Stops serving and destroys the keys. Returns whether everything was destroyed in time.</summary>
     public async Task<bool> DestroyAsync(string reason, TimeSpan within)
     {
         IsZeroizing = true;
@@ -69,7 +69,8 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         steps.TryFail($"this HSM was zeroized {reason}");
         Log.Zeroized(logger, reason);
 
-        // The next start completes the slower parts, and reports any failure. Only the files justify a long wait with keys in memory.
+        // Keys are still in memory, so wait long only for the files, and briefly for the log. The next start completes
+        // the slower parts, and reports any failure.
         var destroyedAndLogged = Task.WhenAll(destruction, Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, $"{state.Hsm.Hsm} zeroized {reason}")));
         await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, clock));
         await Task.WhenAny(destroyedAndLogged, Task.Delay(ZeroizeWithin, clock));
@@ -81,7 +82,7 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
     {
         if (Zeroization.HasBegun(state.Path))
         {
-            var trouble = Zeroization.Run(state.Path, "", clock.GetUtcNow());
+            var trouble = Zeroization.Run(state.Path, reason: "", clock.GetUtcNow()); // Completes an interrupted run.
             throw new StateException(Zeroization.Describe(state.Path) + (trouble is null ? "" : $". Also, {trouble}"));
         }
     }

@@ -30,7 +30,6 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
     }
 
     /// <summary>Takes over the key of an epoch that this HSM does not have yet.</summary>
-    /// <param name="epochKey">The encrypted key from the store.</param>
     /// <param name="members">The members that this HSM trusts. They are indexed by member id.</param>
     /// <exception cref="StoreDamagedException">The key was not signed by one of these members.</exception>
     public void Take(EpochKey epochKey, IReadOnlyDictionary<string, Member> members)

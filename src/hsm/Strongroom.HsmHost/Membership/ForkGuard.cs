@@ -8,12 +8,12 @@ namespace Strongroom.HsmHost.Membership;
 internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exception> fail)
 {
     /// <summary>
-    /// Whether a head can stop a cluster that has reached this epoch. Each acceptance and each removal begins an epoch, so a history that was given up
-    /// stops only its own HSMs.
+    /// Whether a head can stop a cluster in this epoch. Heads of earlier epochs can't: each acceptance and each removal
+    /// begins an epoch, so an abandoned history stops only its own HSMs.
     /// </summary>
     public static bool Counts(WitnessedHead witnessed, ulong epoch) => witnessed.Head.Position.Epoch >= epoch;
 
-    /// <summary>The caller must have read the store after the head arrived, because lagging is not a fork.</summary>
+    /// <summary>Stops the HSM if its store lacks the head. Read the store first: lagging is not a fork.</summary>
     public void Check(WitnessedHead witnessed)
     {
         if (!Counts(witnessed, module.Position.Epoch) || !module.Lacks(witnessed))

@@ -9,10 +9,8 @@ namespace Strongroom.HsmHost.Membership;
 /// </summary>
 internal static class HardwareProof
 {
-    /// <summary>Checks the two certificates of another HSM, and returns the key that they certify.</summary>
+    /// <summary>Checks another HSM's two PEM certificates against the ceremony's roots. Returns their key.</summary>
     /// <param name="hsm">The id that the other HSM claims to have. Both certificates must contain it. Null: it does not claim any.</param>
-    /// <param name="certificates">The other HSM's certificates, in PEM.</param>
-    /// <param name="roots">The two roots of the ceremony, in PEM.</param>
     /// <returns>The SubjectPublicKeyInfo of the key.</returns>
     /// <exception cref="IdentityException">The certificates do not prove this. The message says why.</exception>
     public static byte[] Check(

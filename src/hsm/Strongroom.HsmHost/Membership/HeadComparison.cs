@@ -82,7 +82,7 @@ internal sealed class HeadComparison : IAsyncDisposable
 
         var witnessed = new WitnessedHead(asked.From, asked.Head);
         var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, _module.NewestId, _module.Lacks(witnessed)).Write(_identity);
-        if (FindMemberKey(asked.From) is not null)
+        if (FindMemberKey(asked.From) is not null) // A lost HSM gets an answer, but can't stop this one.
         {
             _guard.Check(witnessed);
         }
@@ -98,7 +98,6 @@ internal sealed class HeadComparison : IAsyncDisposable
 
     /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
     /// <param name="written">Returns how often this HSM has written.</param>
-    /// <param name="compare">Asks the other HSMs.</param>
     internal static async Task FollowAsync(Func<ulong> written, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
     {
         var comparedAt = written();
@@ -137,7 +136,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         }
     }
 
-    // Returns whether the other HSM answered.
+    // Returns false if the other HSM did not answer, or the store can't be read.
     private async Task<bool> CompareAsync(Member peer)
     {
         var certificate = _module.Membership.Certificate;

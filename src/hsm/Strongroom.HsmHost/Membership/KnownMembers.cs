@@ -17,7 +17,6 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     private const string Item = "members.sealed";
     private const int Format = 1;
 
-    /// <summary>Stores the ids and identity keys of the members.</summary>
     public void Keep(IReadOnlyCollection<Member> members)
     {
         var encoded = RecordCbor.Write(1 + (2 * members.Count), Format, writer =>
@@ -35,8 +34,6 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     }
 
     /// <summary>Returns the members in the store that this HSM can trust.</summary>
-    /// <param name="ownKey">The identity key of this HSM.</param>
-    /// <param name="stored">The members that the store contains.</param>
     public IReadOnlyDictionary<string, Member> Trusted(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored) =>
         Signers(cluster, ownKey, stored).Where(signer => stored.Contains(signer.Value)).ToDictionary();
 
@@ -78,7 +75,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     /// <summary>Returns the identity keys of the HSMs that the last recovery has given up.</summary>
     public IReadOnlyDictionary<string, byte[]> ReadLost() => Read(LostItem);
 
-    // The file is written only if it has changed, so that an HSM can start while its disk is full.
+    // Keep skips an unchanged file, so that an HSM can start while its disk is full.
     private bool IsStored(ReadOnlySpan<byte> encoded)
     {
         try

@@ -26,7 +26,6 @@ internal sealed record MemberAdmission(
     private const int Format = 1;
     private const int Fields = 11;
 
-    /// <summary>Returns the purpose for which the envelope is encrypted.</summary>
     public static string Purpose(string cluster, string hsm) => $"keys of {cluster} for {hsm}";
 
     public static byte[] Write(

@@ -26,7 +26,7 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
                 is { AuditFull: false, AuditFailing: false };
     }
 
-    /// <summary>Never blocks. Without a recent answer it returns true, so that the client repeats its request until the answer has arrived.</summary>
+    /// <summary>Never blocks. True also without a recent answer, so that the client retries until one comes.</summary>
     public bool MayHaveSpace()
     {
         var last = _lastAnswer;
@@ -44,14 +44,7 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
         var hasSpace = false;
         try
         {
-            await foreach (var answer in Task.WhenEach(ask()))
-            {
-                if (answer.IsCompletedSuccessfully && await answer)
-                {
-                    hasSpace = true;
-                    return;
-                }
-            }
+            hasSpace = await Task.WhenEach(ask()).AnyAsync(answer => answer.IsCompletedSuccessfully && answer.Result);
         }
         finally
         {

@@ -29,7 +29,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     /// <exception cref="StoreException">The notice was not stored.</exception>
     public async Task PublishAsync(string hsm, HardwareIdentity identity, CancellationToken cancel)
     {
-        var version = module.SharedRecords.Read().Version;
+        var version = module.SharedRecords.Read().Version; // 0 while an HSM is too old for shared records.
         var epoch = module.Position.Epoch;
         var canWrite = version != 0 && module.Membership.WrittenForm >= Form;
         if (!canWrite || Verify(module.SharedRecords.Find(Record), above: 0) == (hsm, epoch))
@@ -60,7 +60,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     public async ValueTask CheckAsync(ReadOnlyMemory<byte> ticket, CancellationToken cancel)
     {
         var end = StartOfSealed(ticket.Span);
-        var notice = end > 0 ? ticket[2..end] : default;
+        var notice = end > 0 ? ticket[2..end] : default; // The notice follows the mark and the length byte.
         if (Verify(notice, above: module.Position.Epoch) is not (string survivor, ulong epoch))
         {
             return;
@@ -89,7 +89,8 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     // Skips the mark, the length and the notice, if the ticket begins with them.
     private static int StartOfSealed(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
 
-    // Only a present member counts. Otherwise a client, or a machine that was removed, could stop the cluster.
+    // Returns the signer and epoch of a valid notice with an epoch above this one, or null. Only a present member
+    // counts. Otherwise a client, or a machine that was removed, could stop the cluster.
     private (string Hsm, ulong Epoch)? Verify(ReadOnlyMemory<byte> notice, ulong above)
     {
         if (notice.IsEmpty)

@@ -50,6 +50,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
                 new HeadId(new(reader.ReadUInt64(), reader.ReadUInt64()), ReadHash(reader.ReadByteString())),
                 reader.ReadBoolean()
             );
+            // The head's term follows the array.
             head = head with { Head = head.Head with { Term = HeadId.ReadTerm(content.AsSpan(^reader.BytesRemaining)) } };
             var senderKey = keyOf(head.From) ?? throw new IdentityException($"{head.From} is not an HSM of {cluster}");
             SignedStatement.Require(senderKey.Span, Kind, content, signature);

@@ -17,10 +17,8 @@ internal sealed class Disks(TimeProvider clock, params (string Name, string Path
     private string[] _lastResult = [];
     private long? _checkedAt;
 
-    /// <summary>The name and the directory of each disk.</summary>
     public IReadOnlyList<(string Name, string Path)> All => disks;
 
-    /// <summary>Returns the names of the disks that are full.</summary>
     public IReadOnlyList<string> Full()
     {
         Task<string[]> checking;

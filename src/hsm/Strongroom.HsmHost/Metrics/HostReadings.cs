@@ -5,10 +5,7 @@ namespace Strongroom.HsmHost.Metrics;
 /// <summary>Metrics for resources that can run out: certificates and disks.</summary>
 internal static class HostReadings
 {
-    /// <summary>
-    /// Returns when each certificate expires, and how soon that is. If several certificates have the same name (a chain), the one that
-    /// expires first is used.
-    /// </summary>
+    /// <summary>Returns when and how soon each certificate expires. For a chain, the first to expire counts.</summary>
     public static IEnumerable<Counter> Expiries(IEnumerable<CertificateExpiry> certificates, DateTimeOffset now)
     {
         foreach (var first in certificates.GroupBy(expiry => expiry.Name).Select(expiries => expiries.MinBy(expiry => expiry.NotAfter)!))

@@ -9,9 +9,7 @@ namespace Strongroom.HsmHost.Metrics;
 /// <summary>Collects the metrics of an HSM, for /metrics and for <c>strongroom status</c>.</summary>
 internal sealed class MetricsCollector(StateDirectory directory, ListenerCounters listener, Disks disks, TimeProvider clock)
 {
-    /// <param name="cluster">The cluster. Null if there is none yet.</param>
-    /// <param name="identity">The identity of the HSM. Null while the HSM is sealed.</param>
-    /// <param name="receivers">The receivers of the audit log. Null without a cluster.</param>
+    /// <summary>Cluster and receivers are null without a cluster. The identity is null while sealed.</summary>
     public async Task<string> TextAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
     {
         // Read the store first, so that the metrics after it include its newest record.

@@ -75,7 +75,7 @@ internal static class Approvals
 
     public static Outcome<GetQuorumSettingsReply> GetSettings(Exchange exchange, GetQuorumSettingsRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         var settings = exchange.Module.Quorum.Settings;
         return new GetQuorumSettingsReply(
             (ulong)settings.User,

@@ -66,10 +66,7 @@ internal sealed class ClientTrust : IDisposable
         throw new TlsException(likeliestFault ?? "the cluster enforces mTLS, and the client sent no certificate");
     }
 
-    /// <summary>
-    /// Adds a connection. If the trust anchors or the enforcement changed during its handshake so that it would now be refused, it is ended
-    /// at once.
-    /// </summary>
+    /// <summary>Adds a connection. Ends it if a change of mTLS settings during its handshake now refuses it.</summary>
     public void Add(DataConnection connection)
     {
         lock (_open)

@@ -22,7 +22,7 @@ internal static class ClusterRotation
 
     public static Outcome<GetClusterRotationReply> Get(Exchange exchange, GetClusterRotationRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         var status = exchange.Module.Rotation.Status;
         return new GetClusterRotationReply(
             status.Epoch,

@@ -61,7 +61,7 @@ internal sealed class ComputePool
             }
 
             var queue = _queues[name];
-            if (queue.Count > 1)
+            if (queue.Count > 1) // A queue with more work goes to the back of the line.
             {
                 _turns.Enqueue(name);
             }

@@ -27,8 +27,7 @@ internal sealed class DeferredRequests(
 
     public Task AllEndedAsync() => _outstanding.AllGivenAsync();
 
-    /// <summary>Starts to serve a request.</summary>
-    /// <param name="frame">The request. It is copied.</param>
+    /// <summary>Starts to serve a copy of the request.</summary>
     /// <param name="replyBytes">The maximum length of the reply in bytes.</param>
     /// <param name="slowKey">The key, if the request only needs the <see cref="ComputePool"/>.</param>
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
@@ -48,6 +47,7 @@ internal sealed class DeferredRequests(
 
         var copy = GC.AllocateUninitializedArray<byte>(frame.Length, pinned: true);
         frame.CopyTo(copy);
+        // A request with a slow key needs no Task.Run, because it moves to the compute pool by itself.
         _ = slowKey is null
             ? Task.Run(() => ServeAsync(function, copy, units, replyBytes, null), CancellationToken.None)
             : ServeAsync(function, copy, units, replyBytes, slowKey);
@@ -110,7 +110,7 @@ internal sealed class DeferredRequests(
         _outstanding.Give(units);
     }
 
-    // This comes before reading the store, so that GetLostReply finds a request that still waits for the store.
+    // False for a repetition. This runs before the store is read, so that GetLostReply finds a waiting request.
     private async ValueTask<bool> IsFirstAttemptAsync(ServedFunction function, byte[] frame, Exchange exchange)
     {
         exchange.Start(frame);
@@ -124,16 +124,16 @@ internal sealed class DeferredRequests(
         var generatesRsa = function.GeneratesRsa(exchange);
         if (generatesRsa)
         {
-            await ComputePool.KeyPairs.TurnOf(exchange.Caller, 0);
+            await ComputePool.KeyPairs.TurnOf(exchange.Caller, key: 0);
             stopping.ThrowIfCancellationRequested();
         }
 
-        exchange.Start(frame);
+        exchange.Start(frame); // GeneratesRsa may have read the fields, so start again.
         exchange.HasCaughtUp = true;
         var clientPosition = new Position(exchange.Head.Epoch, exchange.Head.Sequence);
         var catchUp = hsm.Module.CatchUpAsync(clientPosition, stopping);
 
-        // An await would leave the thread for key pairs.
+        // RSA generation must stay on its thread of the pool, so it blocks instead of awaiting.
         var hasCaughtUp = generatesRsa ? catchUp.AsTask().GetAwaiter().GetResult() : await catchUp;
         var mayServe = hasCaughtUp || function.IsFromAnyView || (function.IsListing && hsm.Module.IsCurrent(clientPosition));
         if (!mayServe)

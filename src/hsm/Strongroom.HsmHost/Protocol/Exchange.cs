@@ -70,14 +70,10 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
         SlowKey = null;
     }
 
-    /// <summary>
-    /// Whether a search must wait until the HSM has read the store, because another HSM may have just created a matching object.
-    /// </summary>
+    /// <summary>Whether a search must wait for a store read: another HSM may have just created a match.</summary>
     public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
 
-    /// <summary>
-    /// Whether a request must wait until the HSM has read the store, because it names an object that another HSM may have just created.
-    /// </summary>
+    /// <summary>Whether a request must wait for a store read: another HSM may have just created its objects.</summary>
     public bool Awaits(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayMiss(handles);
 
     /// <summary>For a request that must wait. Returns true on the reading loop, which then serves the request again outside the loop.</summary>
@@ -124,7 +120,6 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 
     public void Refuse(Cause cause) => Refuse(cause, Module.Shown);
 
-    /// <summary>Refuses a request that failed because of an unexpected exception.</summary>
     public void RefuseAfterFailure() => Refuse(Failed);
 
     private void Refuse(Cause cause, Position position)

@@ -3,9 +3,7 @@ using Strongroom.HsmHost.Membership;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>
-/// The functions Hello, Attach and Echo. With them, an application's instance proves on a new connection that it has its key.
-/// </summary>
+/// <summary>Hello, Attach and Echo. With them, an instance proves on a new connection that it has its key.</summary>
 internal static class Handshake
 {
     private const int ChallengeSize = 32;
@@ -20,16 +18,8 @@ internal static class Handshake
             throw new WireFormatException("a second Hello");
         }
 
-        var version = 0UL;
-        foreach (var ownVersion in ProtocolLimits.Versions)
-        {
-            if (ownVersion > version && request.Versions.Contains(ownVersion))
-            {
-                version = ownVersion;
-            }
-        }
-
-        if (version == 0)
+        var commonVersions = ProtocolLimits.Versions.ToArray().Intersect(request.Versions).ToArray();
+        if (commonVersions.Length == 0)
         {
             peer.Ending = NoCommonVersion.Text;
             return NoCommonVersion;
@@ -41,6 +31,7 @@ internal static class Handshake
             return BadInstanceKey;
         }
 
+        var version = commonVersions.Max();
         peer.Version = version;
         peer.Claimed = new InstanceKey(request.Instance.Span);
         peer.Challenge = new byte[ChallengeSize];
@@ -71,7 +62,7 @@ internal static class Handshake
 
     public static Outcome<EchoReply> Echo(Exchange exchange, EchoRequest request)
     {
-        _ = exchange.Caller;
+        _ = exchange.Caller; // Throws before Attach.
         return new EchoReply(request.Data);
     }
 }

@@ -4,9 +4,7 @@ using Strongroom.Hsm.Objects;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>
-/// Searches for keys. A search that counts must examine every key that the caller can see, so searches run outside the reading loop.
-/// </summary>
+/// <summary>Key searches. They run outside the reading loop, because counting examines every visible key.</summary>
 internal static class KeySearches
 {
     public static Outcome<SearchKeysReply> Search(Exchange exchange, SearchKeysRequest request)
