@@ -3,10 +3,8 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Aws;
 
 /// <summary>A request that is signed, authorised, and valid according to the API's model.</summary>
-/// <param name="Operation">Name of the operation, such as DescribeClusters.</param>
 /// <param name="Input">The request's members. Contains only members of the model, and none is null.</param>
-/// <param name="Region">The region that the request was signed for. It has the form of an AWS region name, so it can also be used as a
-/// folder name.</param>
+/// <param name="Region">The signature's region. It has the form of an AWS region, so it can name a folder.</param>
 /// <param name="RequestId">The client gets this id with the response.</param>
 public sealed record AwsCall(string Operation, JsonObject Input, Caller Caller, string Region, string RequestId)
 {

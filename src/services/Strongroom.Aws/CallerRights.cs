@@ -38,7 +38,6 @@ public sealed class CallerRights
     /// <summary>The request's values of condition keys. An API adds its own values before it decides.</summary>
     public Dictionary<string, string[]> Context => _context ??= CreateContext();
 
-    /// <summary>Where the call comes from. Null if it is not known.</summary>
     public CallOrigin? Origin { get; }
 
     /// <summary>Whether a decision by the caller's own policies can depend on <see cref="Context"/>.</summary>
@@ -58,8 +57,6 @@ public sealed class CallerRights
     public string? FirstAccount => _identities?.Record.Accounts[0];
 
     /// <summary>Decides only by the caller's own policies. Session policies deny all that they don't allow, so no key policy or grant can exceed them.</summary>
-    /// <param name="action">For example kms:Encrypt.</param>
-    /// <param name="resource">An ARN or *.</param>
     public Decision Decide(string action, string resource)
     {
         if (DecideBySession(action, resource) != Decision.Allowed)
@@ -74,7 +71,7 @@ public sealed class CallerRights
     /// <summary>Returns the best decision that a call could get, whatever its unknown values are. This does not authorise a call.</summary>
     public Decision Forecast(string action, string resource, Known known) => Forecast(action, resource, new Outlook(known));
 
-    /// <summary>Returns the decision that a call would get with this outlook. This does not authorise a call.</summary>
+    /// <summary>Predicts a decision from the values that the outlook knows. This does not authorise a call.</summary>
     public Decision Forecast(string action, string resource, Outlook outlook) =>
         !NeedsValues && outlook.Known.HasFlag(Known.Arn)
             ? Decide(action, resource)
@@ -85,7 +82,7 @@ public sealed class CallerRights
     public Decision Forecast(PolicyRequest request, Outlook outlook) =>
         NeedsValues ? Policy.Decide([Policy.For(_policies, outlook)], request) : Forecast(request.Action, request.Resource, outlook);
 
-    /// <summary>Prepares the forecasts for many requests with one outlook. They do not authorise a call.</summary>
+    /// <summary>Returns a function that predicts the decisions of many requests. It does not authorise calls.</summary>
     public Func<PolicyRequest, Decision> PrepareForecasts(Outlook outlook)
     {
         var rewritten = Array.ConvertAll(_policies, policy => policy.For(outlook));
@@ -102,20 +99,19 @@ public sealed class CallerRights
     public IEnumerable<(Caller Caller, bool IsAnySession)> CallersOf(string account, IEnumerable<string> named)
     {
         var roles = _identities!.Record.AllRoles().Where(role => role.Account == account).ToDictionary(role => role.Name);
-        var sessions =
+        var namedSessions =
             from arn in named.Select(Partitions.Stored).Distinct()
             let parts = arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : []
             where parts is ["assumed-role", _, _] && roles.ContainsKey(parts[1])
-            select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), false);
+            select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), IsAnySession: false);
         return _identities
             .Record.Users.Where(user => user.Account == account)
-            .Select(user => (new Caller(user.Account, user.Arn, user.Id), false))
-            .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, ""), true)))
-            .Concat(sessions);
+            .Select(user => (new Caller(user.Account, user.Arn, user.Id), IsAnySession: false))
+            .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, ""), IsAnySession: true)))
+            .Concat(namedSessions);
     }
 
     /// <summary>Throws the refusal that a call would certainly get. This does not authorise a call.</summary>
-    /// <param name="action">For example iam:CreateUser.</param>
     /// <param name="resource">An ARN or *. Null if it is not known yet.</param>
     public void RequirePossible(string action, string? resource)
     {
@@ -131,10 +127,8 @@ public sealed class CallerRights
     /// <summary>Returns the same caller's rights without the values that an API has added, to decide about another resource.</summary>
     public CallerRights ForOtherResource() => Origin is { } origin ? new(_identities!, _caller!, origin, _now, _service!) : this;
 
-    /// <summary>
-    /// Returns the unique id of a user, a role or a role's session. Returns null if it does not exist or is an account. A later user with
-    /// the same name has another id.
-    /// </summary>
+    /// <summary>Returns the unique id of a user, role or session. Null if it does not exist or is an account.</summary>
+    /// <remarks>A later user with the same name has another id.</remarks>
     public string? IdOf(string arn) => _identities?.Record.IdOf(arn);
 
     /// <summary>Whether the calling user, or the role of the calling session, already existed at a time.</summary>
@@ -160,14 +154,13 @@ public sealed class CallerRights
     public string ShowPrincipal(string arn, string? boundId, string region) => _identities?.Record.IdIfDeleted(arn, boundId) ?? Partitions.Shown(arn, region);
 
     /// <summary>Returns a resource's policy as clients see it. Deleted users and roles are shown by their unique id.</summary>
-    /// <param name="policy">The policy as it was stored, in JSON.</param>
     /// <param name="ids">The result of <see cref="Bind"/> when the policy was stored.</param>
     public string Show(string policy, IReadOnlyDictionary<string, string>? ids) => _identities?.Record.Show(policy, ids, Origin?.Region ?? "") ?? policy;
 
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>
     public void Require(string action, string resource) => Require(action, resource, Decide(action, resource));
 
-    /// <summary>For a new action that the wildcards in stored policies must not allow.</summary>
+    /// <summary>Requires an Allow that names the action, so that stored wildcards don't allow a new action.</summary>
     public void RequireByName(string action, string resource)
     {
         Require(action, resource);

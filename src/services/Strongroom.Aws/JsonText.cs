@@ -6,9 +6,7 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Aws;
 
-/// <summary>
-/// Writes JSON as AWS's servers do. It does not escape + in base64 or non-ASCII letters, because no browser shows this JSON as HTML.
-/// </summary>
+/// <summary>Writes JSON like AWS: + and non-ASCII letters are not escaped, as it is never shown as HTML.</summary>
 public static class JsonText
 {
     private const int KeptSize = 16 * 1024;
@@ -24,17 +22,17 @@ public static class JsonText
     /// <summary>Serializes an object as UTF-8. The result is the only copy, unless the buffer had to grow.</summary>
     public static byte[] Bytes(JsonObject json) => Bytes(json, static (writer, members) => members.WriteTo(writer, Nodes.Options));
 
-    /// <summary>Like the other overload, for JSON that a function writes.</summary>
+    /// <summary>Returns the UTF-8 that a function writes, and clears the buffer, because it may have secrets.</summary>
     public static byte[] Bytes<T>(T value, Action<Utf8JsonWriter, T> write)
     {
         var (output, writer) = _idleWriter ?? NewWriter();
-        _idleWriter = null;
+        _idleWriter = null; // A nested call must not use the same writer.
         write(writer, value);
         writer.Flush();
         var bytes = output.WrittenSpan.ToArray();
         output.Clear();
         writer.Reset();
-        _idleWriter = output.Capacity == KeptSize ? (output, writer) : null;
+        _idleWriter = output.Capacity == KeptSize ? (output, writer) : null; // A buffer that has grown is not kept.
         return bytes;
     }
 

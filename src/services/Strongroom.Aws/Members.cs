@@ -7,10 +7,8 @@ public static class Members
 {
     public static string Text(this JsonObject input, string name) => input[name]!.GetValue<string>();
 
-    /// <summary>Null if the member is absent.</summary>
     public static string? OptionalText(this JsonObject input, string name) => input[name]?.GetValue<string>();
 
-    /// <summary>Empty if the member is absent.</summary>
     public static string[] Texts(this JsonObject input, string name) =>
         input[name] is { } items ? [.. items.AsArray().Select(item => item!.GetValue<string>())] : [];
 

@@ -26,7 +26,6 @@ internal static class AttributeValue
 
     public static ulong ReadNumber(ReadOnlySpan<byte> value) => value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value) : 0;
 
-    /// <summary>Returns the value in the form that commands print.</summary>
     public static JsonNode Print(KeyAttribute attribute, ReadOnlySpan<byte> value)
     {
         var number = ReadNumber(value);
@@ -49,10 +48,8 @@ internal static class AttributeValue
         JsonValue NameOrNumber(string? name) => JsonValue.Create(name ?? $"0x{number:x}");
     }
 
-    /// <summary>Returns 0x and lower-case hexadecimal digits. Returns only 0x if there are no bytes.</summary>
     public static string Hex(ReadOnlySpan<byte> value) => "0x" + Convert.ToHexStringLower(value);
 
-    /// <summary>Reads hexadecimal digits. The 0x before them is optional.</summary>
     public static byte[] ParseHex(string what, string text)
     {
         try
@@ -76,10 +73,7 @@ internal static class AttributeValue
         return writer.Encode();
     }
 
-    /// <summary>
-    /// Returns the values that match a filter. Usually there is one. There are several if CloudHSM uses the same name for several values of
-    /// PKCS#11.
-    /// </summary>
+    /// <summary>Encodes a filter's value. Gives several if CloudHSM has one name for several key types.</summary>
     public static byte[][] Choices(KeyAttribute attribute, string text) =>
         attribute.Form == AttributeForm.KeyType
             ? [.. Named(KeyKind.All, kind => kind.Name, attribute, text).Numbers.Select(Encode)]
@@ -89,7 +83,6 @@ internal static class AttributeValue
     public static WireAttribute[] ParseTemplate(string text) =>
         new AttributeList().Set(text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)).ToArray();
 
-    /// <summary>Returns a template in the form that commands print.</summary>
     public static JsonObject PrintTemplate(WireAttribute[] members)
     {
         var json = new JsonObject();

@@ -5,6 +5,5 @@ namespace Strongroom.CloudHsmCli.Attributes;
 /// <param name="MayBeAbsent">Whether an empty value is not printed.</param>
 internal sealed partial record KeyAttribute(string Name, ulong Type, AttributeForm Form, bool MayBeAbsent = false)
 {
-    /// <summary>Returns the attribute with this name, or null.</summary>
     public static KeyAttribute? Find(string name) => All.FirstOrDefault(attribute => attribute.Name == name);
 }

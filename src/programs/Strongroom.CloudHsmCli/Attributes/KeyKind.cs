@@ -7,9 +7,7 @@ namespace Strongroom.CloudHsmCli.Attributes;
 /// <param name="Numbers">The CKK_ numbers. A new key with this name gets the first one.</param>
 internal sealed record KeyKind(string Name, params ulong[] Numbers)
 {
-    /// <summary>
-    /// The key type of Edwards curves. CloudHSM calls all curves "ec". PKCS#11 has separate key types for Edwards and Montgomery curves.
-    /// </summary>
+    /// <summary>CloudHSM calls all curves "ec". PKCS#11 has separate types for Edwards and Montgomery.</summary>
     public const ulong Edwards = Ckk.EcEdwards;
 
     public static KeyKind Rsa { get; } = new("rsa", Ckk.Rsa);
@@ -24,9 +22,7 @@ internal sealed record KeyKind(string Name, params ulong[] Numbers)
 
     public static KeyKind MlDsa { get; } = new("ml-dsa", Ckk.MlDsa);
 
-    /// <summary>
-    /// All key types. PKCS#11 applications can create keys of types that CloudHSM does not list. These have their PKCS#11 name.
-    /// </summary>
+    /// <summary>All key types. Those that CloudHSM does not list have their PKCS#11 name.</summary>
     public static IReadOnlyList<KeyKind> All { get; } =
     [
         Rsa,

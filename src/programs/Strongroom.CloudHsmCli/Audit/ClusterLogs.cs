@@ -30,7 +30,6 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     /// <summary>Whether the cluster has only this one HSM.</summary>
     public bool IsOfOnlyHsm { get; private init; }
 
-    /// <summary>The logs of the HSMs that answer.</summary>
     public IEnumerable<HsmLog> Reachable => _logs.Where(log => CauseOf(log) is null);
 
     /// <summary>Returns why the HSM of this log does not answer, or null if it answers.</summary>
@@ -96,7 +95,7 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         return answer;
     }
 
-    /// <summary>Asks the HSMs for their segments. Without --hsm, the reader also knows the former HSMs.</summary>
+    /// <summary>Opens a reader over the HSMs' logs. Without --hsm, it includes HSMs that left the cluster.</summary>
     public async Task<AuditReader> OpenReaderAsync()
     {
         var former = await HsmHistory.ListFormerAsync(link.Client, call.Cancel);
@@ -109,8 +108,7 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         return new(_histories, AuditArchive.OfClient());
     }
 
-    /// <summary>Finds HSMs that have joined the cluster in the meantime, and adds their logs.</summary>
-    /// <returns>The new logs.</returns>
+    /// <summary>Adds and returns the logs of HSMs that have joined the cluster. Empty if the request fails.</summary>
     public async Task<IReadOnlyList<HsmLog>> FindNewAsync(CancellationToken cancel)
     {
         try

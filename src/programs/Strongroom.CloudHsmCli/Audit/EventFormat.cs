@@ -9,7 +9,6 @@ internal static class EventFormat
     public const string JsonLinesName = "json";
     public const string AwsName = "aws";
 
-    /// <summary>Returns the function that writes an event in this format.</summary>
     public static Action<TextWriter, AuditEntry> Writer(string name) =>
         name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(JsonLines.ToText(entry));
 

@@ -12,7 +12,6 @@ internal static class ExportFolders
     private const string HsmIds = "hsm-*";
 
     /// <summary>Returns the folder for an HSM's log. If an earlier export used a folder, the same folder is used again.</summary>
-    /// <param name="directory">The folder of the whole export.</param>
     /// <param name="isOnly">Whether the cluster has no other HSM.</param>
     public static string Of(string directory, string hsm, bool isOnly)
     {

@@ -37,7 +37,7 @@ internal static class ExportLogCommand
         var directory = call.Need(Directory);
         var format = call.Need(Text);
         await using var logs = await ClusterLogs.OpenAsync(call);
-        var isOnly = logs.All.Count == 1;
+        var isSingleLog = logs.All.Count == 1;
         var exported = new List<JsonObject>();
         var faults = new List<string>();
         foreach (var log in logs.Reachable.ToArray())
@@ -46,13 +46,12 @@ internal static class ExportLogCommand
             {
                 exported.Add(await ExportAsync(log.Source, ExportFolders.Of(directory, log.Hsm, logs.IsOfOnlyHsm), call.Cancel));
             }
-            catch (HsmUnreachableException e) when (!isOnly)
+            catch (HsmUnreachableException e) when (!isSingleLog)
             {
                 logs.Miss(log.Hsm, e.Message);
             }
-            catch (CommandRefusedException e) when (!isOnly)
+            catch (CommandRefusedException e) when (!isSingleLog)
             {
-                // Continue with the other logs.
                 faults.Add($"{log.Hsm}: {e.Message}");
             }
         }
@@ -62,7 +61,7 @@ internal static class ExportLogCommand
             throw new CommandRefusedException(faults.Count > 0 ? string.Join('\n', faults) : "no HSM answers any more; nothing was exported");
         }
 
-        var answer = isOnly
+        var answer = isSingleLog
             ? exported[0]
             : new JsonObject
             {
@@ -87,7 +86,7 @@ internal static class ExportLogCommand
         return logs.Complete(answer, await FindGapsAsync(call, logs, directory));
     }
 
-    // Search the folder, because earlier exports can contain events that the HSMs no longer have.
+    // Finds gaps in the exported folder, because earlier exports can contain events that the HSMs no longer have.
     private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory)
     {
         var archive = new AuditArchive { Unreachable = "To copy logs from the backup repository too, run `strongroom evidence` on a machine of the cluster." };

@@ -6,11 +6,9 @@ namespace Strongroom.CloudHsmCli.Audit;
 /// <summary>The log of one HSM in an export, or a copy of a log.</summary>
 /// <param name="Hsm">The id of the HSM whose log this must be. Null if nothing in the folder names the HSM.</param>
 /// <param name="End">The signed end of the log at the time of the export. Null in a copy of a log.</param>
-/// <param name="CertificateFile">A file with the identity certificates of one or more HSMs. Null: use the certificates in the log's
-/// folder.</param>
+/// <param name="CertificateFile">Has HSMs' identity certificates. Null: use those in the log's folder.</param>
 internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End, string? CertificateFile)
 {
-    /// <summary>Returns the logs in a folder.</summary>
     /// <param name="hsm">The id of an HSM, to return only its log. Null: return all logs.</param>
     /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>
     public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm, string? certificateFile)
@@ -30,6 +28,7 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
         }
     }
 
+    /// <summary>Returns the certificates that name this HSM, or all in the file if none does.</summary>
     /// <exception cref="CommandRefusedException">The file does not contain a certificate.</exception>
     public X509Certificate2[] Certificates()
     {

@@ -40,7 +40,7 @@ internal static class FilterOptions
     /// <param name="call">The call. With --key, an admin must be logged in, because the HSM is asked which keys have the label.</param>
     /// <param name="takeNote">Receives the note about keys that a search by label misses. Null prints it to standard error.</param>
     /// <exception cref="CommandRefusedException">The value of an option is not valid.</exception>
-    /// <param name="onlyNewEvents">Whether keys that were deleted earlier don't matter, unless --since is given.</param>
+    /// <param name="onlyNewEvents">Without --since, a label does not match keys that were deleted earlier.</param>
     public static async Task<EntryFilter> ReadAsync(Call call, Action<string>? takeNote = null, bool onlyNewEvents = false)
     {
         var filter = Read(call);

@@ -34,7 +34,7 @@ internal static class FollowEventsCommand
         [
             .. logs.All.Select(log => logs.CauseOf(log) is { } cause ? new FollowedLog(log, filter.From ?? started, cause) : new FollowedLog(log, filter.From)),
         ];
-        followed.ForEach(log => Report(log, null));
+        followed.ForEach(log => Report(log, earlierTrouble: null));
         try
         {
             await FollowAsync(call, logs, followed, filter, write);
@@ -57,7 +57,8 @@ internal static class FollowEventsCommand
         for (var round = 0; eventsLeft > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));
-            await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(MaxWait, call.Cancel));
+            var reads = Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading));
+            await Task.WhenAny(reads, Task.Delay(MaxWait, call.Cancel));
             call.Cancel.ThrowIfCancellationRequested();
             foreach (var log in followed)
             {
@@ -116,7 +117,7 @@ internal static class FollowEventsCommand
         }
     }
 
-    // A gap without an end is an HSM that does not answer. Its events follow when it is back.
+    // Warns of gaps since --since. A gap without an end is skipped: its HSM is silent, and the events follow later.
     private static async Task WarnOfGapsAsync(ClusterLogs logs, EntryFilter filter, CancellationToken cancel)
     {
         if (filter.From is null)

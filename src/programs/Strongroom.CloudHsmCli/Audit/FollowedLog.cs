@@ -4,12 +4,8 @@ using Strongroom.AuditClient;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
-/// <summary>
-/// The log of one HSM while the command follows it. Its events wait here until they can be printed in order with the events of the other
-/// HSMs.
-/// </summary>
+/// <summary>One HSM's followed log. Its events wait here until they can be printed in order with the others.</summary>
 /// <param name="since">The time of the first event to print. Null: only events that are logged from now on.</param>
-/// <param name="trouble">Why the HSM does not answer. Null if it answers.</param>
 internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? trouble = null) : IDisposable
 {
     private const int Batch = 1000;
@@ -24,7 +20,6 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
     /// <summary>Why the HSM does not answer. Null if it answers.</summary>
     public string? Trouble { get; private set; } = trouble;
 
-    /// <summary>Whether everything in the log has been read.</summary>
     public bool IsAtEnd { get; private set; }
 
     /// <summary>All events before this time have been read.</summary>
@@ -38,7 +33,6 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
     /// <summary>Completes when there is something to <see cref="Collect"/>. Never fails.</summary>
     public Task Reading => _reading is null ? Task.CompletedTask : Task.WhenAny(_reading);
 
-    /// <summary>Starts reading, unless a read is already running or enough events are waiting.</summary>
     public void BeginReading(CancellationToken cancel)
     {
         if (_reading is null && _waiting.Count < Batch)
@@ -50,7 +44,6 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
     /// <summary>Adds the events that have been read to those that are waiting.</summary>
     /// <param name="round">The number of the current round. All logs are read once in each round.</param>
-    /// <param name="isOnly">Whether this is the only log that the command follows.</param>
     /// <exception cref="HsmUnreachableException">This is the only log, and its HSM does not answer.</exception>
     public void Collect(int round, EntryFilter filter, bool isOnly)
     {
@@ -93,6 +86,7 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
         return await _follower.NextAsync(Batch, cancel);
     }
 
+    // Starts after the newest event. If since is set, starts with the first segment that can contain that time.
     private async Task<AuditFollower> FollowAsync(CancellationToken cancel)
     {
         var listed = await log.Source.ListAsync(cancel);

@@ -39,7 +39,7 @@ internal static class ListEventsCommand
             throw new CommandRefusedException("Give either --json or --output table");
         }
 
-        string? note = null;
+        string? note = null; // JSON has the note as a member. With a table, it goes to standard error.
         var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note = text);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);

@@ -103,7 +103,7 @@ internal static class VerifyLogCommand
         var (answer, gaps) = Verify(log.Directory, log.Certificates(), log.End is { } end ? [.. anchors, end] : anchors);
         if (gaps.Count > 0)
         {
-            answer.Insert(1, Uncovered, new JsonArray([.. gaps.Select(gap => gap.ToJson())]));
+            answer.Insert(1, Uncovered, new JsonArray([.. gaps.Select(gap => gap.ToJson())])); // After "intact".
         }
 
         answer["path"] = log.Directory;

@@ -61,7 +61,7 @@ internal static class CertificateCommands
 
     private static async Task<JsonNode> RequestAsync(Call call)
     {
-        var cluster = await LoggedInAsync(call);
+        var cluster = await LogInDespiteExpiryAsync(call);
         if (call.Get(NextKey))
         {
             var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel);
@@ -85,7 +85,7 @@ internal static class CertificateCommands
         return new JsonObject { ["path"] = call.Need(RequestPath), ["message"] = "Certificate request written successfully" };
     }
 
-    // The CA needs the request to issue a certificate. So this one wait covers every way to install the key.
+    // Waits before the request is written: no certificate can exist without it, so this covers every installation.
     private static async Task WaitForClientsAsync(CancellationToken cancel)
     {
         if (!Console.IsErrorRedirected)
@@ -99,13 +99,13 @@ internal static class CertificateCommands
     private static async Task<JsonNode> InstallAsync(Call call)
     {
         var request = new InstallCertificateRequest(Read(call.Need(Certificate)), Read(call.Need(Anchor)));
-        var cluster = await LoggedInAsync(call);
+        var cluster = await LogInDespiteExpiryAsync(call);
         await ApprovalFile.ShowAsync(call);
         await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel);
         return Call.Message("Certificate installed successfully");
     }
 
-    private static Task<ClusterLink> LoggedInAsync(Call call)
+    private static Task<ClusterLink> LogInDespiteExpiryAsync(Call call)
     {
         call.Shell.RenewsCertificate = true;
         return call.LoggedInAsync();

@@ -33,7 +33,7 @@ internal static class EveryHsm
                 return hsms;
             }
         }
-        catch (CommandRefusedException) when (triesAgain) { }
+        catch (CommandRefusedException) when (triesAgain) { } // No HSM has answered.
 
         return await AskAsync(cluster, IdOf, SecondAttemptWithin, cancel);
 
@@ -72,6 +72,8 @@ internal static class EveryHsm
         var configured = cluster.Configuration.Hsms;
         List<Task<Reply<T>>> replies = [.. configured.Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))];
         WireHsmPlace[] places = [];
+
+        // The first HSM that lists the cluster's members decides which other addresses are asked.
         await foreach (var reply in Task.WhenEach(replies.ToArray()))
         {
             if ((await reply).Places is { Length: > 0 } listed)
@@ -90,8 +92,7 @@ internal static class EveryHsm
             : throw new CommandRefusedException(string.Join("; ", answers.Select(reply => reply.Cause).Distinct()));
     }
 
-    // Returns one answer for each HSM. An HSM may have been asked at two addresses: the one in the configuration, and the one that the HSM
-    // reports.
+    // Returns one answer for each HSM, even if it was asked at both its configured and its reported address.
     private static IEnumerable<HsmAnswer<T>> Merge<T>(Reply<T>[] replies, WireHsmPlace[] places)
         where T : class
     {
@@ -122,7 +123,7 @@ internal static class EveryHsm
     {
         if (address.TryResolve() is null)
         {
-            return new Reply<T>(address, null, [], null, $"The HSM's name {address.Host} does not resolve");
+            return Failed($"The HSM's name {address.Host} does not resolve");
         }
 
         using var deadline = new AnswerDeadline(within, cancel);
@@ -131,16 +132,18 @@ internal static class EveryHsm
         {
             var info = await deadline.AskAsync<GetClusterInfoReply, HsmUnreachableException>(client.GetClusterInfoAsync);
             var places = await ListAsync(client, deadline.Token);
-            return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), null);
+            return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), Cause: null);
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
         {
-            return new Reply<T>(address, null, [], null, e is HsmRefusedException refused ? RefusalText.Of(refused) : e.Message);
+            return Failed(e is HsmRefusedException refused ? RefusalText.Of(refused) : e.Message);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return new Reply<T>(address, null, [], null, $"{address}: no answer within {within.TotalSeconds:0} s");
+            return Failed($"{address}: no answer within {within.TotalSeconds:0} s");
         }
+
+        Reply<T> Failed(string cause) => new(address, Hsm: null, Places: [], Value: null, cause);
     }
 
     private static async Task<WireHsmPlace[]> ListAsync(HsmClient client, CancellationToken cancel)
@@ -151,7 +154,7 @@ internal static class EveryHsm
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
-            return [];
+            return []; // HSMs of the first release do not name the others.
         }
     }
 

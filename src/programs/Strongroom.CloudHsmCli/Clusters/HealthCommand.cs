@@ -19,7 +19,6 @@ internal static class HealthCommand
     // The prefix of certificates that each HSM has for itself. All other certificates belong to the cluster.
     private const string OfHardware = "hardware-";
 
-    /// <summary>The warning for a cluster that has only one admin.</summary>
     public const string OnlyAdmin =
         "The cluster has only one admin. If the password is lost, nobody can manage users, accept a restored store or set a new password. Create a second admin: user create --username NAME --role admin";
 
@@ -54,8 +53,8 @@ internal static class HealthCommand
                     .Pending(answers)
                     .Concat(admins == 1 ? [OnlyAdmin] : [])
                     .Concat(Recommendations(settings, hsms.Count))
-                    .Concat(Unerased(answers))
-                    .Concat(EarlierGcm(answers))
+                    .Concat(WarnOfUnerasedHsms(answers))
+                    .Concat(WarnOfEarlierGcmUse(answers))
                     .Select(text => JsonValue.Create(text)),
             ]),
         };
@@ -82,7 +81,7 @@ internal static class HealthCommand
         }
     }
 
-    private static IEnumerable<string> Unerased(HsmHealth[] answers) =>
+    private static IEnumerable<string> WarnOfUnerasedHsms(HsmHealth[] answers) =>
         answers
             .SelectMany(answer => answer.Unerased)
             .Distinct()
@@ -90,7 +89,7 @@ internal static class HealthCommand
                 $"{lost.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)lost.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
             );
 
-    private static IEnumerable<string> EarlierGcm(HsmHealth[] answers) =>
+    private static IEnumerable<string> WarnOfEarlierGcmUse(HsmHealth[] answers) =>
         answers
             .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 })
             .Select(answer =>
@@ -163,6 +162,7 @@ internal static class HealthCommand
                 .Select(life => Ends($"{OwnerOf(life.Name)}the {life.Name} certificate", DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter))),
         ];
 
+        // Certificates of the cluster get no HSM's name, so that each is reported once.
         string OwnerOf(string name) => hsmCount == 1 || name.StartsWith(OfHardware, StringComparison.Ordinal) ? $"{health.Hsm}: " : "";
     }
 

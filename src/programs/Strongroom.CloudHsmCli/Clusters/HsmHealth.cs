@@ -68,7 +68,6 @@ internal sealed record HsmHealth(
     public static ulong? Behind(HsmHealth? hsm, IEnumerable<HsmHealth?> all) =>
         hsm is null ? null : all.OfType<HsmHealth>().Max(other => other.Health.Sequence) - hsm.Health.Sequence;
 
-    /// <summary>Formats a time as this program prints it.</summary>
     public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Calls a function. Returns null if the HSM is of an older release that does not have it.</summary>

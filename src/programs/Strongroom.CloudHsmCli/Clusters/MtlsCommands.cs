@@ -4,9 +4,7 @@ using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
-/// <summary>
-/// cluster mtls: manages the CAs whose client certificates the cluster accepts, and whether clients must present a certificate.
-/// </summary>
+/// <summary>cluster mtls: manages the CAs of client certificates, and whether clients must present one.</summary>
 internal static class MtlsCommands
 {
     private const string None = "none";

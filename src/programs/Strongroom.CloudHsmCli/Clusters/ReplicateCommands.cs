@@ -42,7 +42,7 @@ internal static class ReplicateCommands
         var filter = KeyFilter.Parse(call.Need(Filter));
         var source = await call.LoggedInAsync();
         var key = await filter.FindOneAsync(await source.SessionAsync(call.Cancel), call.Cancel);
-        return await CopyAsync(call, source, new SendReplicaRequest(key, 0, ""), async (destination, handle) =>
+        return await CopyAsync(call, source, new(key, Role: 0, User: ""), async (destination, handle) =>
             new JsonObject
             {
                 ["key"] = await KeyView.ReadAsync(await destination.SessionAsync(call.Cancel), handle, call.Cancel),
@@ -55,7 +55,7 @@ internal static class ReplicateCommands
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var source = await call.LoggedInAsync();
-        return await CopyAsync(call, source, new SendReplicaRequest(0, (ulong)identity.Role, identity.Name), (_, _) =>
+        return await CopyAsync(call, source, new(Key: 0, (ulong)identity.Role, identity.Name), (_, _) =>
             Task.FromResult(new JsonObject { ["user"] = identity.ToJson(), ["message"] = "Successfully replicated user" })
         );
     }
@@ -75,7 +75,7 @@ internal static class ReplicateCommands
         );
         await using (destinationShell)
         {
-            var destination = await destinationShell.LoggedInAsync(null, call.Cancel);
+            var destination = await destinationShell.LoggedInAsync(id: null, call.Cancel);
             await ApprovalFile.ShowAsync(call, Approval);
             var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
             var received = await ExplainAsync(
@@ -86,7 +86,7 @@ internal static class ReplicateCommands
         }
     }
 
-    // Both clusters have the same id, so the HSM's own text can't say which of them waits.
+    // Adds to a refusal which cluster waits for approvals. The HSM's text can't say it, because both have the same id.
     private static async Task<T> ExplainAsync<T>(string cluster, Task<T> call)
     {
         try

@@ -92,7 +92,7 @@ internal static class SettingCommand
         return await DescribeAsync(cluster, call.Cancel);
     }
 
-    // The setting stops each HSM that has no provider. HSMs before release 0.10 don't ask each other first.
+    // Refuses require-fips-provider if an HSM has none and would stop. HSMs before release 0.10 don't check this.
     private static async Task RequireProvidersAsync(ClusterLink cluster, CancellationToken cancel)
     {
         var hsms = await EveryHsm.AskAsync(
@@ -103,7 +103,7 @@ internal static class SettingCommand
         RefuseObstacle(hsms, "Every HSM must run with a FIPS provider: docs/security/fips.md");
     }
 
-    // An HSM stops at a setting that it does not know. Some HSMs that read record format 10 don't know this one.
+    // Refuses a setting that an HSM does not know, because it would stop. Some with record format 10 lack this one.
     private static async Task RequireKnownAsync(ClusterLink cluster, string name, CancellationToken cancel)
     {
         var hsms = await EveryHsm.AskAsync(
@@ -114,7 +114,7 @@ internal static class SettingCommand
         RefuseObstacle(hsms, "Upgrade and start every HSM.");
     }
 
-    // Each answer is an HSM's obstacle, or empty if it has none.
+    // Each answer is an HSM's reason against the change: empty if it has none, null if the HSM does not answer.
     private static void RefuseObstacle(IEnumerable<HsmAnswer<string>> hsms, string remedy)
     {
         if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } obstacle)

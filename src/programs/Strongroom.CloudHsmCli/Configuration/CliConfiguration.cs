@@ -79,6 +79,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             ?? throw new CommandRefusedException($"{path} has no cluster {id}");
     }
 
+    // Reads a cluster. If it has a learned_file, the keys and HSMs that programs have stored there are used.
     private static ClusterConfiguration ReadFollowed(string path, JsonNode entry)
     {
         var configured = Read(entry);
@@ -119,7 +120,6 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         };
     }
 
-    /// <summary>Returns the addresses of the enabled HSMs.</summary>
     internal static HostAndPort[] ReadAddresses(JsonArray hsms, bool isLibraryFormat) =>
         [
             .. hsms.Where(hsm => (bool?)hsm?["enable"] ?? true)

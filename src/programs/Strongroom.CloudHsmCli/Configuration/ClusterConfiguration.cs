@@ -29,7 +29,6 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     /// <summary>The files with the certificate that this client presents and its key. Null if none are configured.</summary>
     public MtlsFiles? Client { get; init; }
 
-    /// <summary>Reads the certificate that this client presents, with its chain. Returns null if none is configured.</summary>
     public SslStreamCertificateContext? ClientCertificate() => Client is null ? null : ReadClientCertificate(Client);
 
     public static SslStreamCertificateContext ReadClientCertificate(MtlsFiles files)

@@ -18,8 +18,7 @@ internal static class ClusterDirectory
     private const string Target = "BaldrApiService.DescribeClusters";
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(15);
 
-    /// <exception cref="CommandRefusedException">There are no credentials, the API does not answer, or it knows no address of this
-    /// cluster.</exception>
+    /// <exception cref="CommandRefusedException">No credentials, no answer, or no address of this cluster.</exception>
     public static async Task<HostAndPort[]> AddressesAsync(string clusterId, string? region, string? endpoint, CancellationToken cancel)
     {
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1";

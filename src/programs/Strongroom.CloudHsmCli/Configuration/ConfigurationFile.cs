@@ -13,7 +13,6 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
 {
     private const int MaxSize = 1 << 20;
 
-    /// <summary>Whether the file did not exist.</summary>
     public bool IsNew => isNew;
 
     /// <summary>The clusters. Each is the JSON object that contains cluster_id.</summary>
@@ -41,9 +40,7 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
         }
     }
 
-    /// <summary>
-    /// Returns the id of a cluster. Returns null if the file does not contain it, as in CloudHSM's own file for a single cluster.
-    /// </summary>
+    /// <summary>Returns null if the cluster has no id, as in CloudHSM's own file for a single cluster.</summary>
     public static string? IdOf(JsonObject cluster) => (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null;
 
     /// <summary>Returns the cluster with this id. If the id is null, returns the only cluster.</summary>
@@ -57,7 +54,6 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
         return Clusters.FirstOrDefault(cluster => IdOf(cluster) == clusterId);
     }
 
-    /// <summary>Adds a new cluster to the file and returns its JSON object.</summary>
     public JsonObject Add(string clusterId)
     {
         var cluster = new JsonObject { ["cluster_id"] = clusterId };
@@ -71,7 +67,6 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     /// Changes settings of the log. If the file has none, the defaults are added. The file that DIR/env names has log settings in its own
     /// format. They are replaced only when a setting is changed.
     /// </summary>
-    /// <param name="changes">The settings to change, with their new values.</param>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {
         var libraryLog = document["log"] as JsonObject;

@@ -65,11 +65,9 @@ internal static class ConfigureOptions
         "PATH"
     );
 
-    /// <summary>Returns the --enable and --disable options of a component.</summary>
     public static IReadOnlyList<ConfigureSwitch> Switches(Component component) =>
         [.. ConfigureSwitch.All.Where(pair => pair.OnlyFor is null || pair.OnlyFor.Contains(component))];
 
-    /// <summary>Returns all options that describe a cluster.</summary>
     public static IEnumerable<Option> OfCluster(Component component) =>
         [
             Addresses,

@@ -89,7 +89,6 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
 
     public IEnumerable<Option> Options => [_enable, _disable];
 
-    /// <summary>Writes the given option into the settings of a cluster.</summary>
     public void Apply(ParseResult parsed, JsonObject settings)
     {
         var enable = parsed.GetValue(_enable);
@@ -106,7 +105,7 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
 
         if (enable || disable)
         {
-            settings[Setting] = enable == Enabled;
+            settings[Setting] = enable ? Enabled : !Enabled; // Enabled is false for settings named disable_….
         }
     }
 }

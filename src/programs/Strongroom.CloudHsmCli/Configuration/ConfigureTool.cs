@@ -41,8 +41,7 @@ internal static class ConfigureTool
         failure is CommandRefusedException or HsmUnreachableException or HsmNotTrustedException
         || failure is IOException or UnauthorizedAccessException or PlatformNotSupportedException or System.Text.Json.JsonException;
 
-    // If the file contains one cluster, the given cluster replaces it. If the file contains several clusters, the given cluster must be one
-    // of them.
+    // The given cluster replaces the file's only cluster. If the file has several, it must be one of them.
     private static async Task<int> SetAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
         var (path, file) = Open(component, parsed);
@@ -69,7 +68,7 @@ internal static class ConfigureTool
             );
         }
 
-        if (cluster is null && file.Find(null) is { } only)
+        if (cluster is null && file.Clusters is [var only])
         {
             if (found.CanBe(only))
             {

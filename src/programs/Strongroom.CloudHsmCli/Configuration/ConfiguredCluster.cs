@@ -7,17 +7,14 @@ namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>The cluster at the addresses that a configure tool was given. The tool has asked the cluster for its id and key.</summary>
 /// <param name="Id">The id that the HSM reports, cluster-….</param>
-/// <param name="KeySha256">The SHA-256 of the key in the certificate that the HSM presented. The certificate is valid under the customer's
-/// CA.</param>
+/// <param name="KeySha256">The hash of the key in the HSM's certificate, which the customer's CA validates.</param>
 internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HostAndPort[] Hsms)
 {
-    /// <summary>Whether the options contain an address or a cluster id.</summary>
     public static bool IsAddressed(ParseResult parsed) =>
         parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } || parsed.GetValue(ConfigureOptions.ClusterId) is not null;
 
     /// <summary>Asks the HSMs that the options describe.</summary>
-    /// <param name="configured">The existing configuration of the cluster, or null. Its CA and client certificate are used if the options do
-    /// not contain others.</param>
+    /// <param name="configured">Supplies the CA and client certificate if the options have none. May be null.</param>
     /// <exception cref="CommandRefusedException">The HSM belongs to another cluster than the one in the options.</exception>
     public static async Task<ConfiguredCluster> FindAsync(ParseResult parsed, JsonObject? configured, CancellationToken cancel)
     {
@@ -83,10 +80,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         ChangeSettings(cluster, component, parsed);
     }
 
-    /// <summary>
-    /// Changes the settings of a configured cluster to those in the options. A new CA is written only if the cluster's certificate is valid
-    /// under it.
-    /// </summary>
+    /// <summary>Applies the options to a cluster. A new CA must validate the cluster's certificate.</summary>
     public static async Task ChangeAsync(JsonObject cluster, Component component, ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(ConfigureOptions.CaFile) is { } given)
@@ -190,7 +184,8 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         throw lastFailure ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
     }
 
-    // A program learns the other HSMs only after it has reached one. So the file names them all, and programs start while the given ones are down.
+    // Returns the cluster's other HSMs. A program learns them only after it has reached one HSM. So the file names
+    // them all, and programs can start while the given ones are down.
     private static async Task<HostAndPort[]> FindOthersAsync(
         HostAndPort[] addresses,
         ClusterTrust trust,

@@ -19,10 +19,7 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
         || string.Equals(PresentKey, key, StringComparison.OrdinalIgnoreCase)
         || string.Equals(NextKey, key, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>
-    /// Pins the key that the cluster has presented. If it is the expected next key, the replacement is complete, and the former key is no
-    /// longer accepted.
-    /// </summary>
+    /// <summary>Pins the key that the cluster presented. If it is the next key, it replaces the former one.</summary>
     public static void Pin(JsonObject cluster, string key)
     {
         if (string.Equals((string?)cluster[Next], key, StringComparison.OrdinalIgnoreCase))
@@ -33,7 +30,6 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
         cluster[Present] = key;
     }
 
-    /// <summary>Also accepts the key that will replace the present one.</summary>
     public static void AcceptNext(JsonObject cluster, string key)
     {
         if (cluster[Present] is null)

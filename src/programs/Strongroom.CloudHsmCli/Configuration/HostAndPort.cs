@@ -19,10 +19,9 @@ internal sealed record HostAndPort(string Host, int Port)
     public static IPEndPoint[] ResolveAny(IReadOnlyList<HostAndPort> hsms)
     {
         IPEndPoint[] found = [.. hsms.Select(hsm => hsm.TryResolve()).OfType<IPEndPoint>()];
-        return found.Length == 0 && hsms.Count > 0 ? [hsms[0].Resolve()] : found;
+        return found.Length == 0 && hsms.Count > 0 ? [hsms[0].Resolve()] : found; // Resolve throws with the cause.
     }
 
-    /// <returns>Null if the name does not resolve.</returns>
     public IPEndPoint? TryResolve()
     {
         try

@@ -39,7 +39,8 @@ internal static class WindowsDataFolder
         var acl = new DirectorySecurity();
         acl.SetSecurityDescriptorSddlForm(Acl, AccessControlSections.Access);
         folder.Create(acl);
-        if (OtherUser(folder, 0) is null && OtherUser(folder, Change) is not null)
+        var hasTrustedOwner = OtherUser(folder, rights: 0) is null;
+        if (hasTrustedOwner && OtherUser(folder, Change) is not null)
         {
             folder.SetAccessControl(acl);
         }
@@ -77,7 +78,7 @@ internal static class WindowsDataFolder
             }
 
             entry = Directory.GetParent(entry.FullName)!;
-            rights = Replace;
+            rights = Replace; // Others may add files to a parent, but must not be able to replace its entries.
         }
     }
 

@@ -38,7 +38,6 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     public async Task<byte[]> ComputeAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel) =>
         Local is { } local ? await CryptographicOperations.HashDataAsync(local, data, cancel) : await ComputeRemotelyAsync(data, session, client, cancel);
 
-    /// <summary>Refuses a digest whose length is wrong for this hash.</summary>
     public byte[] Check(byte[] digest) =>
         digest.Length == Size ? digest : throw new CommandRefusedException($"A {Name} digest has {Size} bytes; {digest.Length} were given");
 
@@ -50,9 +49,9 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
         int read;
         while ((read = await data.ReadAsync(buffer, cancel)) > 0)
         {
-            await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, use, buffer.AsMemory(0, read), null), cancel);
+            await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, use, buffer.AsMemory(0, read)), cancel);
         }
 
-        return (await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, use, null), cancel)).Data.ToArray();
+        return (await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, use), cancel)).Data.ToArray();
     }
 }

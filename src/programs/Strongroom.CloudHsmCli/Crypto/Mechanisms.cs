@@ -6,15 +6,14 @@ namespace Strongroom.CloudHsmCli.Crypto;
 internal static class Mechanisms
 {
     private const ulong TemporaryKeyBits = 256;
+    private const ulong PrehashedDigest = 2; // See WireMechanism.Bits.
 
     public static WireMechanism Plain(ulong number) => new(number, (ulong)Shape.None);
 
-    /// <summary>Returns RSASSA-PSS, which signs a digest.</summary>
     public static WireMechanism Pss(ulong hash, ulong mgf, ulong saltBytes) => new(Ckm.RsaPkcsPss, (ulong)Shape.Pss, null, null, saltBytes, hash, mgf);
 
     /// <summary>Returns ECDH with the key derivation function of X9.63 and SHA-256.</summary>
     /// <param name="point">The other party's public key, uncompressed.</param>
-    /// <param name="sharedInfo">An input of the key derivation function.</param>
     public static WireMechanism EcdhX963Sha256(byte[] point, byte[] sharedInfo) =>
         new(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, point, sharedInfo, null, Ckd.Sha256Kdf);
 
@@ -24,13 +23,12 @@ internal static class Mechanisms
     /// <summary>Returns ML-DSA for a message representative that the caller has computed.</summary>
     public static WireMechanism MlDsaOfMu() => new(Ckm.SrMlDsaExternalMu, (ulong)Shape.SignContext);
 
-    public static WireMechanism Ed25519() => new(Ckm.Eddsa, (ulong)Shape.Eddsa, null, null, 0);
+    public static WireMechanism Ed25519() => new(Ckm.Eddsa, (ulong)Shape.Eddsa, Bits: 0);
 
     /// <summary>Returns Ed25519ph, which signs a SHA-512 digest.</summary>
-    public static WireMechanism Ed25519OfDigest() => new(Ckm.Eddsa, (ulong)Shape.Eddsa, null, null, 2);
+    public static WireMechanism Ed25519OfDigest() => new(Ckm.Eddsa, (ulong)Shape.Eddsa, Bits: PrehashedDigest);
 
     /// <summary>Returns AES-GCM. The HSM generates the IV and puts it before the ciphertext.</summary>
-    /// <param name="aad">The associated data, or null.</param>
     public static WireMechanism Gcm(byte[]? aad, ulong tagBits) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, null, aad, tagBits);
 
     /// <summary>Returns RSAES-OAEP without a label.</summary>

@@ -3,8 +3,6 @@ using Strongroom.Pkcs11;
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>A signature algorithm of `crypto sign` and `crypto verify`.</summary>
-/// <param name="Options">The options in addition to key and data.</param>
-/// <param name="Plan">Reads the options.</param>
 internal sealed record SignatureAlgorithm(string Name, string Description, Option[] Options, Func<Call, SignaturePlan> Plan)
 {
     private const string Raw = "raw";
@@ -42,7 +40,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
         new("ecdsa", "ECDSA; the signature is r and s, one after the other", [HashFunction.Option, DataType], call =>
             Hashed(call, Chosen(call), Mechanisms.Plain(Ckm.Ecdsa))
         ),
-        new("ed25519", "Ed25519", [], _ => new SignaturePlan(Mechanisms.Ed25519(), null, false)),
+        new("ed25519", "Ed25519", [], _ => new SignaturePlan(Mechanisms.Ed25519(), Hash: null, IsDigest: false)),
         new("ed25519ph", "Ed25519ph, which signs a digest; outside FIPS mode", [OnlySha512, DataType], call =>
             Hashed(call, HashFunction.Sha512, Mechanisms.Ed25519OfDigest())
         ),
@@ -59,7 +57,9 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
     ];
 
     private static SignaturePlan MlDsa(Call call) =>
-        call.Need(RawOrMu) == ExternalMu ? new(Mechanisms.MlDsaOfMu(), null, true) { Size = MuSize } : new(Mechanisms.MlDsa(), null, false);
+        call.Need(RawOrMu) == ExternalMu
+            ? new SignaturePlan(Mechanisms.MlDsaOfMu(), Hash: null, IsDigest: true) { Size = MuSize }
+            : new SignaturePlan(Mechanisms.MlDsa(), Hash: null, IsDigest: false);
 
     private static HashFunction Chosen(Call call) => HashFunction.Named(call.Need(HashFunction.Option));
 

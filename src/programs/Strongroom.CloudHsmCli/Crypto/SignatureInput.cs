@@ -14,12 +14,12 @@ internal static class SignatureInput
     {
         var filter = KeyFilter.Parse(call.Need(KeyFilterOption));
         var plan = algorithm.Plan(call);
-        var given = plan.Hash is null || plan.IsDigest ? plan.Check(Data.Read(call)) : null;
-        using var data = given is null ? Data.Open(call) : Stream.Null;
+        var readyInput = plan.Hash is null || plan.IsDigest ? plan.Check(Data.Read(call)) : null;
+        using var toHash = readyInput is null ? Data.Open(call) : Stream.Null;
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);
-        var input = given ?? await plan.Hash!.ComputeAsync(data, session, cluster.Client, call.Cancel);
+        var input = readyInput ?? await plan.Hash!.ComputeAsync(toHash, session, cluster.Client, call.Cancel);
         return (session, key, plan.Mechanism, [.. plan.Prefix, .. input]);
     }
 }

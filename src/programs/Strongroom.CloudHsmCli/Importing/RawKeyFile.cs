@@ -49,7 +49,7 @@ internal static class RawKeyFile
         ];
     }
 
-    // A random key practically never consists only of these characters.
+    // Refuses a key in hexadecimal or Base64. A random key practically never consists only of those characters.
     private static void RefuseEncodedKey(string path, int size, ReadOnlySpan<byte> saved, int[] lengths)
     {
         var text = saved.TrimEnd((byte)0).Trim(" \t\r\n\"'"u8);
@@ -98,22 +98,22 @@ internal static class RawKeyFile
     // ASCII with a few other characters. About one in 14,000 random keys of 16 bytes also passes, which only causes a note.
     private static bool IsLatin1(ReadOnlySpan<byte> text)
     {
-        var unusual = CountFrom(0x80, text);
-        return unusual < text.Length && unusual <= Math.Max(2, text.Length / 6);
+        var nonAscii = CountFrom(0x80, text);
+        return nonAscii < text.Length && nonAscii <= Math.Max(2, text.Length / 6);
     }
 
-    private static int CountFrom(byte lowest, ReadOnlySpan<byte> text)
+    private static int CountFrom(byte minValue, ReadOnlySpan<byte> text)
     {
         var count = 0;
         foreach (var value in text)
         {
-            count += value >= lowest ? 1 : 0;
+            count += value >= minValue ? 1 : 0;
         }
 
         return count;
     }
 
-    // The control characters between these ranges are white space.
+    // Whether the text has no control characters except white space (9 to 13).
     private static bool IsPrintable(ReadOnlySpan<byte> text) =>
         !text.IsEmpty && !text.ContainsAnyInRange((byte)0, (byte)8) && !text.ContainsAnyInRange((byte)14, (byte)31);
 }

@@ -2,10 +2,7 @@ using System.Security.Cryptography;
 
 namespace Strongroom.CloudHsmCli.Importing;
 
-/// <summary>
-/// The bytes of a file that contains a key. The array is pinned, so that the garbage collector makes no copies, and it is cleared when
-/// disposed.
-/// </summary>
+/// <summary>A key file's bytes. They are pinned, so that the GC makes no copies, and cleared when disposed.</summary>
 internal sealed class SecretFile : IDisposable
 {
     private const int MaxSize = 65536;

@@ -21,7 +21,6 @@ internal static class SecureImport
     private static readonly byte[] SharedInfo = "strongroom key import v1"u8.ToArray();
 
     /// <param name="cancel">Cancels the import. The key may then exist.</param>
-    /// <returns>The handle of the new key.</returns>
     public static async Task<ulong> RunAsync(HsmSession session, ClearKey key, WireAttribute[] template, CancellationToken cancel)
     {
         var pair = await session.GenerateKeyPairAsync(
@@ -61,7 +60,7 @@ internal static class SecureImport
 
     private static (byte[] Point, byte[] Wrapped) Wrap(ReadOnlySpan<byte> hsmPoint, ReadOnlySpan<byte> key)
     {
-        var half = (hsmPoint.Length - 1) / 2;
+        var half = (hsmPoint.Length - 1) / 2; // An uncompressed point is the byte 4, X and Y.
         using var ownKey = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         using var hsmKey = ECDiffieHellman.Create(
             new ECParameters

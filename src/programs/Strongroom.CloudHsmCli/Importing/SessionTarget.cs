@@ -6,6 +6,7 @@ namespace Strongroom.CloudHsmCli.Importing;
 /// <summary>Imports through the session of a command.</summary>
 internal sealed class SessionTarget(HsmSession session, string user, CancellationToken cancel) : IImportTarget
 {
+    /// <summary>Returns the matching keys that the user owns, without those that are only shared.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query)
     {
         var found = await session.FindAsync(query, cancel);

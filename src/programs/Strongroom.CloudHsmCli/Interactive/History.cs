@@ -1,8 +1,6 @@
 namespace Strongroom.CloudHsmCli.Interactive;
 
-/// <summary>
-/// The lines that the user has typed, newest last. They are kept until the program ends. Lines that contain a secret are not kept.
-/// </summary>
+/// <summary>The typed lines, newest last, kept until the program ends. Lines with a secret are left out.</summary>
 internal sealed class History
 {
     private const int Capacity = 1000;

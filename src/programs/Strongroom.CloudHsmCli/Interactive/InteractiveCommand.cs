@@ -2,10 +2,7 @@ using Strongroom.CloudHsmCli.Terminal;
 
 namespace Strongroom.CloudHsmCli.Interactive;
 
-/// <summary>
-/// interactive: runs several commands with one login, until the user types `quit`. The lines and the answers to questions can also come
-/// from a pipe.
-/// </summary>
+/// <summary>interactive: runs commands with one login until `quit`. Lines and answers can come from a pipe.</summary>
 internal static class InteractiveCommand
 {
     public static Command Create(CommandShell shell)
@@ -27,9 +24,9 @@ internal static class InteractiveCommand
         while (!cancel.IsCancellationRequested && ReadLine(shell, editor) is { } line)
         {
             history.Add(line);
-            switch (Words(shell, line))
+            switch (SplitOrRefuse(shell, line))
             {
-                case null:
+                case null: // The line can't be split, and the refusal is already printed.
                     status = 1;
                     break;
                 case []:
@@ -51,7 +48,7 @@ internal static class InteractiveCommand
         return status;
     }
 
-    private static string[]? Words(CommandShell shell, string line)
+    private static string[]? SplitOrRefuse(CommandShell shell, string line)
     {
         try
         {

@@ -76,7 +76,7 @@ internal static class ExportKeyCommand
         {
             if (recipientKey is not null)
             {
-                await session.DestroyObjectAsync(wrappingKey, CancellationToken.None);
+                await session.DestroyObjectAsync(wrappingKey, CancellationToken.None); // Created only for this export.
             }
         }
     }

@@ -1,8 +1,6 @@
 namespace Strongroom.CloudHsmCli.Keys;
 
-/// <summary>
-/// key find: like `key list`, but with any combination of attributes. The HSM searches. It uses an index for label, id and class.
-/// </summary>
+/// <summary>key find: `key list` with any condition. The HSM searches; label, id and class are indexed.</summary>
 internal static class FindKeysCommand
 {
     private static readonly Option<string> Where = CommonOptions.Required<string>(

@@ -72,14 +72,15 @@ internal static class GenerateFileCommand
 
     private static async Task<string> EngineReferenceAsync(HsmSession session, ulong key, bool legacy, CancellationToken cancel)
     {
-        CheckPrivate(key, await session.GetAttributesAsync(key, [Cka.Class], cancel));
+        var results = await session.GetAttributesAsync(key, [Cka.Class], cancel);
+        CheckPrivate(key, results[0]);
         return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel), legacy)
             ?? throw new CommandRefusedException($"The key {KeyReference.Text(key)} is neither an RSA nor an EC key; {CloudHsmReference} is for other kinds");
     }
 
-    private static void CheckPrivate(ulong key, WireAttributeResult[] results)
+    private static void CheckPrivate(ulong key, WireAttributeResult keyClass)
     {
-        if (AttributeValue.ReadNumber((results[0].Value ?? default).Span) != KeyClass.Private.Number)
+        if (AttributeValue.ReadNumber((keyClass.Value ?? default).Span) != KeyClass.Private.Number)
         {
             throw new CommandRefusedException($"The key {KeyReference.Text(key)} is not a private key. Only private keys have references");
         }
@@ -88,7 +89,7 @@ internal static class GenerateFileCommand
     private static async Task<string> UriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
         var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel);
-        CheckPrivate(key, results);
+        CheckPrivate(key, results[0]);
         var label = results[1].Value ?? default;
         var id = results[2].Value ?? default;
         var publicKeyInfo = results[3].Value ?? default;

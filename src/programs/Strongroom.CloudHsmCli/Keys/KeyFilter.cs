@@ -49,7 +49,6 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
 
     /// <summary>Returns the keys that match, in the order of their references.</summary>
     /// <param name="types">The attributes to read from each key.</param>
-    /// <returns>How many keys match in total, and the requested keys.</returns>
     public async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindAsync(
         HsmSession session,
         int skip,
@@ -61,7 +60,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         var found = handle is { } reference
             ? await FindReferenceAsync(session, reference, skip, count, types, cancel)
             : await SearchAsync(session, skip, count, types, cancel);
-        if (!await session.IsLoggedInAsync(cancel))
+        if (!await session.IsLoggedInAsync(cancel)) // Without a login, a search silently finds only public keys.
         {
             throw new CommandRefusedException("Your login has ended. Run logout, and log in again.");
         }
@@ -69,11 +68,10 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         return found;
     }
 
-    /// <summary>Returns the only key that matches.</summary>
     /// <exception cref="CommandRefusedException">No key matches, or several keys match.</exception>
     public async Task<ulong> FindOneAsync(HsmSession session, CancellationToken cancel)
     {
-        var (total, keys) = await FindAsync(session, 0, 1, [], cancel);
+        var (total, keys) = await FindAsync(session, skip: 0, count: 1, types: [], cancel);
         return total == 1 && keys.Count == 1
             ? keys[0].Handle
             : throw new CommandRefusedException($"Key selection criteria matched {total} keys. Refine selection criteria to select a single key.");
@@ -87,7 +85,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         CancellationToken cancel
     )
     {
-        var page = await session.SearchAsync(query, 0, (ulong)skip, PageSize(count), count: true, types, cancel);
+        var page = await session.SearchAsync(query, after: 0, (ulong)skip, PageSize(count), count: true, types, cancel);
         var total = (long)page.Total;
         var keys = page.Keys.ToList();
         while (page.More && keys.Count < count && page.Keys.Length > 0)
@@ -99,7 +97,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         return (total, keys);
     }
 
-    // Searches for the first key after the previous number. The key exists if the result has this reference.
+    // Asks for the first key after reference - 1. The wanted key exists if that key has its handle.
     private static async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindReferenceAsync(
         HsmSession session,
         ulong reference,
@@ -109,7 +107,8 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         CancellationToken cancel
     )
     {
-        var page = await session.SearchAsync([], reference == 0 ? 0 : reference - 1, 0, 1, count: false, types, cancel);
+        var after = reference == 0 ? 0 : reference - 1;
+        var page = await session.SearchAsync([], after, skip: 0, limit: 1, count: false, types, cancel);
         WireFoundKey[] found = [.. page.Keys.Where(key => key.Handle == reference)];
         return (found.Length, [.. found.Skip(skip).Take(count)]);
     }

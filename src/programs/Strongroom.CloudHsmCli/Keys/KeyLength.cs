@@ -19,7 +19,7 @@ internal static class KeyLength
         [3] = (2592, 4896),
     };
 
-    /// <summary>Returns the length, or null if it can't be computed.</summary>
+    /// <summary>Returns the value of key-length-bytes, or null if it can't be computed.</summary>
     /// <param name="read">Returns the value of an attribute, or an empty value if the key does not have it.</param>
     public static JsonNode? Of(Func<ulong, ReadOnlyMemory<byte>> read)
     {
@@ -55,22 +55,21 @@ internal static class KeyLength
 
     private const int Pkcs8OfEd25519 = 48; // RFC 8410, section 7
 
-    // The modulus and the primes have their highest bit set, so DER puts a zero byte before them. This also applies to about half of the
-    // other integers.
+    // DER adds a zero byte if the highest bit is set: always for modulus and primes, and for half of the others.
     private static int Pkcs8OfRsa(int modulus, int exponent)
     {
         const byte high = 0x80;
         const byte low = 0x01;
         (int Size, byte First)[] integers =
         [
-            (modulus, high),
-            (exponent, low),
-            (modulus, high),
-            (modulus / 2, high),
-            (modulus / 2, high),
-            (modulus / 2, high),
-            (modulus / 2, low),
-            (modulus / 2, low),
+            (modulus, high), // n
+            (exponent, low), // e
+            (modulus, high), // d
+            (modulus / 2, high), // p
+            (modulus / 2, high), // q
+            (modulus / 2, high), // dP
+            (modulus / 2, low), // dQ
+            (modulus / 2, low), // qInv
         ];
         var key = new AsnWriter(AsnEncodingRules.DER);
         using (key.PushSequence())
@@ -78,23 +77,23 @@ internal static class KeyLength
             key.WriteInteger(0);
             foreach (var (size, first) in integers)
             {
-                key.WriteIntegerUnsigned(Filled(size, first));
+                key.WriteIntegerUnsigned(DummyInteger(size, first));
             }
         }
 
         return Pkcs8("1.2.840.113549.1.1.1", writer => writer.WriteNull(), key.Encode());
     }
 
-    private static int Pkcs8OfEc(ReadOnlySpan<byte> curve, int point)
+    private static int Pkcs8OfEc(ReadOnlySpan<byte> curve, int pointLength)
     {
         var key = new AsnWriter(AsnEncodingRules.DER);
         using (key.PushSequence())
         {
-            key.WriteInteger(1);
-            key.WriteOctetString(new byte[(point - 1) / 2]);
+            key.WriteInteger(1); // The version of ECPrivateKey (RFC 5915).
+            key.WriteOctetString(new byte[(pointLength - 1) / 2]); // The private key is as long as one coordinate.
             using (key.PushSequence(new Asn1Tag(TagClass.ContextSpecific, 1)))
             {
-                key.WriteBitString(new byte[point]);
+                key.WriteBitString(new byte[pointLength]);
             }
         }
 
@@ -120,7 +119,7 @@ internal static class KeyLength
         return writer.GetEncodedLength();
     }
 
-    private static byte[] Filled(int size, byte first)
+    private static byte[] DummyInteger(int size, byte first)
     {
         var bytes = new byte[Math.Max(size, 1)];
         bytes[0] = first;

@@ -9,13 +9,10 @@ internal static class KeyView
     // The maximum number of concurrent requests on the connection.
     private const int Batch = 128;
 
-    /// <summary>The attributes that are needed to print all details of a key.</summary>
     public static ulong[] Types { get; } = [.. KeyAttribute.All.Select(attribute => attribute.Type)];
 
-    /// <summary>The attributes that are needed to print a key in short form.</summary>
     public static ulong[] BriefTypes { get; } = [Cka.Label];
 
-    /// <summary>Returns all details of a key.</summary>
     public static async Task<JsonObject> ReadAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
         var attributes = await session.GetAttributesAsync(handle, Types, cancel);
@@ -104,6 +101,7 @@ internal static class KeyView
             return attribute.MayBeAbsent && bytes.IsEmpty ? null : AttributeValue.Print(attribute, bytes.Span);
         }
 
+        // The key lacks the attribute. CloudHSM still prints some of them, and null omits the others.
         return attribute.Type switch
         {
             Cka.Label => "",

@@ -3,10 +3,7 @@ using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
 
-/// <summary>
-/// key list: prints a page of the keys that match, in the order of their references. The token for the next page is the offset of that
-/// page.
-/// </summary>
+/// <summary>key list: prints a page of matching keys, ordered by reference. The next token is an offset.</summary>
 internal static class ListKeysCommand
 {
     private static readonly Option<string[]> Filter = CommonOptions.Filter(required: false);
@@ -19,7 +16,6 @@ internal static class ListKeysCommand
     private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the previous page", HelpName = "TOKEN" };
     private static readonly Option<bool> Verbose = new("--verbose", "-v") { Description = "show all attributes" };
 
-    /// <summary>The options that select the page and how much to print of each key.</summary>
     public static Option[] PageOptions => [MaxItems, StartingToken, Verbose];
 
     public static Command Create(CommandShell shell) => shell.Define("list", "List keys", RunAsync, [Filter, .. PageOptions]);
@@ -27,7 +23,6 @@ internal static class ListKeysCommand
     private static Task<JsonNode> RunAsync(Call call) =>
         PageAsync(call, call.Get(Filter) is { Length: > 0 } terms ? KeyFilter.Parse(terms) : KeyFilter.Everything);
 
-    /// <summary>Returns the page that the options select.</summary>
     public static async Task<JsonNode> PageAsync(Call call, KeyFilter filter)
     {
         var start = ParseToken(call.Get(StartingToken) ?? "0");
@@ -41,7 +36,7 @@ internal static class ListKeysCommand
         var showsDetails = call.Get(Verbose);
         var (total, keys) = await filter.FindAsync(session, start, count, showsDetails ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
 
-        // An older HSM hides most attributes from admins. They must not be printed as false.
+        // An older HSM hides most attributes from admins, CKA_LOCAL among them. They must not be printed as false.
         showsDetails &= keys.All(key => key.Attributes.Any(result => result is { Type: Cka.Local, Value: not null }));
         var shown = showsDetails ? await KeyView.WholeAsync(session, keys, call.Cancel) : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
         var answer = new JsonObject

@@ -21,8 +21,7 @@ internal static class NewKey
     private static readonly Option<ulong> ManagePrivateQuorum = Quorum("--manage-private-key-quorum-value", "managing the private key");
     private static readonly Option<ulong> UsePrivateQuorum = Quorum("--use-private-key-quorum-value", "using the private key");
 
-    /// <summary>Returns the options for sharing and approvals of a new key.</summary>
-    /// <param name="ofPair">Whether the options are for the private key of a pair.</param>
+    /// <summary>Returns the options for sharing and approvals of a new key, or of a pair's private key.</summary>
     public static Option[] TermsOptions(bool ofPair = false) =>
         ofPair ? [ShareWith, ManagePrivateQuorum, UsePrivateQuorum] : [ShareWith, ManageQuorum, UseQuorum];
 

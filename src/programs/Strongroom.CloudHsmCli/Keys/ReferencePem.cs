@@ -43,10 +43,10 @@ internal static class ReferencePem
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {
-            writer.WriteInteger(0);
-            writer.WriteInteger(numbers.ReadInteger());
-            writer.WriteInteger(numbers.ReadInteger());
-            writer.WriteIntegerUnsigned(Reference(handle));
+            writer.WriteInteger(0); // version
+            writer.WriteInteger(numbers.ReadInteger()); // modulus
+            writer.WriteInteger(numbers.ReadInteger()); // public exponent
+            writer.WriteIntegerUnsigned(Reference(handle)); // in place of the private exponent
 
             // The primes, their exponents and the coefficient. The primes are even, so that software that uses this as a real key fails
             // instead of creating wrong signatures.
@@ -64,7 +64,7 @@ internal static class ReferencePem
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {
-            writer.WriteInteger(1);
+            writer.WriteInteger(1); // The version of ECPrivateKey (RFC 5915).
             writer.WriteOctetString(scalar);
             using (writer.PushSequence(new Asn1Tag(TagClass.ContextSpecific, 0)))
             {

@@ -18,50 +18,50 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
     public static QueryBuilder Parse(string text)
     {
         var condition = new SearchCondition(ConditionTokens.Split(text));
-        condition.Or();
+        condition.ParseOr();
         return condition.Peek() is null ? condition._query : throw condition.Unexpected("and, or, or the end");
     }
 
-    private void Or()
+    private void ParseOr()
     {
         Descend();
-        And();
+        ParseAnd();
         while (Take("or"))
         {
-            And();
+            ParseAnd();
             _query.Or();
         }
 
         _depth--;
     }
 
-    private void And()
+    private void ParseAnd()
     {
-        Not();
+        ParseNot();
         while (Take("and"))
         {
-            Not();
+            ParseNot();
             _query.And();
         }
     }
 
-    private void Not()
+    private void ParseNot()
     {
         if (Take("not"))
         {
             Descend();
-            Not();
+            ParseNot();
             _query.Not();
             _depth--;
         }
         else if (Take("("))
         {
-            Or();
+            ParseOr();
             Need(")");
         }
         else
         {
-            Comparison();
+            ParseComparison();
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
         }
     }
 
-    private void Comparison()
+    private void ParseComparison()
     {
         var attribute = AttributeList.Named(Word("the name of an attribute"));
         switch (Peek())
@@ -88,27 +88,27 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
                 break;
             case "<":
                 _next++;
-                _query.Below(Ordered(attribute), Value());
+                _query.Below(RequireOrdered(attribute), Value());
                 break;
             case ">":
                 _next++;
-                _query.Above(Ordered(attribute), Value());
+                _query.Above(RequireOrdered(attribute), Value());
                 break;
             case "<=":
                 _next++;
-                _query.Present(Ordered(attribute)).Above(attribute, Value()).Not().And();
+                _query.Present(RequireOrdered(attribute)).Above(attribute, Value()).Not().And();
                 break;
             case ">=":
                 _next++;
-                _query.Present(Ordered(attribute)).Below(attribute, Value()).Not().And();
+                _query.Present(RequireOrdered(attribute)).Below(attribute, Value()).Not().And();
                 break;
             case "like":
                 _next++;
-                _query.Like(Textual(attribute), Value());
+                _query.Like(RequireText(attribute), Value());
                 break;
             case "in":
                 _next++;
-                In(attribute);
+                ParseInList(attribute);
                 break;
             default:
                 _ = attribute.Form == AttributeForm.Flag ? _query.Equal(attribute, "true") : _query.Present(attribute);
@@ -116,7 +116,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
         }
     }
 
-    private void In(KeyAttribute attribute)
+    private void ParseInList(KeyAttribute attribute)
     {
         Need("(");
         _query.Equal(attribute, Value());
@@ -128,12 +128,12 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
         Need(")");
     }
 
-    private static KeyAttribute Ordered(KeyAttribute attribute) =>
+    private static KeyAttribute RequireOrdered(KeyAttribute attribute) =>
         attribute.Form is AttributeForm.Number or AttributeForm.Date
             ? attribute
             : throw new CommandRefusedException($"{attribute.Name} has no order. Only numbers and dates can be compared with < and >");
 
-    private static KeyAttribute Textual(KeyAttribute attribute) =>
+    private static KeyAttribute RequireText(KeyAttribute attribute) =>
         attribute.Form == AttributeForm.Text
             ? attribute
             : throw new CommandRefusedException($"{attribute.Name} is not text. Only label can be compared with like");

@@ -5,8 +5,6 @@ using Strongroom.Pkcs11;
 namespace Strongroom.CloudHsmCli.Keys;
 
 /// <summary>A method to wrap keys. Each is a subcommand of `key wrap` and of `key unwrap`.</summary>
-/// <param name="Options">The additional options of both subcommands.</param>
-/// <param name="Mechanism">Returns the mechanism for wrapping and unwrapping.</param>
 /// <param name="IvIsApart">Whether the IV has its own field in the answer. The HSM returns it before the wrapped key.</param>
 /// <param name="Separator">The character between the words in the names of the answer's fields. It differs between AWS's own commands.</param>
 internal sealed record WrapMethod(

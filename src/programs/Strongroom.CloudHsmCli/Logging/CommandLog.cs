@@ -12,7 +12,6 @@ internal static class CommandLog
 {
     private const int Incomplete = 2;
 
-    /// <param name="refusal">Why the command failed, or null.</param>
     public static void Write(LogSettings settings, ParseResult command, int status, string? refusal, TimeSpan took)
     {
         var (level, result) = status switch

@@ -39,7 +39,7 @@ internal static class LogFile
         stream.Write(Encoding.UTF8.GetBytes(line + "\n"));
     }
 
-    // Weeks begin on Monday.
+    // Returns the beginning of the hour, day or week that contains the time. Weeks begin on Monday.
     private static DateTime Beginning(LogInterval interval, DateTime time) =>
         interval switch
         {

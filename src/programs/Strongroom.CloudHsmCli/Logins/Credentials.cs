@@ -14,9 +14,7 @@ internal sealed class Credentials(Identity identity, byte[] password) : IDisposa
     /// <summary>The password in UTF-8.</summary>
     public ReadOnlyMemory<byte> Password => password;
 
-    /// <summary>
-    /// Reads the login from the environment, for a single command: CLOUDHSM_ROLE=admin|crypto-user and CLOUDHSM_PIN=user:password.
-    /// </summary>
+    /// <summary>Reads one command's login: CLOUDHSM_ROLE=admin|crypto-user and CLOUDHSM_PIN=user:password.</summary>
     public static Credentials FromEnvironment(CommandShell shell)
     {
         var role = shell.Variable(RoleVariable)

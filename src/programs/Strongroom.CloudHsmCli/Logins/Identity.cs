@@ -31,6 +31,5 @@ internal sealed record Identity(string Name, Role Role)
             _ => $"role-{(ulong)role}",
         };
 
-    /// <summary>Returns {"username": …, "role": …}, the answer of many commands.</summary>
     public JsonObject ToJson() => new() { ["username"] = Name, ["role"] = RoleName(Role) };
 }

@@ -10,7 +10,7 @@ internal static class ApprovalFile
 
     public static Option<string?> Named(string name, string what) => new(name) { Description = $"signed quorum token file for {what}", HelpName = "PATH" };
 
-    /// <summary>Sends the token file to the HSM, if the user has given one.</summary>
+    /// <summary>Sends a signed quorum token to the HSM, if the option (default: --approval) names a file.</summary>
     public static async Task ShowAsync(Call call, Option<string?>? option = null)
     {
         if (call.Get(option ?? Option) is not { } path)

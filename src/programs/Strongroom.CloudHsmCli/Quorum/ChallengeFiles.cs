@@ -8,8 +8,7 @@ internal static class ChallengeFiles
 {
     private const int MaxKeyLength = 65536;
 
-    /// <summary>Reads a public key from a PEM file.</summary>
-    /// <returns>The SubjectPublicKeyInfo.</returns>
+    /// <summary>Returns the SubjectPublicKeyInfo in a PEM file.</summary>
     public static byte[] PublicKey(string path)
     {
         if (new FileInfo(path) is { Exists: true, Length: > MaxKeyLength })
@@ -26,16 +25,14 @@ internal static class ChallengeFiles
         return Convert.FromBase64String(pem[fields.Base64Data]);
     }
 
-    /// <summary>Waits until the user has signed the only token in the file.</summary>
-    /// <returns>The signature.</returns>
+    /// <summary>Waits until the user has signed the only token in the file, and returns the signature.</summary>
     public static byte[] AskForSignature(Terminal.Prompt prompt, string path)
     {
         var signed = AskForSignedFile(prompt, path);
         return QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(signed), signed), "signed", signed);
     }
 
-    /// <summary>Waits until a token file is signed.</summary>
-    /// <returns>The path of the signed file.</returns>
+    /// <summary>Waits until a token file is signed, and returns the path of the signed file.</summary>
     public static string AskForSignedFile(Terminal.Prompt prompt, string path) =>
         prompt.Line("Enter signed token file path (press enter if same as the unsigned token file)") is { Length: > 0 } answer ? answer : path;
 }

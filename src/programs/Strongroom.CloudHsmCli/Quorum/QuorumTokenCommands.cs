@@ -28,6 +28,7 @@ internal static class QuorumTokenCommands
         return JsonValue.Create("Deletion of quorum token(s) successful");
     }
 
+    // The key is 0 in tokens of the services that only admins use.
     private static JsonObject Describe(WireQuorumToken token) =>
         token.Key == 0
             ? new JsonObject

@@ -3,7 +3,6 @@ namespace Strongroom.CloudHsmCli.Quorum;
 /// <summary>A quorum service, with its names in commands and token files.</summary>
 /// <param name="Name">The name on the command line and in answers.</param>
 /// <param name="InFile">The name in token files.</param>
-/// <param name="Number">The number in the protocol.</param>
 internal sealed record Service(string Name, string InFile, QuorumService Number)
 {
     /// <summary>The service for registering a user's public key. It needs no approvals.</summary>
@@ -18,7 +17,6 @@ internal sealed record Service(string Name, string InFile, QuorumService Number)
         new("key-management", "key-management", QuorumService.KeyManagement),
     ];
 
-    /// <summary>The services that admins use.</summary>
     public static IEnumerable<Service> OfAdmins => All.Where(service => !service.IsOfKeys);
 
     public bool IsOfKeys => Number is QuorumService.KeyUsage or QuorumService.KeyManagement;

@@ -26,9 +26,7 @@ internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationT
     /// <summary>Returns the cluster with a login: from `login` in interactive mode, otherwise from CLOUDHSM_ROLE and CLOUDHSM_PIN.</summary>
     public Task<ClusterLink> LoggedInAsync() => Shell.LoggedInAsync(Get(CommonOptions.ClusterId), Cancel);
 
-    /// <summary>Returns the session of <see cref="LoggedInAsync"/>.</summary>
     public async Task<HsmSession> SessionAsync() => await (await LoggedInAsync()).SessionAsync(Cancel);
 
-    /// <summary>Returns the answer of commands that only print a sentence.</summary>
     public static JsonObject Message(string text) => new() { ["message"] = text };
 }

@@ -18,7 +18,6 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
 
     public HsmClient Client { get; } = new(Options(configuration, configuration.Hsms));
 
-    /// <summary>The user who is logged in. Null if nobody is.</summary>
     public Identity? Login { get; private set; }
 
     /// <summary>Creates a client that connects to only one of the cluster's HSMs.</summary>
@@ -55,6 +54,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     // Closing the connection also ends the session and the login.
     public ValueTask DisposeAsync() => Client.DisposeAsync();
 
+    // Tries the Unicode forms of the password, because earlier releases may have stored it in another form.
     private async Task InOneFormAsync(Credentials credentials, Func<byte[], Task> login, CancellationToken cancel)
     {
         var forms = TypedText.FormsOf(credentials.Password.Span);

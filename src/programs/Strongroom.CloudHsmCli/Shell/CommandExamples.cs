@@ -5,7 +5,6 @@ internal static partial class CommandExamples
 {
     private const string Mark = "Example: ";
 
-    /// <summary>The examples. The key is the name of the command.</summary>
     public static IReadOnlyDictionary<string, string> All => Table;
 
     /// <summary>Adds an example to every subcommand that does not have one yet.</summary>

@@ -18,7 +18,6 @@ internal static class CommandLineRun
         return await RunAsync(CommandTree.Create(shell), shell, args);
     }
 
-    /// <returns>The exit status.</returns>
     public static async Task<int> RunAsync(RootCommand root, CommandShell shell, IReadOnlyList<string> words)
     {
         var begun = Stopwatch.GetTimestamp();

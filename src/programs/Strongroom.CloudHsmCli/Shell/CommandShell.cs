@@ -35,13 +35,10 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
     /// <summary>The log for commands. Null if there is none, or if no command has used a cluster yet.</summary>
     public LogSettings? Log => _configuration?.Log;
 
-    /// <summary>Why the last failed command failed.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>Returns an environment variable, or null if it is not set or empty.</summary>
     public string? Variable(string name) => environment(name) is { Length: > 0 } value ? value : null;
 
-    /// <summary>Defines a command that returns its result as one answer.</summary>
     public Command Define(string name, string description, Func<Call, Task<JsonNode>> run, params Option[] options) =>
         NewCommand(name, description, call => Envelope.RunAsync(call, run), options);
 
@@ -62,7 +59,6 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
         return link;
     }
 
-    /// <summary>Returns the cluster with a login.</summary>
     public async Task<ClusterLink> LoggedInAsync(string? id, CancellationToken cancel)
     {
         var link = Cluster(id);

@@ -109,11 +109,7 @@ internal static class CommandTree
     private static Command Group(string name, string description, params IEnumerable<Command> commands)
     {
         var group = new Command(name, description);
-        foreach (var command in commands)
-        {
-            group.Add(command);
-        }
-
+        commands.ToList().ForEach(group.Add);
         return group;
     }
 }

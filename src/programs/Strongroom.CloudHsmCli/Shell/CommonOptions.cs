@@ -42,11 +42,9 @@ internal static class CommonOptions
     public static Option<string?> Password(string description = "the password (default: ask)") =>
         new("--password") { Description = description, HelpName = "PASSWORD" };
 
-    /// <summary>Creates a key filter: one key-reference, or attributes that must all match.</summary>
     public static Option<string[]> Filter(string name = "--filter", bool required = true) =>
         Several(name, "key-reference=0x… or attr.NAME=VALUE; a key must match all filters", "FILTER", required);
 
-    /// <summary>Creates an option for the attributes of a new key, a list of NAME=VALUE.</summary>
     public static Option<string[]> Attributes(string name = "--attributes") =>
         Several(name, "attributes of the new key, NAME=VALUE", "ATTRIBUTE", required: false);
 
@@ -73,7 +71,6 @@ internal static class CommonOptions
             Required = true,
         };
 
-    /// <summary>Creates a required option that accepts only these values.</summary>
     public static Option<string> OneOf(string name, string description, string helpName, params string[] values) =>
         Required<string>(name, description, helpName).AcceptOnlyFromAmong(values);
 }

@@ -43,8 +43,7 @@ internal static class Envelope
         }
     }
 
-    /// <summary>Prints why a command failed. Details that only help to find the reason are printed to standard error.</summary>
-    /// <returns>The exit status, 1.</returns>
+    /// <summary>Prints why a command failed, with details on standard error. Returns the exit status, 1.</summary>
     public static int Fail(CommandShell shell, Exception e)
     {
         if (Explain(e) is not { } cause)
@@ -68,10 +67,9 @@ internal static class Envelope
     public static int Refuse(CommandShell shell, string cause)
     {
         shell.Refusal = cause;
-        return Print(shell, asTable: false, 1, JsonValue.Create(cause));
+        return Print(shell, asTable: false, errorCode: 1, JsonValue.Create(cause));
     }
 
-    /// <summary>Formats a JSON document as this program prints it.</summary>
     public static string Text(JsonNode node)
     {
         using var buffer = new MemoryStream();

@@ -41,7 +41,6 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
         }
     }
 
-    /// <summary>Asks for a new password twice.</summary>
     public byte[] NewPassword()
     {
         var password = Password("Enter password");
@@ -57,7 +56,6 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
         return password;
     }
 
-    /// <summary>Asks for a line that is not secret.</summary>
     public string Line(string question)
     {
         questions.Write($"{question}: ");

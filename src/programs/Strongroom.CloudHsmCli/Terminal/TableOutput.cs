@@ -2,10 +2,7 @@ using Spectre.Console;
 
 namespace Strongroom.CloudHsmCli.Terminal;
 
-/// <summary>
-/// `--output table`: prints the same answer as tables for people. A list of objects becomes a table. Nested values are written as text in
-/// their cell.
-/// </summary>
+/// <summary>`--output table`: prints a list of objects as a table, with nested values as text in their cell.</summary>
 internal static class TableOutput
 {
     // On a terminal, wide tables are wrapped. In a pipe, nothing must be cut off, so the width is practically unlimited.
@@ -19,7 +16,7 @@ internal static class TableOutput
             console.Profile.Width = PipeWidth;
         }
 
-        WriteNode(console, null, data);
+        WriteNode(console, title: null, data);
     }
 
     private static void WriteNode(IAnsiConsole console, string? title, JsonNode data)
@@ -54,7 +51,7 @@ internal static class TableOutput
             scalars.AddRow(new Text(name, new Style(decoration: Decoration.Bold)), new Text(Cell(value)));
         }
 
-        // Above the answer's list, its count would look like a heading.
+        // If the whole answer begins with a list, print that first. Its count above it would look like a heading.
         var leadingList = fields.Take(title is null ? 1 : 0).Where(field => field.Value is JsonArray).ToArray();
         foreach (var (name, value) in leadingList)
         {

@@ -4,10 +4,7 @@ using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Users;
 
-/// <summary>
-/// user change-password: changes a user's password. The user or an admin can do this. It unlocks a locked user and ends all logins of that
-/// user.
-/// </summary>
+/// <summary>user change-password, by the user or an admin. It also unlocks the user and ends all its logins.</summary>
 internal static class ChangePasswordCommand
 {
     private static readonly Option<string> Username = CommonOptions.Username();

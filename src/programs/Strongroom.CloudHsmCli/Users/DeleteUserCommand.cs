@@ -3,10 +3,7 @@ using Strongroom.CloudHsmCli.Quorum;
 
 namespace Strongroom.CloudHsmCli.Users;
 
-/// <summary>
-/// user delete: deletes a user. Only an admin can do this. It is refused while the user owns keys, unless --new-owner names the user who
-/// gets them.
-/// </summary>
+/// <summary>user delete, only for admins. If the user owns keys, --new-owner must name who gets them.</summary>
 internal static class DeleteUserCommand
 {
     private static readonly Option<string> Username = CommonOptions.Username();

@@ -1,7 +1,6 @@
 namespace Strongroom.Aws.Clients;
 
 /// <summary>Address of a KMS and the credentials to use it.</summary>
-/// <param name="SessionToken">The token of a role's session, or null.</param>
 /// <param name="Authorities">PEM file with the CAs that may certify the endpoint. Null: the CAs that this machine trusts.</param>
 public sealed record KmsAccess(Uri Endpoint, string Region, string AccessKeyId, string Secret, string? SessionToken, string? Authorities)
 {

@@ -64,7 +64,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
             var page = await CallJsonAsync(operation, input, cancel);
             items.AddRange((page[member] as JsonArray ?? []).OfType<JsonObject>());
             var next = $"{page["NextMarker"]}";
-            if (next is "" || next == $"{input["Marker"]}")
+            if (next is "" || next == $"{input["Marker"]}") // The last page, or a marker that would repeat forever.
             {
                 return items;
             }

@@ -46,8 +46,8 @@ public sealed class ConsoleApi : IAwsApi
     {
         if (_operations[call.Operation].Resource is { } resource)
         {
-            var isNamed = call.Input.Count > 0 || _model[call.Operation].Input is { Required.Count: 0 };
-            call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", isNamed ? resource(call) : null);
+            var namesResource = call.Input.Count > 0 || _model[call.Operation].Input is { Required.Count: 0 };
+            call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", namesResource ? resource(call) : null);
         }
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Aws.Delegation;
 
 /// <summary>A call that the console makes for a person who has logged in there. The person's rights are checked as for a signed request.</summary>
-/// <param name="PrincipalId">The unique id of the user or role.</param>
 /// <param name="SessionName">The name of a role's session. Null for a user.</param>
 /// <param name="Began">When the person logged in.</param>
 /// <param name="Api">The prefix of the API's actions, such as kms.</param>
@@ -26,7 +25,6 @@ public sealed record DelegatedCall(string PrincipalId, string? SessionName, Date
     /// <summary>The permission that a check or an operation needs, such as cloudhsm:InitializeCluster. Null if it needs none.</summary>
     public string? Permission { get; init; }
 
-    /// <summary>Whether an operation changes nothing.</summary>
     public static bool IsReading(string operation) => Array.Exists(Reading, beginning => operation.StartsWith(beginning, StringComparison.Ordinal));
 }
 

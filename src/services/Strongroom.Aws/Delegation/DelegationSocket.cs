@@ -45,7 +45,7 @@ public static class DelegationSocket
             {
                 using var reader = new StreamReader(stream, leaveOpen: true);
                 var refusal = await reader.ReadLineAsync(deadline.Token);
-                if (refusal is not "")
+                if (refusal is not "") // An empty line permits the operation.
                 {
                     return JsonSerializer.Deserialize(refusal ?? "", DelegationJson.Default.DelegatedAnswer)!;
                 }
@@ -79,7 +79,7 @@ public static class DelegationSocket
             var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
             if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next) == next)
             {
-                await deadline.CancelAsync();
+                await deadline.CancelAsync(); // The console has left.
             }
 
             await JsonSerializer.SerializeAsync(stream, await answering, DelegationJson.Default.DelegatedAnswer, deadline.Token);
@@ -95,12 +95,12 @@ public static class DelegationSocket
     {
         try
         {
-            await WriteLineAsync(stream, [], cancel);
+            await WriteLineAsync(stream, [], cancel); // An empty line tells the console to act.
             return JsonSerializer.Deserialize(await outcome ?? "", DelegationJson.Default.OperationOutcome);
         }
         catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
         {
-            return null;
+            return null; // The console has not reported an outcome.
         }
     }
 

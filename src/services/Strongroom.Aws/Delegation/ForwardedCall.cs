@@ -20,7 +20,6 @@ public sealed record ForwardedCall(string Operation, JsonObject Input, Caller Ca
             ? new(Operation, Input, Caller, Origin.Region, RequestId) { Rights = new(identities, Caller, Origin, now, service) }
             : throw new AwsException("ValidationException", "The call's region or account is not valid.");
 
-    /// <summary>Returns the call after its input was checked against the model.</summary>
     /// <exception cref="AwsException">The call is not valid.</exception>
     public AwsCall ToCheckedCall(ServiceModel model, KnownIdentities identities, DateTimeOffset now)
     {

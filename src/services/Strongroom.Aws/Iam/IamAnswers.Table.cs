@@ -100,6 +100,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     private IEnumerable<User> MembersOf(Group group) =>
         _all.Users.IntersectBy(group.Members.Select(name => (found.Account, name)), user => (user.Account, user.Name));
 
+    // Returns a key that sorts the highest version (v1, v2, …) first.
     private static string NewestFirst(PolicyVersion version) =>
         $"{int.MaxValue - int.Parse(version.Id[1..], System.Globalization.CultureInfo.InvariantCulture):D10}";
 
@@ -108,7 +109,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
         if (records.Keeper is { LacksKeyUses: true })
         {
-            // A script would delete a key that is in use at that machine.
+            // The answer could miss uses at that machine, and a script might then delete a key that is in use.
             throw new AwsException("InvalidAction", "A machine runs a release that does not share the uses of access keys. Finish the upgrade.");
         }
 
@@ -127,6 +128,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
 
     private bool WantsOnlyAttached => call.Input.Flag("OnlyAttached") || found.Optional("PolicyUsageFilter") is not null;
 
+    // Applies the filters of ListPolicies. No policy here belongs to AWS or is a permissions boundary.
     private bool IsWanted(ManagedPolicy policy) =>
         found.Optional("Scope") != "AWS" && !WantsBoundaries && (!WantsOnlyAttached || _all.HoldersOf(policy.Arn).Any());
 

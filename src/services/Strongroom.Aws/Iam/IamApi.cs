@@ -38,7 +38,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
             member => member.Key == "AssumeRolePolicyDocument" ? "PolicyDocument" : member.Key,
             member => member.Value!.ToString()
         );
-        input[IdentityCall.OnlyIfEmpty] = "true";
+        input[IdentityCall.OnlyIfEmpty] = "true"; // As in AWS, only empty users, groups and roles are deleted.
         var operation = new IdentityOperation(call.Operation, call.Caller.AccountId, input);
         var found = DelegatedCall.IsReading(call.Operation)
             ? new(identities.Read().Record, operation, time.GetUtcNow(), [])
@@ -60,7 +60,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
             _lock.Release();
         }
 
-        // The client's next call can reach another server, and can name the new role in a key policy.
+        // Wait until all servers know the change: the client's next call can reach another one and name the new role.
         if (identities.Records.Local.Home == RecordHome.SharedKms)
         {
             await Task.Delay(SeenEverywhere, CancellationToken.None);

@@ -5,9 +5,7 @@ using Strongroom.Aws.Records;
 
 namespace Strongroom.Aws.Iam;
 
-/// <summary>
-/// The operations on the users, groups and roles of the caller's account. Permissions and resources have the names that they have in AWS IAM.
-/// </summary>
+/// <summary>The operations on the users, groups and roles of the caller's account, named as in AWS IAM.</summary>
 public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 {
     private IdentityRecord Record => identities.Read().Record;

@@ -41,7 +41,7 @@ internal static class EntityChanges
             }
         );
 
-    /// <summary>AWS's rule for deletions.</summary>
+    /// <summary>Throws if a user, group or role still has policies, keys or members, as AWS does.</summary>
     public static void RequireEmpty(this IdentityRecord record, IPolicyHolder holder)
     {
         var step = holder switch
@@ -59,7 +59,7 @@ internal static class EntityChanges
         }
     }
 
-    /// <summary>Empty lists of format 2 are not stored, so that the records can return to format 1.</summary>
+    /// <summary>Returns null if empty. Empty lists are not stored, so that records can return to format 1.</summary>
     public static T[]? OrNull<T>(this IEnumerable<T> items) => items.ToArray() is [_, ..] some ? some : null;
 
     private static T[] Put<T>(T[] all, T changed)

@@ -51,6 +51,7 @@ internal sealed record IdentityCall(IdentityRecord All, IdentityOperation Operat
 
     public IdentityRecord Untag(IIamEntity entity) => All.WithTags(entity, TagSet.Remove(entity.Tags, Texts("TagKeys")));
 
+    /// <summary>Returns the user, group or role. With OnlyIfEmpty, it throws if that is not empty.</summary>
     public T Deletable<T>(T holder)
         where T : IPolicyHolder
     {

@@ -9,7 +9,6 @@ public static partial class IdentityChanges
     private const int MaxAccounts = 1000;
     private const int MaxUsers = 5000;
 
-    /// <summary>Returns the user, or throws an exception if it does not exist.</summary>
     public static User Find(this IdentityRecord record, string account, string name) =>
         Array.Find(record.Users, user => user.Account == account && user.Name == name)
         ?? throw IdentityException.Missing($"The user with name {name} cannot be found in account {account}.");
@@ -25,7 +24,6 @@ public static partial class IdentityChanges
         return named ?? record.Accounts[0];
     }
 
-    /// <param name="account">The randomly chosen number of the new account.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, out string account)
     {
         do
@@ -35,7 +33,6 @@ public static partial class IdentityChanges
         return record.WithAccount(account);
     }
 
-    /// <param name="account">Number of the new account, 12 digits.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, string account)
     {
         if (!IsAccount(account))
@@ -108,7 +105,6 @@ public static partial class IdentityChanges
         return record.Replace(user, user with { Keys = [.. user.Keys.Where(key => key.Id != id)] });
     }
 
-    /// <summary>Adds a policy to a user, or replaces the one with the same name. The policy is checked first.</summary>
     public static IdentityRecord WithPolicy(this IdentityRecord record, User user, UserPolicy policy) =>
         record.WithPolicies(user, Add(user.Policies, policy, user.Name));
 
@@ -118,7 +114,6 @@ public static partial class IdentityChanges
         record.Replace(user, user with { Policies = policies });
 
     /// <summary>Adds a policy to those of a user, role or group, or replaces the one with the same name. The policy is checked first.</summary>
-    /// <param name="owner">Name of the user, role or group, for messages.</param>
     public static UserPolicy[] Add(UserPolicy[] policies, UserPolicy policy, string owner)
     {
         Check(policy);
@@ -152,7 +147,6 @@ public static partial class IdentityChanges
         }
     }
 
-    /// <exception cref="IdentityException">This is not a valid name for a user, role or group.</exception>
     internal static void CheckName(string name, string what)
     {
         if (!UserName().IsMatch(name))

@@ -43,7 +43,7 @@ internal static class IdentityDifference
             facts.AddRange(CommonFactsOf(entity).Concat(OwnFactsOf(entity, oldKeys)).Select(fact => fact with { Subject = $"{fact.Subject} of {entity.Arn}" }));
         }
 
-        return facts.FindAll(fact => fact.Value is not null);
+        return facts.FindAll(fact => fact.Value is not null); // A null value means that the subject does not exist.
     }
 
     private static Fact[] CommonFactsOf(IIamEntity entity) =>

@@ -29,6 +29,7 @@ public static class IdentityMerge
         return joined with { Groups = [.. groups] };
     }
 
+    // Three-way merge of a user. old is the last version that both servers had, or null.
     private static User Join(User? old, User first, User second) =>
         second with
         {
@@ -38,9 +39,10 @@ public static class IdentityMerge
             Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
         };
 
+    // Three-way merge. The trust policy and its ids are taken together from the server that has changed them.
     private static Role Join(Role? old, Role first, Role second)
     {
-        var secondKeptTrust = old is not null && TrustOf(old) == TrustOf(second);
+        var secondKeptTrust = old is not null && ComparableTrust(old) == ComparableTrust(second);
         var trusting = secondKeptTrust ? first : second;
         return second with
         {
@@ -63,13 +65,13 @@ public static class IdentityMerge
             Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
         };
 
-    // Only release 0.1 had common identities, and it had none of these items. So none can have been deleted since.
+    // Keeps all items of both servers. None was deleted: only release 0.1 had common identities, and it lacked these.
     private static T[]? Union<T>(IEnumerable<T>? first, IEnumerable<T>? second, Func<T, string> id) => (second ?? []).UnionBy(first ?? [], id).OrNull();
 
+    // Keeps the version that was changed, or the second if both were.
     private static T Newer<T>(T? old, T first, T second) => Equals(old, second) ? first : second;
 
     /// <param name="second">The items of the other server. Their order is kept, so that both servers get equal bytes.</param>
-    /// <param name="id">Returns the id of an item. Both versions of an item have the same id.</param>
     /// <param name="merge">Merges the two versions of an item that both servers still have.</param>
     private static T[] Join<T>(T[]? common, T[] first, T[] second, Func<T, string> id, Func<T?, T, T, T> merge)
         where T : class
@@ -89,8 +91,7 @@ public static class IdentityMerge
         ];
     }
 
-    // Both servers may have created a user or role with the same name. Merge them, because on a single server the second command would have
-    // changed the existing one.
+    // Merges users or roles with the same name, because on one server the second command would have changed the first.
     private static T[] OneOfEachName<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> join)
         where T : class =>
         [
@@ -99,8 +100,7 @@ public static class IdentityMerge
                 .Select(same => same.Aggregate((merged, other) => join(null, other, merged))),
         ];
 
-    // Replaces the names of group members by their ids, because a later user with the same name must not inherit the groups of a deleted
-    // one.
+    // Replaces members' names by their ids, so that a later user with the same name does not inherit the groups.
     private static Group[] GroupsById(IdentityRecord record)
     {
         var ids = record.Users.ToDictionary(user => (user.Account, user.Name), user => user.Id);
@@ -109,7 +109,7 @@ public static class IdentityMerge
         IEnumerable<string> IdsOf(Group group) => group.Members.Select(name => ids.GetValueOrDefault((group.Account, name))).OfType<string>();
     }
 
-    private static string TrustOf(Role role)
+    private static string ComparableTrust(Role role)
     {
         var ids = (role.TrustedIds ?? []).Select(pair => $"{pair.Key} {pair.Value}").Order(StringComparer.Ordinal);
         return string.Join('\n', [role.Trust, $"{role.HasCurrentTrust}", .. ids]);

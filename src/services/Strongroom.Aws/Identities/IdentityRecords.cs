@@ -64,6 +64,7 @@ public static class IdentityRecords
 
     internal static bool ServesIamApi(this RecordSet records) => HeadOf(records) is { ServesApi: true };
 
+    // Reads the record of the accounts, which is a JSON object in format 2 and a list in format 1.
     private static Head? HeadOf(RecordSet records) =>
         records.ContentOf($"{Accounts.Folder}/{AllAccounts}") switch
         {
@@ -71,7 +72,7 @@ public static class IdentityRecords
             [(byte)'{', ..] => records.Find(Heads, AllAccounts) is { Format: NewestFormat } head
                 ? head
                 : throw new IdentityException("The identities are stored in a newer format. Upgrade this server."),
-            _ => new(1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
+            _ => new(Format: 1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
         };
 
     private static RecordSet WithHead(RecordSet records, IdentityRecord? identities)

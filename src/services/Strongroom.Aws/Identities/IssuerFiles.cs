@@ -31,7 +31,7 @@ public static class IssuerFiles
         }
         catch (CryptographicException)
         {
-            found.Clear();
+            found.Clear(); // One damaged certificate makes the whole file invalid.
         }
 
         return found.Count > 0 ? found.ExportCertificatePems() : throw IdentityException.Invalid("The CA's file must have valid certificates in PEM.");

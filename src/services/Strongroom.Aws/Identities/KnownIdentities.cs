@@ -56,11 +56,11 @@ public sealed class KnownIdentities
         return isAnyDeleted ? [] : [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(policies => policies)];
     }
 
-    /// <summary>Returns the tags of a user or role, or null.</summary>
     internal Dictionary<string, string>? TagsOf(Caller caller) => _tags.GetValueOrDefault(caller.PrincipalId);
 
     private Policy[] PoliciesOf(string id) => _policies.GetOrAdd(id, static (id, record) => [.. DocumentsOf(record, id).Select(Policy.Parse)], Record);
 
+    // The id is that of a user (whose groups count too), of a role, or of a managed policy.
     private static IEnumerable<string> DocumentsOf(IdentityRecord record, string id)
     {
         IPolicyHolder[] holders = Array.Find(record.Users, user => user.Id == id) is { } owner

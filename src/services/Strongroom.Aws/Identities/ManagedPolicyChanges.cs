@@ -42,7 +42,7 @@ public static class ManagedPolicyChanges
             throw IdentityException.Limit($"There are already {MaxPolicies} managed policies, which is the maximum.");
         }
 
-        return new(account, name, UniqueId.Of("ANPA"), now, [], "", 0);
+        return new(account, name, UniqueId.Of("ANPA"), now, [], DefaultVersion: "", LastVersion: 0);
     }
 
     internal static IdentityRecord WithoutManagedPolicy(this IdentityRecord record, ManagedPolicy policy)

@@ -69,7 +69,6 @@ public static class PrincipalBinding
         select (name, id);
 
     /// <summary>Returns a policy with principals as it is shown to users. Deleted users and roles are shown by their unique id.</summary>
-    /// <param name="policy">The policy in JSON, as it was given.</param>
     /// <param name="ids">The unique ids when the policy was set, by ARN.</param>
     /// <param name="region">The region of the client that reads the policy. An account's number is shown as the ARN of its root there.</param>
     public static string Show(this IdentityRecord record, string policy, IReadOnlyDictionary<string, string>? ids, string region = "") =>
@@ -83,7 +82,8 @@ public static class PrincipalBinding
     public static IEnumerable<string> FindUnbound(ResourcePolicy stored, IReadOnlyDictionary<string, string>? ids) =>
         stored.Principals.Where(name => !IsAccount(name) && !IsId(name) && ids?.ContainsKey(name) != true);
 
-    /// <summary>Call this before a user or role is created, so that it inherits no trust from a name without an id.</summary>
+    /// <summary>Stops trusting principals that were stored without an id and no longer exist.</summary>
+    /// <remarks>Call this before a user or role is created, so that it inherits no trust by its name.</remarks>
     internal static IdentityRecord EndVacantTrust(this IdentityRecord record)
     {
         foreach (var role in record.AllRoles())

@@ -46,7 +46,7 @@ public static class RightsGain
     public static JsonNode? ConsoleProviderIn(RecordSet records) =>
         records.ContentOf("shared-settings/console") is { } content ? ProviderIn(JsonNode.Parse(content)) : null;
 
-    /// <returns>One line; null if the writes only withdraw rights, or concern none.</returns>
+    /// <summary>Describes in one line the credentials and rights that the writes give out. Null if none.</summary>
     public static string? Describe(RecordSet before, RecordWrite[] writes)
     {
         var after = before.Apply(writes);
@@ -106,6 +106,7 @@ public static class RightsGain
         string UserOf(JsonNode? id) => Array.Find(after.Identities()?.Users ?? [], user => user.Id == $"{id}")?.Arn ?? $"{id}";
     }
 
+    // The setting's value is a list that is separated by commas.
     private static bool AddsProxy(JsonNode? old, JsonNode now) => $"{now["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any();
 
     private static string? OfKeyStore(JsonNode? old, JsonNode now)
@@ -113,6 +114,8 @@ public static class RightsGain
         var credentials = CountAdded("Credentials");
         var keys = CountAdded("Keys");
         var principals = CountAdded("Principals");
+
+        // An empty list of principals admits all callers.
         var isWider = old?["Principals"] is JsonArray { Count: > 0 } && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
         return credentials + keys > 0 || isWider
             ? $"let the external key store {now["Path"]} use the keys {now["Keys"]!.ToJsonString()} for the callers {now["Principals"]!.ToJsonString()}, with {credentials} new credential(s)"
@@ -164,7 +167,8 @@ public static class RightsGain
             gains.Add(("turn on the IAM API for", "all accounts"));
         }
 
-        // One person can remove a Deny from an empty group. An approval to join that group must then no longer fit.
+        // New denials are listed with the gains, because one person can remove a Deny from an empty group.
+        // An approval to join that group must then no longer fit.
         if (gains is not [])
         {
             gains.AddRange(limits);
@@ -200,6 +204,7 @@ public static class RightsGain
 
     private static LabelledPolicy Label(UserPolicy policy) => new(RightsText.Quote(policy.Name), policy.Document);
 
+    // Describes the policies that the others lack, and that have a Deny (or, if denial is false, an Allow).
     private static IEnumerable<string> OnlyIn(LabelledPolicy[] policies, LabelledPolicy[] others, bool denial) =>
         policies
             .Where(policy => !Array.Exists(others, other => other.Document == policy.Document) && Policy.Parse(policy.Document).Has(denial))

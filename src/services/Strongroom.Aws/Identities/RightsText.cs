@@ -66,7 +66,7 @@ public static class RightsText
         }
     }
 
-    /// <summary>The client secret can verify ID tokens, so its hash is signed too.</summary>
+    /// <summary>Describes single sign-on for approval, with a hash of the secret, which can verify ID tokens.</summary>
     internal static string OfSingleSignOn(JsonNode provider, JsonNode? idleMinutes, IdentityRecord? identities)
     {
         var roles = (provider["roles"] as JsonArray ?? []).Select(pair => $"the group {Show(pair?["group"])} gets {RoleOf(pair?["role_id"])}");

@@ -6,8 +6,7 @@ namespace Strongroom.Aws.Identities;
 /// <summary>An IAM role. Trusted principals can assume it for a limited time.</summary>
 /// <param name="Account">12 digits.</param>
 /// <param name="Name">Unique in its account.</param>
-/// <param name="Id">AROA and 16 letters or digits. A later role with the same name has another id, so sessions end when their role is
-/// deleted.</param>
+/// <param name="Id">AROA and 16 letters or digits. Never reused, so sessions end when their role is deleted.</param>
 /// <param name="Trust">The trust policy, which lists the principals that may assume the role. JSON, as it was given.</param>
 /// <param name="Policies">What the role allows. At most <see cref="User.MaxPolicies"/>.</param>
 /// <param name="LongestSession">Maximum duration of a session, in seconds.</param>

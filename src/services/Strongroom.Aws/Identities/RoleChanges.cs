@@ -22,9 +22,7 @@ public static class RoleChanges
         Array.Find(record.AllGroups(), group => group.Account == account && group.Name == name)
         ?? throw IdentityException.Missing($"The group with name {name} cannot be found in account {account}.");
 
-    /// <param name="trust">The trust policy. It has principals.</param>
     /// <param name="maxSession">Maximum duration of a session, in seconds.</param>
-    /// <param name="path">The path in the role's ARN, such as /service-role/.</param>
     public static IdentityRecord WithRole(
         this IdentityRecord record,
         string account,
@@ -53,12 +51,12 @@ public static class RoleChanges
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
-    /// <param name="trust">The new trust policy. Null leaves it unchanged.</param>
-    /// <param name="maxSession">In seconds. Null leaves it unchanged.</param>
+    /// <remarks>Null leaves a value unchanged. The duration is in seconds.</remarks>
     public static IdentityRecord WithTrust(this IdentityRecord record, Role role, string? trust, int? maxSession)
     {
         var changed = role with { LongestSession = maxSession ?? role.LongestSession };
-        var exempt = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Select(deleted => deleted.Id);
+        var deleted = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds);
+        var exempt = deleted.Select(principal => principal.Id); // The new policy may keep deleted principals.
         changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust }, exempt);
         return record with { Roles = [.. record.AllRoles().Select(other => other == role ? changed : other)] };
     }
@@ -123,7 +121,7 @@ public static class RoleChanges
             Groups = [.. record.AllGroups().Select(group => group == old ? changed : group)],
         };
 
-    // Returns the role with the unique ids of the principals in its new trust policy.
+    // Returns the role with the unique ids of the principals in its new trust policy. Exempt ones need not exist.
     private static Role Trusting(this IdentityRecord record, Role role, IEnumerable<string> exempt)
     {
         try

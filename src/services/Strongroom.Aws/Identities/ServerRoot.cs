@@ -27,7 +27,6 @@ public sealed class ServerRoot : IDisposable
     /// <summary>Identifies the key, and reveals nothing about it.</summary>
     public string Id => Convert.ToHexStringLower(HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, 6, info: "strongroom machine id"u8.ToArray()));
 
-    /// <summary>Reads the key, or generates it if there is none yet.</summary>
     public static ServerRoot OpenOrCreate(string file)
     {
         if (!File.Exists(file))

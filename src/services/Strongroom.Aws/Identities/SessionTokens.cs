@@ -56,7 +56,7 @@ internal sealed class SessionTokens(IdentityStore identities)
     )
     {
         var session = new Session(UniqueId.OfAccessKey(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
-        var key = CurrentKeys().All[0];
+        var key = CurrentKeys().All[0]; // The current key is first.
         var content = JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session);
         return (session, Convert.ToBase64String(key.Seal(scope is null ? Purpose : ScopedPurpose, content)));
     }
@@ -71,6 +71,7 @@ internal sealed class SessionTokens(IdentityStore identities)
 
     public bool IsIssued(string token) => Decrypt(CurrentKeys(), token) is not null;
 
+    // Returns the keys that have not expired, the current one first. A null time never expires, hence !(now >= …).
     private TokenKeys CurrentKeys()
     {
         var records = identities.Records.Read();

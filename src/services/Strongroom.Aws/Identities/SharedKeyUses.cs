@@ -40,7 +40,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
             TimeSpan.FromMinutes(1),
             time,
             cancel => canShare() ? Task.Run(Share, cancel) : Task.CompletedTask,
-            // Records that are missing or can't be changed have findings of their own.
+            // These failures are ignored here, because other checks report missing or unchangeable records.
             failed => failed is IdentityException or IOException or UnauthorizedAccessException,
             _ => { },
             stop
@@ -62,6 +62,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
         }
     }
 
+    /// <summary>Deletes the uses of deleted keys and tokens, and adds local uses that are sufficiently newer.</summary>
     internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> local)
     {
         var keys = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();

@@ -8,7 +8,6 @@ internal static partial class TagSet
 {
     private const int MaxTags = 50;
 
-    /// <param name="list">A request's member Tags, or null.</param>
     public static IEnumerable<(string Key, string Value)> In(JsonNode? list) =>
         (list?.AsArray() ?? []).Select(tag => ((string?)tag!["Key"] ?? "", (string?)tag["Value"] ?? ""));
 

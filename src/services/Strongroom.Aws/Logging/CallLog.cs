@@ -60,24 +60,25 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     /// <summary>Logs a call once, unless its API has logged it. An unsigned call is logged if it begins a session or is refused.</summary>
     public async Task WriteAsync(ServedCall call)
     {
-        using var place = call.Place;
+        using var reserved = call.Place;
         var wasLogged = call.IsLogged;
         call.IsLogged = true;
         call.Place = null;
-        if (wasLogged || call is { Caller: null, Principal: null, Error: null, WebIdentity: null })
+        var isAnonymousSuccess = call is { Caller: null, Principal: null, Error: null, WebIdentity: null };
+        if (wasLogged || isAnonymousSuccess)
         {
             return;
         }
 
         try
         {
-            if (place is null)
+            if (reserved is null)
             {
                 await OpenOnce().Queue.AppendAsync(Write(call), Stages.ShouldYield);
             }
             else
             {
-                place.Append(Write(call));
+                reserved.Append(Write(call));
             }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && call.Error is not null)

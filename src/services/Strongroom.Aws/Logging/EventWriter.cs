@@ -36,7 +36,7 @@ public static class EventWriter
 
     public static string TimeText(DateTimeOffset time) => Format(time, stackalloc char[RoundTripLength]).ToString();
 
-    // The time has milliseconds. The format O writes four more digits, which are removed here. Every other format is slower.
+    // Formats with milliseconds: cuts four digits from the format O (…ss.fffffffZ), which is the fastest.
     private static ReadOnlySpan<char> Format(DateTimeOffset time, Span<char> text)
     {
         time.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);

@@ -23,7 +23,7 @@ public static class TrailMembers
         return JsonNode.Parse(bytes.ToArray())!.AsObject();
     }
 
-    /// <summary>Returns the ids of what an answer of the CloudHSM API describes. Its other members can be long, or contain an activation code.</summary>
+    /// <summary>Returns only the ids in a CloudHSM answer. The rest can be long, or have an activation code.</summary>
     public static JsonObject IdsIn(JsonObject output) =>
         new(
             from member in output

@@ -121,7 +121,7 @@ internal sealed class Condition
             return $"it no longer applies if only some values of {Key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
         }
 
-        // A text in the composed form loses only its look-alikes, so its author has nothing to correct.
+        // A text in NFC loses only its look-alikes and needs no correction. Encryption contexts were always exact.
         var wasExact = Key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
         var isComposed = _exact is null;
         return wasExact || isComposed || IsNegated
@@ -154,6 +154,7 @@ internal sealed class Condition
     /// <summary>Whether the condition of a Deny holds if its key has these values.</summary>
     public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [Key] = values }, isDenial: true);
 
+    // Whether the policy's value suits the operator. The operator Null (_operator is null) takes true or false.
     private bool CanCompare(string wanted) =>
         _operator is null ? bool.TryParse(wanted, out _) : wanted.Contains("${", StringComparison.Ordinal) || _operator.Takes(wanted);
 
@@ -169,7 +170,7 @@ internal sealed class Condition
 
         if (isDenial && Array.Exists(Wanted, wanted => Wildcards.IsAmbiguous(wanted, context)))
         {
-            return true;
+            return true; // A variable has several values. In doubt, a Deny applies.
         }
 
         // AWS's rule: if the key has no value, ForAllValues and negated operators are true, and all others are false.
@@ -188,7 +189,7 @@ internal sealed class Condition
     private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context) =>
         _operator!.IsNegated != (Matches(value, context) || MatchesAsStored(value, context));
 
-    // An ARN also matches with the partition aws, see Statement.
+    // Policies of earlier releases name the partition aws in every region, so an ARN also matches in that form.
     private bool MatchesAsStored(string value, IReadOnlyDictionary<string, string[]> context)
     {
         var stored = _isNamedByClient ? value : Partitions.Stored(value);

@@ -51,7 +51,7 @@ internal static class ConditionCheck
 
         if (ConditionValues.Of(condition.Key) is not { } values || ConditionOperator.Find(condition.Comparison) is not { } comparison)
         {
-            return true;
+            return true; // Nothing is known about the key's values, or the operator is Null.
         }
 
         if (values.IsEnumeration)
@@ -71,7 +71,7 @@ internal static class ConditionCheck
             Array.Exists(values.Forms, form => ValueForm.CanMatch(form, text, hasWildcards, ignoreCase));
     }
 
-    // Tries each value, if the key or one of the conditions lists them all.
+    // Whether no value of the key meets all conditions. False if the possible values can't be listed.
     private static bool Contradict(string key, Condition[] conditions)
     {
         if (ConditionKeys.CanBeList(key) || ConditionKeys.IsNamedByClient(key) || AllHold([]) || AllHold(ConditionKeys.OmittedFalse))

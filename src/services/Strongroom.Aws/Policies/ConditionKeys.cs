@@ -142,12 +142,9 @@ public static class ConditionKeys
 
     public static bool IsKnown(string key) => Given.Contains(key) || Absent.Contains(key) || IsNamedByClient(key) || IsOfOtherService(key);
 
-    /// <summary>
-    /// Whether the key ends with a name chosen by clients, such as the name of a tag. One request can contain several values for it.
-    /// </summary>
+    /// <summary>Whether clients choose the key's ending, e.g. a tag's name. It can have several values.</summary>
     internal static bool IsNamedByClient(string key) => Array.Exists(Families, family => key.StartsWith(family, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Whether no request to this server has a value for the key.</summary>
     internal static bool IsAlwaysAbsent(string key) => Absent.Contains(key);
 
     /// <summary>Whether a request can have several values for the key. Any claim of a token except its subject can be a list.</summary>
@@ -180,7 +177,7 @@ public static class ConditionKeys
         return context;
     }
 
-    /// <summary>Returns the values that an unsigned request has too.</summary>
+    /// <summary>Returns the condition keys that don't depend on a caller, so unsigned requests have them too.</summary>
     internal static Dictionary<string, string[]> Of(CallOrigin origin, DateTimeOffset now) =>
         new(ExpectedKeys, StringComparer.OrdinalIgnoreCase)
         {

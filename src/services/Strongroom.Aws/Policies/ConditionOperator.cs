@@ -5,14 +5,12 @@ namespace Strongroom.Aws.Policies;
 
 /// <summary>A comparison that conditions of a policy can use, such as StringEquals.</summary>
 /// <param name="IsNegated">Whether the condition is true if no value matches.</param>
-/// <param name="Matches">Compares a value of the request with a value of the policy. Variables in the policy's value are replaced by the
-/// request's values.</param>
+/// <param name="Matches">Compares the request's value with the policy's, whose variables it replaces.</param>
 /// <param name="Takes">Whether a value in the policy is valid for this operator.</param>
 internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> Matches, Func<string, bool> Takes)
 {
     private static readonly Dictionary<string, ConditionOperator> All = Table();
 
-    /// <summary>Returns the operator with this name, or null.</summary>
     public static ConditionOperator? Find(string name) => All.GetValueOrDefault(name);
 
     private static Dictionary<string, ConditionOperator> Table()
@@ -53,10 +51,10 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
 
         void AddPair(string name, string? negated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> matches, Func<string, bool> takes)
         {
-            all.Add(name, new ConditionOperator(false, matches, takes));
+            all.Add(name, new ConditionOperator(IsNegated: false, matches, takes));
             if (negated is not null)
             {
-                all.Add(negated, new ConditionOperator(true, matches, takes));
+                all.Add(negated, new ConditionOperator(IsNegated: true, matches, takes));
             }
         }
     }
@@ -88,6 +86,7 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     // Parses ISO 8601, or seconds since 1970 with an optional fraction.
     private static DateTimeOffset? Date(string text)
     {
+        // A number up to 9999 can be a year. The upper limit is the beginning of the year 10000.
         const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
         if (decimal.TryParse(text, Styles, CultureInfo.InvariantCulture, out var seconds) && seconds is > 9999 and < 253402300800)
         {

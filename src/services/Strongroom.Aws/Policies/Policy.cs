@@ -43,7 +43,7 @@ public sealed class Policy
     /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
     public IEnumerable<string> FindOutdated() => StatementCheck.FindOutdated(_statements, RequireNew);
 
-    /// <summary>Whether it has a Deny statement, or else an Allow statement.</summary>
+    /// <summary>Whether the policy has a statement with this effect: Deny for true, Allow for false.</summary>
     internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
     /// <summary>Returns the statements that list an action without a wildcard.</summary>
@@ -56,7 +56,7 @@ public sealed class Policy
     internal static Policy For(IEnumerable<Policy> policies, Outlook outlook) =>
         new(UnknownValues.Rewrite(policies.SelectMany(policy => policy._statements), outlook));
 
-    /// <summary>Like the static method. It keeps its last result, because a report asks again for each key.</summary>
+    /// <summary>Omits the conditions that a forecast can't decide. Cached, because reports ask for each key.</summary>
     internal Policy For(Outlook outlook)
     {
         var last = _rewritten;

@@ -119,7 +119,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         // A key such as kms:EncryptionContext:team is listed up to its second colon.
         var end = key.IndexOf(':', key.IndexOf(':', StringComparison.Ordinal) + 1);
         var listed = end > 0 ? key[..(end + 1)] : key;
-        return !Listed.Contains(listed) || Keys.Contains(listed, StringComparer.OrdinalIgnoreCase);
+        var isForAllActions = !Listed.Contains(listed);
+        return isForAllActions || Keys.Contains(listed, StringComparer.OrdinalIgnoreCase);
     }
 
     /// <summary>Whether a resource in a policy can match one on which this action is checked. In case of doubt, it can.</summary>

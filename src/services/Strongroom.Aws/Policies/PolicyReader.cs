@@ -4,8 +4,7 @@ namespace Strongroom.Aws.Policies;
 
 /// <summary>Reads policy documents. Refuses everything that it does not know.</summary>
 /// <param name="longest">Maximum number of characters in a document, without white space.</param>
-/// <param name="isOfResource">Whether this is a resource's policy, whose statements have principals. If false, it is the policy of a
-/// user.</param>
+/// <param name="isOfResource">True for a resource's policy, which has principals. False for a user's.</param>
 internal sealed class PolicyReader(int longest, bool isOfResource)
 {
     private const int DeepestDocument = 8;
@@ -72,8 +71,7 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         };
     }
 
-    // {"AWS": …} contains accounts and users, and "*" is everybody. Other principals, such as AWS's services, can't call this server, so
-    // they match no caller.
+    // {"AWS": …} has accounts and users, and "*" is everybody. Others, such as AWS's services, can't call this server.
     private static Principals ReadPrincipals(Dictionary<string, JsonElement> members)
     {
         var except = members.ContainsKey("NotPrincipal");
@@ -96,7 +94,7 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         };
     }
 
-    // Stored policies can have any JSON here, so only WebTrust refuses it.
+    // Stored policies can have any JSON here, so a malformed value is kept as text. WebTrust refuses new ones.
     private static string[] ReadProviders(JsonElement value)
     {
         try
@@ -116,7 +114,7 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             select new Condition(comparison.Name, key.Name, Texts(key.Value, key.Name)),
         ];
 
-    // AWS accepts a resource's statement without these members. It then applies to nothing.
+    // Reads a member or its Not… form. AWS accepts a resource's statement without either; it then applies to nothing.
     private (string[] Patterns, bool Except) Either(Dictionary<string, JsonElement> members, string name, string except) =>
         (members.TryGetValue(name, out var patterns), members.TryGetValue(except, out var exceptions)) switch
         {

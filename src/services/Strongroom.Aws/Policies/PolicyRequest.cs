@@ -33,6 +33,7 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
     /// <summary>Returns a request for policies that have neither conditions nor variables.</summary>
     public static PolicyRequest WithoutValues(string action, string resource) => new(action, resource, ReadOnlyDictionary<string, string[]>.Empty);
 
+    // Normalises the Unicode form of keys and values. Keys that become equal are merged.
     private static IReadOnlyDictionary<string, string[]> InOneForm(IReadOnlyDictionary<string, string[]> context)
     {
         var isAscii = true;
@@ -48,11 +49,11 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
 
         return context
             .GroupBy(entry => TypedText.Normalize(entry.Key), StringComparer.OrdinalIgnoreCase)
-            .ToDictionary(same => same.Key, ValuesOf, StringComparer.OrdinalIgnoreCase);
+            .ToDictionary(sameKey => sameKey.Key, ValuesOf, StringComparer.OrdinalIgnoreCase);
 
-        static string[] ValuesOf(IEnumerable<KeyValuePair<string, string[]>> same) =>
-            same.First().Value == ConditionKeys.OmittedFalse
+        static string[] ValuesOf(IEnumerable<KeyValuePair<string, string[]>> sameKey) =>
+            sameKey.First().Value == ConditionKeys.OmittedFalse
                 ? ConditionKeys.OmittedFalse
-                : [.. same.SelectMany(entry => entry.Value).Select(TypedText.Normalize)];
+                : [.. sameKey.SelectMany(entry => entry.Value).Select(TypedText.Normalize)];
     }
 }

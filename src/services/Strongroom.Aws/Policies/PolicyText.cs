@@ -6,7 +6,6 @@ namespace Strongroom.Aws.Policies;
 /// <summary>JSON can escape half of a surrogate pair, which is not a character. Earlier releases stored such policies if only a Sid or Id had it.</summary>
 public static class PolicyText
 {
-    /// <summary>Returns the policy in another layout, or unchanged if it can't be formatted.</summary>
     public static string Format(string document, JsonSerializerOptions? layout = null) => TryFormat(document, layout) ?? document;
 
     /// <param name="document">Valid JSON, or null for a policy that was derived from others.</param>

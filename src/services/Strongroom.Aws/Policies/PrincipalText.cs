@@ -14,21 +14,21 @@ internal static class PrincipalText
         var reader = new Utf8JsonReader(text);
         var result = new StringBuilder();
         var copied = 0;
-        var principalDepth = -1; // That of the member Principal while the reader is in it.
-        var isAws = false;
+        var principalDepth = -1; // The depth of the member Principal while the reader is in it, otherwise -1.
+        var isInAwsMember = false;
         while (reader.Read())
         {
             var isInPrincipal = principalDepth >= 0 && reader.CurrentDepth > principalDepth;
             if (reader.TokenType == JsonTokenType.PropertyName && !isInPrincipal)
             {
                 principalDepth = reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1;
-                isAws = false;
+                isInAwsMember = false;
             }
             else if (reader.TokenType == JsonTokenType.PropertyName)
             {
-                isAws = reader.ValueTextEquals("AWS"u8);
+                isInAwsMember = reader.ValueTextEquals("AWS"u8);
             }
-            else if (isAws && reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
+            else if (isInAwsMember && reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
             {
                 var written = reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
                 if (replace(written) is { } name)

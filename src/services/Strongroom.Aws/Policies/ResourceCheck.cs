@@ -32,7 +32,7 @@ internal static class ResourceCheck
 
     public static bool IsNoArn(string resource) => resource != "*" && !resource.StartsWith("arn:", StringComparison.Ordinal);
 
-    /// <summary>Applies the rules that AWS has too.</summary>
+    /// <summary>Returns why AWS would refuse this resource of a policy, or null if it is well-formed.</summary>
     public static string? FindMalformed(string resource)
     {
         if (IsNoArn(resource))
@@ -90,6 +90,7 @@ internal static class ResourceCheck
 
     private static string FixedPart(string pattern) => pattern.Split('*', '?', '$')[0];
 
+    // Whether a text that matches the pattern can have this beginning. FixedPart ends at the first wildcard.
     private static bool CanBeginWith(string pattern, string beginning) =>
         pattern.StartsWith(beginning, StringComparison.Ordinal)
         || (FixedPart(pattern) != pattern && beginning.StartsWith(FixedPart(pattern), StringComparison.Ordinal));

@@ -2,7 +2,6 @@ namespace Strongroom.Aws.Policies;
 
 /// <summary>The result of evaluating a resource's policy for a call.</summary>
 /// <param name="IsDenied">A statement denies the call. Statements that allow it have no effect.</param>
-/// <param name="AllowsCaller">A statement allows the call to the caller itself.</param>
 /// <param name="AllowsAccount">A statement allows the call to the caller's account. The caller's own policies then decide.</param>
 public readonly record struct ResourceDecision(bool IsDenied, bool AllowsCaller, bool AllowsAccount)
 {

@@ -38,10 +38,9 @@ public sealed class ResourcePolicy
 
     /// <summary>Like <see cref="Parse"/>, but a statement without a resource applies to the resource that has the policy.</summary>
     public static ResourcePolicy ParseAboutItself(string document, int longest) =>
-        AboutItself(new PolicyReader(longest, isOfResource: true).Read(document), document);
+        WithDefaultResource(new PolicyReader(longest, isOfResource: true).Read(document), document);
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
-    /// <param name="service">The service of the resource, such as kms.</param>
     /// <exception cref="PolicyException">AWS would refuse the policy.</exception>
     public ResourcePolicy RequireNew(string service)
     {
@@ -54,15 +53,12 @@ public sealed class ResourcePolicy
             : this;
     }
 
-    /// <summary>
-    /// Returns the policy with unique ids in place of the ARNs of users and roles. So it does not apply to later ones with the same name.
-    /// </summary>
+    /// <summary>Replaces ARNs by unique ids, so that later users and roles with the same name don't match.</summary>
     /// <param name="ids">The unique ids by ARN. Principals without an id are not changed.</param>
     public ResourcePolicy With(IReadOnlyDictionary<string, string> ids) =>
         new(Array.ConvertAll(_statements, rule => WithNames(rule, rule.Principals!.Names.Select(name => ids.GetValueOrDefault(name, name)))));
 
-    /// <exception cref="PolicyException">The policy is malformed or has a rule that this server does not support, or AWS would refuse
-    /// it.</exception>
+    /// <exception cref="PolicyException">The policy is malformed or not supported, or AWS would refuse it.</exception>
     public static ResourcePolicy ParseNewTrust(string document)
     {
         var trust = ParseTrust(document);
@@ -86,17 +82,14 @@ public sealed class ResourcePolicy
     public ResourcePolicy WithoutAllowing(string[] names) =>
         new(Array.ConvertAll(_statements, rule => rule.IsDenial != rule.Principals!.Except ? rule : WithNames(rule, rule.Principals.Names.Except(names))));
 
-    /// <summary>
-    /// Parses a role's trust policy, which lists the principals that may assume the role. Its statements have no resource, because they
-    /// apply to the role.
-    /// </summary>
+    /// <summary>Parses a role's trust policy. Its statements apply to the role, so they have no Resource.</summary>
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
     public static ResourcePolicy ParseTrust(string document)
     {
         var statements = new PolicyReader(MaxTrustLength, isOfResource: true).Read(document);
         return statements.Any(statement => statement.Resources.Length > 0 || statement.ExceptResources)
             ? throw new PolicyException("A statement of a trust policy can't have Resource.")
-            : AboutItself(statements, document);
+            : WithDefaultResource(statements, document);
     }
 
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
@@ -116,7 +109,7 @@ public sealed class ResourcePolicy
     /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
     public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
 
-    /// <summary>Describes those conditions, as far as they matter for a caller's request.</summary>
+    /// <summary>Describes the conditions that a forecast can't decide and that matter for a caller's request.</summary>
     public IEnumerable<string> DescribeOpen(Caller caller, Outlook outlook, PolicyRequest request)
     {
         var forCaller = _statements.Where(rule => rule.Principals!.Find(caller, rule.IsDenial) != Policies.Principals.Match.None);
@@ -139,17 +132,17 @@ public sealed class ResourcePolicy
     ) =>
         from action in actions
         let denials = DenialsForOutsiders(account, action, resource)
-        from statement in Applying(action, resource)
+        from statement in StatementsThatMayApply(action, resource)
         where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
         from principal in statement.Principals!.Names
         where IsOutside(principal, account)
         select (principal, action, WordsOf(statement), denials);
 
-    /// <summary>Returns a text that changes with the denials that can apply to a principal outside an account.</summary>
+    /// <summary>Returns a text for detecting changes of the denials that can apply outside an account.</summary>
     public string DenialsForOutsiders(string account, string action, string resource) =>
         string.Join(
             ';',
-            from denial in Applying(action, resource)
+            from denial in StatementsThatMayApply(action, resource)
             where denial.IsDenial && (denial.Principals!.Except || denial.Principals.Names.Any(name => IsOutside(name, account)))
             select $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {WordsOf(denial)}"
         );
@@ -168,16 +161,17 @@ public sealed class ResourcePolicy
 
             if (statement.IsDenial)
             {
-                return new ResourceDecision(IsDenied: true, false, false);
+                return new ResourceDecision(IsDenied: true, AllowsCaller: false, AllowsAccount: false);
             }
 
             allowsCaller |= match == Policies.Principals.Match.Caller;
             allowsAccount |= match == Policies.Principals.Match.Account;
         }
 
-        return new ResourceDecision(false, allowsCaller, allowsAccount);
+        return new ResourceDecision(IsDenied: false, allowsCaller, allowsAccount);
     }
 
+    // A principal is an account's number, or an ARN, whose fifth part is the account.
     private static bool IsOutside(string principal, string account) => principal != account && principal.Split(':').ElementAtOrDefault(4) != account;
 
     private static Statement WithNames(Statement statement, IEnumerable<string> names) =>
@@ -186,10 +180,10 @@ public sealed class ResourcePolicy
             Principals = statement.Principals! with { Names = [.. names] },
         };
 
-    private IEnumerable<Statement> Applying(string action, string resource) =>
+    private IEnumerable<Statement> StatementsThatMayApply(string action, string resource) =>
         _statements.Where(statement => Widen(statement).AppliesTo(PolicyRequest.WithoutValues(action, resource)));
 
-    // Conditions and variables can match in some request.
+    // Drops conditions and resources with variables, because some request may match them.
     private static Statement Widen(Statement statement)
     {
         var unconditional = statement with { Conditions = [] };
@@ -208,6 +202,6 @@ public sealed class ResourcePolicy
             ? [$"the key {(statement.ExceptResources ? "is not" : "is")} {string.Join(" or ", statement.Resources)}"]
             : [];
 
-    private static ResourcePolicy AboutItself(Statement[] statements, string document) =>
+    private static ResourcePolicy WithDefaultResource(Statement[] statements, string document) =>
         new(Array.ConvertAll(statements, rule => rule is { Resources: [], ExceptResources: false } ? rule with { Resources = ["*"] } : rule), document);
 }

@@ -8,8 +8,8 @@ internal static class ServiceNames
     // AWS's services whose names resemble one of those.
     private static readonly string[] Similar = ["aps", "dms", "fms", "oam", "ram", "ses", "sms", "sns", "sqs", "ts", "wam"];
 
+    /// <summary>Describes a misspelt service and names the nearest one. Null if it is not misspelt.</summary>
     /// <param name="name">A service, or an action or condition key that begins with one.</param>
-    /// <returns>Null if the service is not misspelt.</returns>
     public static string? FindTypo(string name)
     {
         var service = string.Concat(name.Split(':')[0].Select(char.ToLowerInvariant));

@@ -3,7 +3,6 @@ namespace Strongroom.Aws.Policies;
 /// <summary>A rule of a policy. It applies if the action, the resource and all conditions match.</summary>
 /// <param name="Actions">Patterns, compared without regard to case.</param>
 /// <param name="ExceptActions">True for NotAction: the statement applies to all other actions.</param>
-/// <param name="Resources">Patterns.</param>
 /// <param name="ExceptResources">True for NotResource: the statement applies to all other resources.</param>
 /// <param name="Conditions">All of them must be true.</param>
 internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptActions, string[] Resources, bool ExceptResources, Condition[] Conditions)
@@ -32,6 +31,7 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         }
     }
 
+    /// <summary>Whether the statement applies to an action. With NotAction, it applies if no pattern matches.</summary>
     public bool Names(string action) => ExceptActions != Matches(Actions, action, context: null, ignoreCase: true);
 
     public bool AppliesTo(PolicyRequest request)
@@ -41,14 +41,17 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
             return false;
         }
 
-        var variables = HasVariables ? request.Context : null;
-        if (!Covers(request.Resource, variables) && !(IsDenial && variables is not null && IsAmbiguous(variables)))
+        // In doubt a Deny applies: it covers the resource if one of its variables has several values.
+        var values = HasVariables ? request.Context : null;
+        var isCovered = Covers(request.Resource, values) || (IsDenial && values is not null && IsAmbiguous(values));
+        if (!isCovered)
         {
             return false;
         }
 
-        // An Allow compares exactly, see Condition.Holds.
-        if (!IsDenial && variables is not null && variables != request.ExactContext && !Covers(request.Resource, request.ExactContext))
+        // An Allow must also match the values before Unicode normalisation, see Condition.Holds.
+        var wasNormalized = values is not null && values != request.ExactContext;
+        if (!IsDenial && wasNormalized && !Covers(request.Resource, request.ExactContext))
         {
             return false;
         }
@@ -70,11 +73,11 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     {
         if (ExceptResources)
         {
-            return inAnyRegion || Covers(arn, null);
+            return inAnyRegion || Covers(arn, variables: null);
         }
 
         var parts = arn.Split(':', 6);
-        parts[3] = inAnyRegion ? "~" : parts[3];
+        parts[3] = inAnyRegion ? "~" : parts[3]; // In a ValueForm, ~ stands for any text: here, any region.
         var form = string.Join(':', parts);
         return Array.Exists(Resources, pattern =>
             ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.Stored(form), pattern, hasWildcards: true)

@@ -38,11 +38,10 @@ internal static class StatementCheck
         }
     }
 
-    /// <summary>A resource's policy is asked only about the actions of that resource's service.</summary>
-    /// <exception cref="PolicyException">A Deny covers none of them.</exception>
+    /// <summary>Refuses a Deny with no action of this service, because the policy is asked about no others.</summary>
     public static void RequireDenialsAbout(string service, Statement[] statements)
     {
-        var at = Array.FindIndex(statements, statement => statement.IsDenial && !CanCover(statement, service));
+        var at = Array.FindIndex(statements, statement => statement.IsDenial && !CanNameActionOf(statement, service));
         if (at >= 0)
         {
             throw new PolicyException($"Statement {at + 1}: it would deny nothing, because this policy applies only to the actions {service}:*.");
@@ -81,7 +80,7 @@ internal static class StatementCheck
         return found;
     }
 
-    private static bool CanCover(Statement statement, string service) =>
+    private static bool CanNameActionOf(Statement statement, string service) =>
         statement.ExceptActions
             ? !statement.Actions.Contains($"{service}:*", StringComparer.OrdinalIgnoreCase)
             : Array.Exists(statement.Actions, action => Wildcards.Match(action.Split(':')[0], service, null, ignoreCase: true));
@@ -114,7 +113,7 @@ internal static class StatementCheck
 
     private static string? FindEmptyRestriction(Statement statement)
     {
-        // A misspelt action is harmless only where it would allow something.
+        // A Deny with Action and an Allow with NotAction restrict. A misspelt action there would restrict nothing.
         var restrictsActions = statement.IsDenial != statement.ExceptActions;
         if (restrictsActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action)
         {
@@ -160,7 +159,7 @@ internal static class StatementCheck
             ?? ConditionCheck.FindImpossible(statement.Conditions);
     }
 
-    // Each resource of a Deny or an exception must protect something.
+    // Finds a resource that protects nothing. Only a Deny with Resource and an Allow with NotResource are checked.
     private static string? FindIdleResource(Statement statement)
     {
         if (statement.IsDenial == statement.ExceptResources)
@@ -177,7 +176,7 @@ internal static class StatementCheck
             : $"none of its actions is checked on {idle}. {ResourceCheck.NameTheKey}";
     }
 
-    // These statements can apply, so they are not refused.
+    // Describes a value, resource or action without effect, or returns null. Such statements are not refused.
     private static string? FindIdlePart(Statement statement)
     {
         var restrictions = statement.Conditions.Where(condition => condition.IsNegated != statement.IsDenial);
@@ -248,11 +247,11 @@ internal static class StatementCheck
     private static string? FindMissingValue(Statement statement, Predicate<Condition> isMissing) =>
         Array.Find(statement.Conditions, one => one.NeedsValue && isMissing(one)) is { } condition ? $"its requests have no value for {condition.Key}" : null;
 
-    // See PolicyRequest.ContextOfDenials.
+    // A Deny sees kms:EncryptionAlgorithm even in actions that lack this key, see PolicyRequest.ContextOfDenials.
     private static bool IsKeptForDenials(Statement statement, Condition condition) =>
         statement.IsDenial && condition.Key.Equals("kms:EncryptionAlgorithm", StringComparison.OrdinalIgnoreCase);
 
-    // Returns null if the statement may also name actions that the table lacks.
+    // Returns the actions that the statement names. Null if it may also name actions that PolicyAction lacks.
     private static PolicyAction[]? KnownActionsOf(Statement statement)
     {
         static bool IsInTable(string action) => PolicyAction.IsComplete(action) || PolicyAction.All.ContainsKey(action);

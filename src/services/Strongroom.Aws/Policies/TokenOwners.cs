@@ -100,6 +100,7 @@ internal static class TokenOwners
         "pulumi:environments:org:",
     ];
 
+    /// <summary>Whether a condition admits only tokens of one owner, judged by the text before any wildcard.</summary>
     /// <param name="issuer">Its URL without https://.</param>
     public static bool IsNamedBy(Condition condition, string issuer)
     {
@@ -128,11 +129,12 @@ internal static class TokenOwners
             : isPrivate && beginnings.All(beginning => beginning is not "");
     }
 
+    // Whether the beginning of a subject determines its owner. With isPublic, it needs a label such as repo:.
     private static bool HasOwner(string subject, bool isPublic) =>
         Array.Find(Labels, label => subject.StartsWith(label, StringComparison.Ordinal)) is { } found
             ? HasWholeName(subject[found.Length..])
             : !isPublic && !Labels.Any(label => label.StartsWith(subject, StringComparison.Ordinal));
 
-    // Anybody can register acme-2, which acme* would admit.
+    // Whether a separator ends the name. Anybody can register acme-2, which the pattern acme* would admit.
     private static bool HasWholeName(string beginning) => beginning.AsSpan().IndexOfAny("/@:") > 0;
 }

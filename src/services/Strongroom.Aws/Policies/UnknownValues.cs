@@ -33,7 +33,7 @@ internal static class UnknownValues
             select outlook.IgnoresActions ? closed with { Actions = ["*"], ExceptActions = false } : closed,
         ];
 
-    /// <summary>Describes the open conditions of the statements that can apply to a request.</summary>
+    /// <summary>Describes the conditions with unknown values in the statements that can apply to a request.</summary>
     public static IEnumerable<string> Describe(IEnumerable<Statement> statements, Outlook outlook, PolicyRequest request) =>
         from statement in statements
         let closed = WithoutOpen(statement, outlook)
@@ -43,10 +43,11 @@ internal static class UnknownValues
         let resource = closed.Resources == statement.Resources ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
         select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", words.Concat(resource))}";
 
+    // Whether to keep a statement that depends on unknown values: a Deny in the worst case, an Allow in the best.
     private static bool CountsWhileOpen(Statement statement, Outlook outlook) =>
         statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst;
 
-    // An open condition can compare an unknown value with a known one, such as a tag of the key.
+    // Describes the known values that a condition compares with unknown ones, such as a tag of the key.
     private static string KnownValues(Condition condition, Outlook outlook, PolicyRequest request) =>
         string.Concat(
             from key in condition.Keys.Distinct()
@@ -54,14 +55,14 @@ internal static class UnknownValues
             select request.Context.GetValueOrDefault(key) is [_, ..] values ? $" ({key} is \"{string.Join("\", \"", values)}\")" : $" ({key} is missing)"
         );
 
-    // Returns the statement without its open conditions. Returns the same object if it has none.
+    // Drops the conditions and resources that depend on unknown values. Returns the same object if there are none.
     private static Statement WithoutOpen(Statement statement, Outlook outlook)
     {
         var conditions = Array.FindAll(statement.Conditions, condition => condition.Keys.All(key => IsKnown(key, outlook)));
-        var hasResource =
+        var isResourceDecidable =
             (outlook.Known.HasFlag(Known.Arn) && statement.Resources.SelectMany(Wildcards.VariablesOf).All(key => IsKnown(key, outlook)))
             || (!statement.ExceptResources && statement.Resources.Contains("*"));
-        if (!hasResource)
+        if (!isResourceDecidable)
         {
             return statement with { Conditions = conditions, Resources = ["*"], ExceptResources = false };
         }

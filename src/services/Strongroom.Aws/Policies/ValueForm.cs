@@ -36,6 +36,7 @@ internal static class ValueForm
         return reached[^1];
     }
 
+    // Also marks the positions after signs that can match an empty text, or with skipsAll all later positions.
     private static void SkipRuns(string form, bool[] reached, bool skipsAll)
     {
         for (var at = 0; at < form.Length; at++)
@@ -46,6 +47,7 @@ internal static class ValueForm
 
     private static bool IsRun(char sign) => sign is '*' or '!' or '^' or '~';
 
+    // Whether a sign of a form accepts a letter. A sign without a special meaning accepts only itself.
     private static bool Fits(char sign, char letter, bool ignoreCase) =>
         sign switch
         {

@@ -69,6 +69,7 @@ internal static class WebTrust
     private static bool Concerns(Statement statement, string providerArn) =>
         statement.Principals!.Federated.Contains(providerArn) || (statement.IsDenial && statement.Principals.Names.Contains("*"));
 
+    // Whether the principals of a Deny ever call its actions. A Deny that matters only in AWS is accepted too.
     private static bool CanApply(Statement denial)
     {
         var names = denial.Principals!.Names;

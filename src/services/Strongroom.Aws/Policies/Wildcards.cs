@@ -3,10 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Strongroom.Aws.Policies;
 
-/// <summary>
-/// Matches the patterns in policies. * matches any text, ? matches one character, and ${key} is replaced by the request's value of a
-/// condition key.
-/// </summary>
+/// <summary>Matches policy patterns: * is any text, ? one character, and ${key} a condition key's value.</summary>
 internal static partial class Wildcards
 {
     /// <summary>Whether the whole of <paramref name="text"/> matches the pattern.</summary>

@@ -83,17 +83,16 @@ public sealed class DeploymentRecords(string folder)
             var changed = isKmsServing ? TryCommit(change) : TryChangeHere(change);
             if (changed is not null)
             {
-                Thread.Sleep(SeenWithin);
+                Thread.Sleep(SeenWithin); // Until then, other processes may still use the old records.
                 return changed;
             }
 
-            Thread.Sleep(RandomNumberGenerator.GetInt32(20));
+            Thread.Sleep(RandomNumberGenerator.GetInt32(20)); // Random, so that competing writers don't collide again.
         }
 
         throw new IdentityException("Nothing was changed: for a minute, other changes of the shared records came first. Repeat the command.");
     }
 
-    /// <summary>Like <see cref="Local"/>, but returns null if the file can't be read.</summary>
     public LocalRecords? TryReadLocal()
     {
         try
@@ -114,15 +113,15 @@ public sealed class DeploymentRecords(string folder)
         lock (_lock)
         {
             var stored = _file.Read();
-            var earlier = stored is null ? Earlier?.Read() : null;
-            var before = stored ?? earlier ?? Missing;
+            var ofEarlierRelease = stored is null ? Earlier?.Read() : null;
+            var before = stored ?? ofEarlierRelease ?? Missing;
             var after = change(before);
-            if (earlier is not null)
+            if (ofEarlierRelease is not null)
             {
                 Earlier!.RequireUnused();
             }
 
-            if (after != before || earlier is not null)
+            if (after != before || ofEarlierRelease is not null)
             {
                 _file.Write(after with { Version = before.Version + 1 });
             }
@@ -137,7 +136,7 @@ public sealed class DeploymentRecords(string folder)
         using var held = _file.Lock();
         lock (_lock)
         {
-            _ = Machine; // If the key is at fault, a new file would not help.
+            _ = Machine; // Throws if the key can't be read. A new file would not help then.
             try
             {
                 _file.Read();
@@ -160,7 +159,7 @@ public sealed class DeploymentRecords(string folder)
         }
     }
 
-    // Returns whether the KMS serves, and has updated the copy.
+    // Lets the KMS update this machine's copy, by a commit without writes. Returns false if it does not serve.
     private bool Refresh()
     {
         var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(0, []);
@@ -208,7 +207,7 @@ public sealed class DeploymentRecords(string folder)
         };
     }
 
-    // Returns null if the KMS has got other machines meanwhile.
+    // Changes or queues locally while no KMS serves. Returns null if the KMS has got other machines meanwhile.
     private RecordSet? TryChangeHere(Func<RecordSet, RecordSet> change)
     {
         var changed = Update(local =>

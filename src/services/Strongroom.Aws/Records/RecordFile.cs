@@ -33,7 +33,6 @@ internal sealed class RecordFile(string folder)
         return FileLock.Take(FullName + ".lock");
     }
 
-    /// <summary>Opens the file's key. Creates it only if there is no file yet.</summary>
     public ServerRoot OpenRoot() => File.Exists(FullName) ? ServerRoot.Open(_root) : ServerRoot.OpenOrCreate(_root);
 
     /// <summary>Reads the frames that are new since the last call. Returns null if there is no file.</summary>
@@ -78,6 +77,8 @@ internal sealed class RecordFile(string folder)
     public void Write(LocalRecords records)
     {
         using var root = OpenRoot();
+
+        // Append to a large file until it is twice as long as its first frame, whose length begins the mark.
         if (_last is (var mark, var end, var before) && end > SmallFile && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
         {
             var change = WithLength(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
@@ -97,7 +98,7 @@ internal sealed class RecordFile(string folder)
     /// <summary>Renames a file that can't be read. The caller must have called <see cref="Lock"/>.</summary>
     public void SetAside() => DurableFile.Rename(FullName, FullName + ".damaged");
 
-    // A frame can't be moved to another place or file.
+    // A frame is encrypted for its file and offset, so it can't be moved to another place or file.
     private static string PurposeOf(byte[] mark, long offset) => offset == 0 ? "records" : $"records {Convert.ToHexString(mark)} {offset}";
 
     private static byte[] WithLength(byte[] content)

@@ -56,7 +56,7 @@ internal static class RecordFrame
         foreach (var write in writes)
         {
             writer.Write(write.Path);
-            writer.Write(write.Content?.Length ?? -1);
+            writer.Write(write.Content?.Length ?? -1); // -1 marks a deletion.
             writer.Write(write.Content ?? []);
         }
     }

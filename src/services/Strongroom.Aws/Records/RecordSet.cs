@@ -51,7 +51,6 @@ public sealed class RecordSet
         return WithFolder(kind.Folder, folder);
     }
 
-    /// <returns>Null if there is no such record.</returns>
     public byte[]? ContentOf(string path) => path.Split('/', 2) is [var folder, var name] ? In(folder).GetValueOrDefault(name)?.Content : null;
 
     public RecordSet Apply(IEnumerable<RecordWrite> writes)

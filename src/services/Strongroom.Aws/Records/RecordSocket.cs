@@ -46,7 +46,7 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
     /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
     public async Task<Dictionary<string, string>?> RunAsync(IdentityOperation operation, CancellationToken cancel)
     {
-        var answer = await AskAsync(new(0, [], operation), cancel);
+        var answer = await AskAsync(new(Version: 0, Writes: [], operation), cancel);
         return answer.Outcome == CommitOutcome.Failed ? throw new IdentityException(answer.Cause) : answer.Output;
     }
 

@@ -25,7 +25,6 @@ public sealed record Setting(string Name, string Value)
 
     public static RecordKind<Setting> Kind { get; } = new("settings", SettingJson.Default.Setting, setting => setting.Name);
 
-    /// <returns>Null if nobody has set it.</returns>
     public static string? Read(RecordSet records, string name) => records.Find(Kind, name)?.Value;
 
     /// <param name="value">Null deletes the setting.</param>

@@ -4,9 +4,7 @@ using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Requests;
 
-/// <summary>
-/// Parses a request in CBOR according to the API's model. The result is the same as that of <see cref="JsonInput"/> for the same request in JSON.
-/// </summary>
+/// <summary>Parses a CBOR request by the API's model, with the same result as <see cref="JsonInput"/>.</summary>
 internal sealed class CborInput
 {
     private readonly CborReader _reader;

@@ -16,8 +16,7 @@ internal ref struct JsonInput
 
     private JsonInput(ReadOnlySpan<byte> body) => _reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = RequestLimits.Depth });
 
-    /// <exception cref="AwsException">SerializationException: the request is not JSON or is too large, or a value has the wrong
-    /// type.</exception>
+    /// <exception cref="AwsException">SerializationException: not JSON, too large, or a wrong type.</exception>
     public static JsonObject Read(ReadOnlySpan<byte> body, Shape shape)
     {
         if (body.IsEmpty)
