@@ -20,7 +20,8 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
 
     public string Write(byte[] signature)
     {
-        var bytes = _isJws && _numberSize > 0 ? FromDer(signature) : signature;
+        var isEcdsa = _numberSize > 0;
+        var bytes = _isJws && isEcdsa ? FromDer(signature) : signature;
         return Prefix + (_isJws ? Base64Url.EncodeToString(bytes) : Convert.ToBase64String(bytes));
     }
 
@@ -50,6 +51,7 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
         }
     }
 
+    // Returns r followed by s, each padded with leading zeros to the size of the curve.
     private byte[] FromDer(byte[] der)
     {
         var numbers = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();

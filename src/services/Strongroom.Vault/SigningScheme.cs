@@ -83,7 +83,8 @@ internal sealed class SigningScheme
 
         var digest = _isPrehashed ? input : CryptographicOperations.HashData(new HashAlgorithmName($"SHA{_hashBits}"), input);
 
-        // The KMS has one digest length for each curve. ECDSA reads the leftmost bits of a digest as a number (FIPS 186-5, 6.4.1), which stays the same here.
+        // The KMS takes one digest length for each curve, so the digest is cut or padded with leading zeros.
+        // Neither changes the number that ECDSA reads from it (FIPS 186-5, 6.4.1).
         var length = KmsDigestBits / 8;
         return digest.Length >= length ? digest[..length] : [.. new byte[length - digest.Length], .. digest];
     }

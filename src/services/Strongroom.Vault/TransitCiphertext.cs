@@ -3,7 +3,6 @@ using System.Globalization;
 namespace Strongroom.Vault;
 
 /// <summary>A ciphertext as Vault's clients have it: vault:v, the version of the key, a colon, and the bytes in base64.</summary>
-/// <param name="Version">the version in the text</param>
 /// <param name="OfKms">the ciphertext of the KMS: the value itself, or the data key of <paramref name="Value"/></param>
 /// <param name="Value">null if the KMS has encrypted the value directly</param>
 internal sealed record TransitCiphertext(int Version, byte[] OfKms, SealedValue? Value)

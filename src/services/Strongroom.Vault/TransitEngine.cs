@@ -72,7 +72,7 @@ internal sealed class TransitEngine(TransitKeys keys)
             ["EncryptionContext"] = ContextBinding.Of(request).Current,
         };
         var kmsAnswer = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
-        var answer = ToCiphertextAnswer(kmsAnswer, null, request);
+        var answer = ToCiphertextAnswer(kmsAnswer, value: null, request);
         if (reveal)
         {
             answer["plaintext"] = kmsAnswer["Plaintext"]!.DeepClone();
@@ -111,11 +111,14 @@ internal sealed class TransitEngine(TransitKeys keys)
         if (plaintext.Length is > 0 and <= SealedValue.MaxDirectLength)
         {
             var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
-            return ToCiphertextAnswer(await keys.UseAsync(key, "Encrypt", input, item), null, item);
+            return ToCiphertextAnswer(await keys.UseAsync(key, "Encrypt", input, item), value: null, item);
         }
 
-        var drawn = await keys.UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item);
-        return ToCiphertextAnswer(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
+        // The KMS can't encrypt an empty or large value directly, so a data key encrypts it.
+        var request = new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context };
+        var dataKey = await keys.UseAsync(key, "GenerateDataKey", request, item);
+        var value = SealedValue.Seal(dataKey.Blob("CiphertextBlob")!, dataKey.Blob("Plaintext")!, plaintext);
+        return ToCiphertextAnswer(dataKey, value, item);
     }
 
     private async Task<JsonObject> DecryptAsync(TransitKeyName key, JsonObject item)
@@ -148,7 +151,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         return ToCiphertextAnswer(rewrapped, ciphertext.Value, item);
     }
 
-    // For some contexts, ciphertexts from an earlier release have a different encryption context, so try both.
+    // Tries the current encryption context, then that of earlier releases. If both fail, throws the first refusal.
     private static async Task<JsonObject> OpenWithEitherContextAsync(JsonObject item, Func<JsonObject?, Task<JsonObject>> open)
     {
         var (current, earlier) = ContextBinding.Of(item);
@@ -188,7 +191,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         return new TransitCiphertext(version, ofKms, value).ToAnswer();
     }
 
-    // All ciphertexts from earlier releases have version 1.
+    // Version 1 is not checked, because earlier releases labelled every ciphertext with it.
     private void CheckVersion(TransitCiphertext ciphertext)
     {
         if (ciphertext.Version != 1 && keys.VersionOf(ciphertext.OfKms) is { } version && ciphertext.Version != version)

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace Strongroom.Vault;
 
 /// <summary>The name of a key in a request of a Vault client.</summary>
-/// <param name="Text">the name as the client has sent it</param>
 /// <param name="Candidates">possible ids and aliases in the KMS, in the order in which they are tried; not empty</param>
 internal sealed partial record TransitKeyName(string Text, string[] Candidates)
 {
@@ -27,7 +26,7 @@ internal sealed partial record TransitKeyName(string Text, string[] Candidates)
         return new TransitKeyName(text, CandidatesOf(text));
     }
 
-    /// <summary>Returns the name under which Vault's clients see an alias.</summary>
+    /// <summary>Returns Vault's name for an alias: alias/app becomes app, and alias/dotted/a/b becomes a.b.</summary>
     public static string OfAlias(string alias)
     {
         var dotted = alias.StartsWith(Dotted, StringComparison.Ordinal) ? alias[Dotted.Length..] : "";

@@ -28,7 +28,7 @@ internal sealed partial class TransitKeys
             return new VaultAnswer(StatusCodes.Status204NoContent, null);
         }
 
-        // Vault gives the same answer if the key exists with other settings.
+        // As in Vault, an existing key with other settings causes only a warning.
         var key = await DescribeAsync(name);
         var difference = FindDifference(key, type, isDerived, days);
         var warning = difference is null ? null : $"key {name.Text} already existed, and {difference}";
@@ -37,8 +37,7 @@ internal sealed partial class TransitKeys
             : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = warning };
     }
 
-    /// <summary>Creates a key for its first encryption.</summary>
-    /// <returns>false if the user may not create keys, or no key can have this name</returns>
+    /// <summary>Creates a key at its first encryption. False if the user may not, or the name is invalid.</summary>
     public async Task<bool> TryCreateAsync(TransitKeyName name, bool isDerived)
     {
         if (name.NewAlias is null)

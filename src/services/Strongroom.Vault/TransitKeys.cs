@@ -136,7 +136,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
     }
 
-    /// <summary>Changes the period of automatic rotation. Other settings are accepted only with values that are true already.</summary>
+    /// <summary>Changes the rotation period. Other settings are accepted only if they change nothing.</summary>
     public async Task<VaultAnswer> ConfigureAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.Configure.Check(request);
@@ -184,7 +184,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         }
     }
 
-    // If the user may not describe the key, the answer is the refusal of the KMS.
+    // False also if the key can't be described. The caller then passes on the KMS's original refusal.
     private async Task<bool> IsDerivedAsync(TransitKeyName key)
     {
         try
@@ -202,6 +202,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         && description.StartsWith("transit/", StringComparison.Ordinal)
         && description.EndsWith(Derived, StringComparison.Ordinal);
 
+    // Tries each id or alias that the name can mean. Only the last one may fail with NotFound.
     private static async Task<JsonObject> TryNamesAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)
     {
         foreach (var name in key.Candidates[..^1])

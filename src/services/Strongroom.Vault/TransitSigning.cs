@@ -22,7 +22,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     {
         var endsWithHash = route.Length > 1 && SigningScheme.HashesOfVault.Contains(route[^1]);
         var hash = endsWithHash ? route[^1] : null;
-        var key = TransitKeyName.Of(hash is null ? route : route[..^1]);
+        var key = TransitKeyName.Of(endsWithHash ? route[..^1] : route);
         var type = await keys.SigningTypeOfAsync(key);
         if (request.Number(TransitRequest.KeyVersion) > 1)
         {
@@ -39,6 +39,8 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
 
             return verifies ? signing.VerifyAsync(item) : signing.SignAsync(item);
         });
+
+        // In a batch, an item that failed with an error must also have "valid": false.
         var verdicts = verifies ? answer.Data!["batch_results"] as JsonArray : null;
         foreach (var result in verdicts ?? [])
         {

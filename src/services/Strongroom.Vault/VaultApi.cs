@@ -92,7 +92,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         call.Origin = origin;
         call.Caller = kms.FindCaller(token.UserId);
 
-        // Vault has older routes with a token in their path.
+        // Vault has older auth routes with a token in their path. That part must not be logged.
         var loggedRoute = route is [_, "auth", ..] ? route.Take(4) : route;
         call.Parameters = new()
         {
@@ -165,7 +165,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             : throw Parameters.Invalid("sealedcode and activecode are HTTP status codes");
     }
 
-    // As in Vault's policies, without names of keys, secrets and mounts.
+    // The operation's name for the log: the path as in Vault's policies, without names of keys, secrets and mounts.
     private static string NameOf(string[] route) =>
         route switch
         {
@@ -228,7 +228,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
 
     private static Task RefuseAsync(HttpContext http, ServedCall call, VaultRefusal refusal)
     {
-        // Vault's errors have no names.
+        // Vault's errors have no names, so the log gets the status code.
         call.Error = refusal.Status.ToString(CultureInfo.InvariantCulture);
         return WriteAsync(http, refusal.Status, new JsonObject { ["errors"] = new JsonArray(refusal.Message) });
     }

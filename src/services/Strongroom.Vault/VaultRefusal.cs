@@ -10,7 +10,6 @@ internal sealed class VaultRefusal(int status, string message) : Exception(messa
 
     public static VaultRefusal NotFound => new(StatusCodes.Status404NotFound, "no handler for this route, or nothing there");
 
-    /// <summary>Converts a refusal of the KMS.</summary>
     public static VaultRefusal Of(AwsException refusal) =>
         new(
             refusal.Code switch

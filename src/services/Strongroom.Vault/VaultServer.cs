@@ -39,8 +39,7 @@ public sealed class VaultServer(
     /// <summary>Null until it has served.</summary>
     public UserCalls? Users { get; private set; }
 
-    /// <summary>Looks whether its clients can use keys.</summary>
-    /// <returns>null: they can</returns>
+    /// <summary>Returns why Vault's clients can't use keys, or null if they can.</summary>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel) =>
         State.Now switch
         {
@@ -49,7 +48,7 @@ public sealed class VaultServer(
             _ => await kms.FindTroubleAsync(cancel),
         };
 
-    /// <summary>Serves until it is told to stop; its own failures don't end it.</summary>
+    /// <summary>Serves until it is stopped, and restarts after a failure. Without settings, it waits.</summary>
     public Task RunAsync(CancellationToken stop) =>
         LastingServer.RunAsync(
             "Vault's clients",
@@ -59,7 +58,7 @@ public sealed class VaultServer(
             State
         );
 
-    /// <summary>Null unless a path has several data keys. Not for load balancers, because each client still gets its own.</summary>
+    /// <summary>Reports conflicting secrets, or null. Not for load balancers: each client still gets its own.</summary>
     public Trouble? FindTroubleOfSecrets() =>
         VaultSecret.Conflicts(records.Read()) is [_, ..] paths
             ? new Trouble("several machines had different secrets at one path", $"{string.Join(", ", paths)}. Run: strongroom vault secret rename")

@@ -7,7 +7,7 @@ namespace Strongroom.WebConsole;
 /// <summary>Applies the cluster's setting approve-rights to the console's file, which the KMS does not see.</summary>
 internal static class ConsoleRights
 {
-    /// <summary>Call this before a command writes the file.</summary>
+    /// <summary>Requires the admins' approval for new proxies. Call this before a command writes the file.</summary>
     /// <param name="present">Null if the console is off.</param>
     /// <exception cref="IdentityException">Admins have not approved a new proxy.</exception>
     public static void RequireProxies(DeploymentRecords records, ConsoleSettings? present, ConsoleSettings wanted)
@@ -18,7 +18,7 @@ internal static class ConsoleRights
             return;
         }
 
-        // The KMS approves and logs this write like any other new right. A record that stayed would permit the same proxies a second time.
+        // The first write makes the KMS check and log the approval. The second removes it, so that it works only once.
         records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, $"{added}. {Describe(wanted)}"));
         records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, null));
     }

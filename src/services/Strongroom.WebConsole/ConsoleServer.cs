@@ -71,7 +71,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         }
     }
 
-    // A report that fails is replaced by the next one.
+    // A failure is ignored, because the next report replaces this one.
     private async Task ReportLimitAsync(ControlPlaneClient control, CancellationToken stop)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);

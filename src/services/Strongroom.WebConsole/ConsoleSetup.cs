@@ -32,7 +32,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         settings.RequireValid();
         CheckCertificate(settings);
 
-        // The servers' user can write the present settings, so only files that the change itself names are lent.
+        // Lend only the files that this command names: the servers' user can put any path in the stored settings.
         var named = change(ConsoleFiles.Default(endpoint));
         ServiceUnit.Lend(layout, [.. new[] { named.Certificate, named.Key }.OfType<string>()]);
 
@@ -84,7 +84,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         await WaitAsync(settings, cancel);
     }
 
-    // Without the deployment's settings, a command on a new machine would replace them by the defaults.
+    // Inherits the deployment's settings first. Otherwise a command on a new machine would reset them to defaults.
     private ConsoleSettings? Find()
     {
         new SharedSettings(layout).Inherit(new SharedConsole(layout));

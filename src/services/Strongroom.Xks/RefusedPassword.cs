@@ -28,7 +28,7 @@ internal sealed class RefusedPassword(XksFile file, XksRecord record)
         }
         catch (IOException)
         {
-            // The disk is full. The caller must get the refusal itself, and this server does not send the password again.
+            // A full disk must not hide the HSM's refusal. The running server won't retry the password anyway.
         }
     }
 }

@@ -51,7 +51,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
     private async Task<byte[]> AskAsync(HttpContext http, ServedCall call)
     {
         var path = http.Request.Path.Value ?? "";
-        await FollowAsync(http.RequestAborted);
+        await RefreshRecordsAsync(http.RequestAborted);
         var routes = ReadRoutes();
         var store = routes.Find(path) ?? throw XksRefusal.NoPath();
         var route = path[(store.Path.Length + 1)..].Split('/');
@@ -82,6 +82,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             _ => JsonText.Bytes(await HealthAsync(request, http.RequestAborted)),
         };
 
+        // Several key stores can share a path, so the credential also selects the store.
         string? SecretOf(string id)
         {
             var found = routes.FindCredential(store.Path, id);
@@ -103,7 +104,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         return routes;
     }
 
-    private async ValueTask FollowAsync(CancellationToken cancel)
+    private async ValueTask RefreshRecordsAsync(CancellationToken cancel)
     {
         try
         {
@@ -115,7 +116,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         }
     }
 
-    // By the specification's names.
+    // Returns the operation's name in the specification.
     private static string NameOf(string[] route) =>
         route switch
         {
@@ -135,7 +136,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             _ => throw XksRefusal.NoPath(),
         };
 
-    // All uses of keys must be allowed here.
+    // Authorizes the use of a key, and returns its label. Every use of a key must pass here.
     private static string Admit(ServedCall call, XksStore store, string key, XksRequest request)
     {
         call.Principal = request.Principal;

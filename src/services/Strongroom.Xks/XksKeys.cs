@@ -12,7 +12,6 @@ namespace Strongroom.Xks;
 
 /// <summary>Carries out the requests of AWS KMS with the keys of a cluster.</summary>
 /// <param name="hsms">the connection, which is logged in as the user</param>
-/// <param name="user">the user whose keys are used</param>
 internal sealed class XksKeys(StandingLogin hsms, string user)
 {
     /// <summary>In bytes. The specification allows only AES-256.</summary>
@@ -37,14 +36,14 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     /// <summary>Says that the HSMs don't prove any more to be those of the cluster, for instance since it has got another key for TLS; null: they do.</summary>
     public HsmNotTrustedException? Stranger => _stranger;
 
-    /// <summary>Whether a call has reached no HSM since this was last asked.</summary>
+    /// <summary>Returns whether a call has failed to reach an HSM, and resets that flag.</summary>
     public bool TakeUnreachable() => Interlocked.Exchange(ref _unreachable, 0) == 1;
 
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
-        var handle = await AskAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
+        var handle = await MapErrorsAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
         var reading = hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel);
-        var attributes = await AskAsync(reading);
+        var attributes = await MapErrorsAsync(reading);
         if (Number(attributes[0]) != Ckk.Aes || Number(attributes[1]) != KeySize)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
@@ -59,7 +58,6 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         };
     }
 
-    /// <returns>The answer's JSON.</returns>
     public async Task<byte[]> EncryptAsync(string key, XksRequest request, CancellationToken cancel)
     {
         CheckAlgorithm(request);
@@ -110,13 +108,13 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         return JsonText.Bytes(new[] { ("plaintext", plaintext.Bytes) }, WriteBlobs);
     }
 
-    /// <summary>Checks that the user can encrypt. It uses a temporary key, because nobody has requested a use of the other keys.</summary>
-    /// <returns>why it fails; null if it works</returns>
+    /// <summary>Test-encrypts with a temporary key, so no real key is used. Returns the failure, or null.</summary>
     public async Task<string?> CheckAsync(CancellationToken cancel)
     {
         try
         {
-            return await AskAsync(hsms.AskAsync(session => TryEncryptAsync(session, cancel), cancel)) ? null : "The ciphertext has the wrong length.";
+            var encrypting = hsms.AskAsync(session => TryEncryptAsync(session, cancel), cancel);
+            return await MapErrorsAsync(encrypting) ? null : "The ciphertext has the wrong length.";
         }
         catch (XksRefusal refusal)
         {
@@ -124,13 +122,13 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
     }
 
-    /// <summary>Looks whether the user's keys can be used. The cluster's audit logs record it only if the newest use of a key failed, which is rare.</summary>
-    /// <returns>null: they can</returns>
+    /// <summary>Returns why the user's keys can't be used, or null if they can.</summary>
     public async Task<string?> FindTroubleAsync(CancellationToken cancel)
     {
         try
         {
-            await AskAsync(hsms.GetSettingsAsync(cancel));
+            await MapErrorsAsync(hsms.GetSettingsAsync(cancel));
+            // A test encryption appears in the audit log, so it runs only after a use of a key has failed.
             if (!_hasFailed)
             {
                 return null;
@@ -157,13 +155,13 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     private static async Task<bool> TryEncryptAsync(HsmSession session, CancellationToken cancel)
     {
         WireAttribute[] template = [new(Cka.Token, No), new(Cka.ValueLen, BitConverter.GetBytes((ulong)KeySize)), new(Cka.Encrypt, Yes)];
-        var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel);
+        var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, Shape: 0), template, cancel);
         var encrypted = await session.PerformAsync(Use.Encrypt, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel);
         await session.DestroyObjectAsync(key, cancel);
         return encrypted.Data.Length == IvSize + KeySize + TagSize;
     }
 
-    // AWS's ids are UUIDs. If an id is not a UUID, it is only in the trail.
+    // The HSM logs the request's id only if it is a UUID, as AWS's ids are. The trail logs any id.
     private async Task<ReadOnlyMemory<byte>> UseAsync(
         XksRequest request,
         Use use,
@@ -177,8 +175,8 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         try
         {
             var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits);
-            var reply = await AskAsync(hsms.PerformAsync(id, use, mechanism, key, data, cancel)) ?? throw Missing(key);
-            return reply.Data;
+            var reply = await MapErrorsAsync(hsms.PerformAsync(id, use, mechanism, key, data, cancel));
+            return (reply ?? throw Missing(key)).Data;
         }
         catch (XksRefusal refusal) when (refusal.Status >= 500)
         {
@@ -189,7 +187,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
 
     private XksRefusal Missing(string key) => XksRefusal.NoKey($"{user} has no key {key} in the cluster.");
 
-    private async Task<T> AskAsync<T>(Task<T> answer)
+    private async Task<T> MapErrorsAsync<T>(Task<T> answer)
     {
         try
         {

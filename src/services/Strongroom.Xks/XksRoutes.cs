@@ -12,15 +12,7 @@ internal sealed class XksRoutes(RecordSet records)
     /// <summary>Returns the first key store whose path is a prefix of the request's path.</summary>
     public XksStore? Find(string path)
     {
-        foreach (var store in _stores)
-        {
-            if (path.StartsWith(store.Path, StringComparison.Ordinal) && path.AsSpan(store.Path.Length) is ['/', ..])
-            {
-                return store;
-            }
-        }
-
-        return null;
+        return Array.Find(_stores, store => path.StartsWith(store.Path + '/', StringComparison.Ordinal));
     }
 
     /// <summary>If several key stores have one path, the credential chooses among them.</summary>

@@ -50,8 +50,7 @@ public sealed class XksServer(
     /// <summary>Where it is to listen; null: there is nothing to serve.</summary>
     public IPAddress? Address => file.Read() is { } record ? IPEndPoint.Parse(record.Listens).Address : null;
 
-    /// <summary>Looks whether keys can be used through it.</summary>
-    /// <returns>null: they can</returns>
+    /// <summary>Returns why keys can't be used through this proxy, or null if they can.</summary>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
     {
         if (_keys is not { } keys)
@@ -74,7 +73,7 @@ public sealed class XksServer(
         }
     }
 
-    /// <summary>Serves until it is told to stop; its own failures don't end it.</summary>
+    /// <summary>Serves until it is stopped, and restarts after a failure. Without settings, it waits.</summary>
     public Task RunAsync(CancellationToken stop) =>
         LastingServer.RunAsync(
             "external key stores",
@@ -84,7 +83,7 @@ public sealed class XksServer(
             State
         );
 
-    // Returns when the settings require a new server.
+    // Returns true when the server must restart: its settings, or the HSMs' addresses or identity, have changed.
     private async Task<bool> ServeAsync(XksRecord record, CancellationToken stop)
     {
         var options = await hsms(record.Cluster, stop) with
@@ -126,7 +125,7 @@ public sealed class XksServer(
         _keys = keys;
         try
         {
-            // Key stores with their credentials are read at each request; everything else is of this server.
+            // Key stores and their credentials are read at each request. Any other change restarts this server.
             await LastingServer.ServeAsync(
                 application,
                 $"external key stores at https://{record.Listens}",

@@ -10,7 +10,6 @@ public struct AuditDigest : IEquatable<AuditDigest>
 
     private byte _first;
 
-    /// <summary>Copies 32 bytes.</summary>
     /// <exception cref="ArgumentException">The value does not have 32 bytes.</exception>
     public static AuditDigest From(ReadOnlySpan<byte> bytes)
     {

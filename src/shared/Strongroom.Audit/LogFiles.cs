@@ -33,10 +33,7 @@ public static class LogFiles
         }
     }
 
-    /// <summary>
-    /// Returns the segments ordered by number. If a segment exists in both forms, because its compression was interrupted, this returns the
-    /// uncompressed one.
-    /// </summary>
+    /// <summary>Lists the segments by number. After an interrupted compression, the uncompressed file wins.</summary>
     public static IReadOnlyList<SegmentFile> Segments(string directory)
     {
         var found = new SortedDictionary<uint, SegmentFile>();

@@ -32,10 +32,7 @@ public sealed class SegmentEntries
         }
     }
 
-    /// <summary>
-    /// Returns all entries of a folder of segments, in order. If a segment is damaged, its remaining entries are skipped. A segment that is
-    /// deleted before this method opens it is skipped too.
-    /// </summary>
+    /// <summary>Returns a folder's entries in order. Skips deleted segments, and the rest of a damaged one.</summary>
     public static IEnumerable<AuditEntry> Of(string directory)
     {
         foreach (var file in LogFiles.Segments(directory))

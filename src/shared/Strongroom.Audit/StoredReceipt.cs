@@ -13,8 +13,8 @@ public static class StoredReceipt
     /// <summary>The reason in the record of a cut that relies on a receipt. A reader must still find the segments in the repository.</summary>
     public const string CutReason = "moved to the backup repository";
 
-    /// <summary>Returns the receipt for the oldest segments, up to the first one that was not read back.</summary>
-    /// <param name="isReadBack">Gets the path of a compressed segment.</param>
+    /// <summary>Returns the receipt for the last segment up to which all were read back. Empty if none was.</summary>
+    /// <param name="isReadBack">Whether the compressed segment at a path was read back from the repository.</param>
     public static string Describe(string folder, Func<string, bool> isReadBack)
     {
         var stored = LogFiles.Segments(folder).TakeWhile(segment => segment.Compressed && isReadBack(segment.Path));
@@ -40,7 +40,7 @@ public static class StoredReceipt
         }
     }
 
-    // The HSM can delete the segment at any time.
+    // Returns "NAME LENGTH". Empty if the file is gone, because the HSM can delete it at any time.
     private static string TextOf(SegmentFile segment) =>
         new FileInfo(segment.Path) is { Exists: true } file ? string.Create(CultureInfo.InvariantCulture, $"{file.Name} {file.Length}") : "";
 }

@@ -9,7 +9,8 @@ public static class TrailLink
     public const string IdPrefix = "trail-";
 
     public static bool IsLogId(string text) =>
-        text.Length is > 6 and <= 32
+        text.Length > IdPrefix.Length
+        && text.Length <= 32
         && text.StartsWith(IdPrefix, StringComparison.Ordinal)
         && text[IdPrefix.Length..].All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter));
 

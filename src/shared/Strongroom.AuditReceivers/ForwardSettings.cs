@@ -42,7 +42,6 @@ public sealed partial record ForwardSettings
     public DnsEndPoint EndPoint =>
         new(To[..To.LastIndexOf(':')].Trim('[', ']'), int.Parse(To.AsSpan(To.LastIndexOf(':') + 1), System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <param name="service">The name and version of the program that sends.</param>
     public IReceiver Connect((string Name, string Version) service) =>
         Kind == ForwardKind.Syslog ? new SyslogReceiver(EndPoint, Ca) : new OtlpReceiver(new Uri(To), Ca, service);
 

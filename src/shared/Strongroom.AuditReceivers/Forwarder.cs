@@ -91,7 +91,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
     {
         if (receiver.MustRepeat)
         {
-            await receiver.SendAsync([], cancel);
+            await receiver.SendAsync([], cancel); // Resends the records that may have been lost.
         }
 
         if (_unsent.Count == 0)
@@ -101,6 +101,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
 
         while (_unsent.Count > 0)
         {
+            // Halve the size before sending, in case that fails or throws; double it after a success.
             // Smaller batches find the record that the receiver refuses, and arrive in time over a slow link.
             ForwardedMessage[] batch = [.. _unsent.Take(_batchSize)];
             _batchSize = Math.Max(1, batch.Length / 2);
@@ -145,7 +146,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         return true;
     }
 
-    // A receiver that also refuses the notice is broken. Skipping would then drop the whole log.
+    // Sends a notice in place of a refused record. If that is refused too, the receiver is broken: skip nothing.
     private async Task SkipAsync(ForwardedMessage refused, Rejection rejection, CancellationToken cancel)
     {
         var json = new JsonObject { ["record"] = refused.Describe() }.ToJsonString();
@@ -183,7 +184,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         return pause;
     }
 
-    // The position in memory decides what is sent, so a full disk neither stops nor repeats anything.
+    // A failed save is only reported, because sending continues from the position in memory.
     private void SavePosition()
     {
         _savedAt = time.GetTimestamp();

@@ -17,7 +17,7 @@ public static class OtlpAnswer
         var cause = $"the collector answered {(int)status}";
         if (status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableEntity)
         {
-            return new(null, $"{cause} {Printable(body)}".TrimEnd());
+            return new(Count: null, $"{cause} {Printable(body)}".TrimEnd());
         }
 
         // The standard asks for 200. Sending again after another status of success would repeat the records without end.

@@ -29,7 +29,7 @@ internal static class ShortJson
 
     private static int SizeOf(string text) => Encoding.UTF8.GetByteCount(text);
 
-    // The result is longer than the room if the value can't be cut that far.
+    // Shortens a value to `room` bytes. The result is longer if the value can't be cut that far.
     private static string Cut(JsonElement value, int room)
     {
         var text = value.GetRawText();
@@ -54,9 +54,10 @@ internal static class ShortJson
         return JoinWithin([.. shortestFirst.Select(member => (RawName(member), member.Value))], room);
     }
 
-    // With its quotation marks and the colon.
+    // Returns "name": as it is written in the JSON, with the quotation marks and the colon.
     private static string RawName(JsonProperty member) => member.ToString()[..^member.Value.GetRawText().Length];
 
+    // Gives each member an equal share of the remaining bytes, including its comma. Drops one that can't fit.
     private static string JoinWithin((string Name, JsonElement Value)[] members, int room)
     {
         List<string> parts = [];

@@ -43,7 +43,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         var bytes = new MemoryStream();
         foreach (var item in items)
         {
-            var message = Encoding.UTF8.GetBytes(Message(item.Shorten()));
+            var message = Encoding.UTF8.GetBytes(FormatRfc5424(item.Shorten()));
             bytes.Write(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{message.Length} "))); // Octet counting, RFC 5425 section 4.3.
             bytes.Write(message);
         }
@@ -79,14 +79,13 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         }
     }
 
-    /// <summary>Returns a message without its length.</summary>
-    private static string Message(ForwardedMessage item) =>
+    private static string FormatRfc5424(ForwardedMessage item) =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"<{(Facility * 8) + (int)item.Severity}>1 {item.Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.ffffffZ} {item.Source} strongroom {item.Reboot} {item.Operation} - {item.Json}"
         );
 
-    // Syslog receivers have nothing to say, so reading only shows when the connection ends.
+    // Returns the timestamp at which the connection ended. Syslog receivers send no data.
     private static async Task<long> ReadToEndAsync(Stream stream)
     {
         await stream.CopyToAsync(Stream.Null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -97,7 +96,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     {
         if (_connectionEnd is { IsCompleted: true })
         {
-            ForgetRead(await _connectionEnd);
+            DropConfirmed(await _connectionEnd);
             await DisposeAsync();
             if (MustRepeat)
             {
@@ -113,7 +112,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
                 await WriteAsync(unread, cancel);
             }
 
-            // No further record is risked until this connection has lasted.
+            // Send nothing new until this connection has stayed open long enough to confirm the repeated records.
             await RequireOpenAsync(ReadsWithin, cancel);
             _unconfirmed.Clear();
         }
@@ -131,10 +130,10 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         await WriteAsync(bytes, cancel);
         var now = TimeProvider.System.GetTimestamp();
         _unconfirmed.Enqueue((now, bytes));
-        ForgetRead(now);
+        DropConfirmed(now);
     }
 
-    private void ForgetRead(long now)
+    private void DropConfirmed(long now)
     {
         var size = _unconfirmed.Sum(batch => batch.Bytes.Length);
         bool CountsAsRead(long writtenAt) => TimeProvider.System.GetElapsedTime(writtenAt, now) > ReadsWithin;

@@ -1,7 +1,6 @@
 namespace Strongroom.Crypto;
 
 /// <summary>OpenSSL's FIPS provider. If it is loaded, libcrypto takes its algorithms and random numbers only from it.</summary>
-/// <param name="Name">The name that the module reports.</param>
 /// <param name="Version">The version that the module reports. It can differ from libcrypto's.</param>
 public sealed record FipsModule(string Name, string Version)
 {

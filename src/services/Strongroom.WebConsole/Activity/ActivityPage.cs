@@ -97,6 +97,7 @@ internal static class ActivityPage
     /// <summary>The newest uses and changes of a KMS key.</summary>
     public static Task<Html> OfKeyAsync(Visit visit, string key) => NewestAsync(visit, "Uses and changes", key, "uses", PageSize);
 
+    // The search text ":key/" matches the ARN of every KMS key.
     public static Task<Html> RecentChangesAsync(Visit visit) => NewestAsync(visit, "Recent changes of keys", ":key/", "changes", RecentChanges);
 
     public static async Task<Reply> ExportAsync(Visit visit)
@@ -176,14 +177,14 @@ internal static class ActivityPage
     {
         var text = visit["key"];
         var keys = new List<string>();
-        var isHidden = false;
+        var mayHaveMissedKey = false;
         var alias = KeySelection.AsAlias(text);
         foreach (var region in await RegionsToSearchAsync(visit, text))
         {
             var refusal = await visit.Calls.ForecastAsync("kms:DescribeKey", new() { ["KeyId"] = alias }, region, visit.Cancel);
             var found = refusal is null ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias }, region) : null;
             keys.AddRange(found is null ? [] : [found["KeyMetadata"].Text("Arn")]);
-            isHidden |= found is null && (refusal is null || refusal.IsDenial);
+            mayHaveMissedKey |= found is null && (refusal is null || refusal.IsDenial);
         }
 
         // The default selection hides reads, and the form always sends it. It must not hide an operation that the person has typed.
@@ -191,7 +192,7 @@ internal static class ActivityPage
         var showsAll = visit.IsSet("request") || (show == "uses" && visit.IsSet("operation"));
         var timeline = new Timeline(visit, keys is [] ? text : alias, showsAll ? "all" : show) { KeysOfAlias = [.. keys.Distinct()] };
         var isUnknownAlias = alias == text && keys is [];
-        if (isHidden || isUnknownAlias)
+        if (mayHaveMissedKey || isUnknownAlias)
         {
             timeline.Gaps.Add(
                 new RefusedException($"The key of {alias} can't be looked up, so calls that used its id may be missing. Search for the key's id.")
@@ -219,7 +220,7 @@ internal static class ActivityPage
     private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>
         To(path, [.. Filters.Except(changed.Select(field => field.Name)).Select(name => (name, (string?)visit[name])), .. changed]);
 
-    // Logs are read only from their end. So the address remembers where the newer pages began.
+    // Logs can be read only backwards. So the parameter "newer" is a stack of the times at which newer pages began.
     private static Html PagerOf(Visit visit, int count, DateTimeOffset? older)
     {
         var newer = visit["newer"].Split(',', StringSplitOptions.RemoveEmptyEntries);

@@ -27,9 +27,10 @@ internal static class EventTable
             : H($"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{rows}</tbody></table>""");
     }
 
+    // Null if the target is not the ARN of a KMS key.
     private static string? RegionOfKey(string target) => target.Split(':') is ["arn", _, "kms", var region, _, ['k', 'e', 'y', '/', ..]] ? region : null;
 
-    // Returns the present alias by the key's ARN. The KMS logs these calls too, so one call for each region is tried first.
+    // Maps key ARNs to aliases. The KMS logs each ListAliases, so one call for a whole region is tried first.
     private static async Task<Dictionary<string, string>> AliasesAsync(Visit visit, TimelineEvent[] events)
     {
         Dictionary<string, string> aliases = [];

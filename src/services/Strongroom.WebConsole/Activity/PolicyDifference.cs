@@ -50,7 +50,7 @@ internal static class PolicyDifference
             _ => null,
         };
 
-    // Both policies get the same layout, so that only changes of their content are shown.
+    // Returns the policy that an event has set, or else the default policy. Indented, so that layout doesn't differ.
     private static string PolicyOf(TimelineEvent entry)
     {
         var standard = KeyOf(entry)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Of(account, region) : "";

@@ -68,7 +68,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
     public JsonNode? Verification { get; private set; }
 
-    /// <summary>Each call continues after the events of the one before.</summary>
+    /// <summary>Reads the next page of events. Each call continues where the previous one ended.</summary>
     /// <returns>The events, newest first, and whether there are older ones.</returns>
     public async Task<(TimelineEvent[] Events, bool HasMore)> ReadAsync(int count, bool withAuditLogs)
     {
@@ -152,12 +152,11 @@ internal sealed class Timeline(Visit visit, string key, string show)
         }
 
         var archive = await AuditArchiveRelay.AskAsync(visit.Site.Control, cluster, visit.Cancel);
-
         await using var reader = await AuditReader.OpenAsync(admin, archive, AnswerWithin, visit.Cancel);
         HashSet<ulong> labelled = [];
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
         var searchesLabel = handle is null && key is not "";
-        if (searchesLabel && RecentChanges is null)
+        if (searchesLabel)
         {
             labelled = await ClusterKeyList.FindByLabelAsync(admin, key, visit.Cancel);
             labelled.UnionWith(await reader.FindFormerKeysAsync(key, _from, visit.Cancel));

@@ -147,7 +147,7 @@ internal static class ApprovalsTab
         return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn." + await EndTokenAsync(visit, entry));
     }
 
-    /// <summary>People upload only their own signature. So nobody can replace the signature of another approver by a wrong one.</summary>
+    /// <summary>Returns only the logged-in user's signature, so that nobody can replace another approver's.</summary>
     public static byte[] SignatureOf(JsonObject file, ClusterLogin login)
     {
         var signatures = file.Items("signatures").OfType<JsonObject>();
@@ -175,6 +175,7 @@ internal static class ApprovalsTab
         return string.Concat(others.Select(other => $" The request to {other.Change.Text} has ended too."));
     }
 
+    // Returns the requester's other waiting changes if the requester is an admin, and otherwise none.
     private static WaitingChanges.Entry[] OthersOfAdmin(Visit visit, WaitingChanges.Entry entry)
     {
         var ofAdmin = visit.Site.Waiting.Of(entry.Cluster).Where(other => other.Login.Role == Role.Admin && other.Login.User == entry.Login.User);
@@ -196,7 +197,7 @@ internal static class ApprovalsTab
         visit.EventDetails["Requester"] = entry.Session.Person.Name;
 
         // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
-        await Withdrawals.CheckAsync(visit.Site, entry.Session, null, visit.Cancel);
+        await Withdrawals.CheckAsync(visit.Site, entry.Session, calls: null, visit.Cancel);
         return visit.Site.Waiting.Of(cluster.Id).Contains(entry) ? (login, entry) : throw NoLongerWaits();
     }
 

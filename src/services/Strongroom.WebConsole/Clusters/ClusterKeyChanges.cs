@@ -59,13 +59,13 @@ internal static class ClusterKeyChanges
 
     private static Task CreateAsync(Visit visit, HsmSession session)
     {
-        var (name, _, number, parameters) = Array.Find(Table, kind => kind.Name == visit["kind"]);
+        var (name, _, generator, parameters) = Array.Find(Table, kind => kind.Name == visit["kind"]);
         if (name is null)
         {
             throw new RefusedException("Choose a type.");
         }
 
-        var mechanism = new WireMechanism(number, 0);
+        var mechanism = new WireMechanism(generator, Shape: 0);
 
         // Programs find the two keys of a pair by their common id.
         WireAttribute[] common =
@@ -76,7 +76,7 @@ internal static class ClusterKeyChanges
         ];
         WireAttribute[] secret = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
         WireAttribute[] onlyEncrypts = [Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)];
-        return number == Ckm.AesKeyGen
+        return generator == Ckm.AesKeyGen
             ? session.GenerateKeyAsync(mechanism, [.. secret, .. parameters, .. onlyEncrypts], visit.Cancel)
             : session.GenerateKeyPairAsync(mechanism, [.. common, .. parameters, Flag(Cka.Verify)], [.. secret, Flag(Cka.Sign)], visit.Cancel);
     }

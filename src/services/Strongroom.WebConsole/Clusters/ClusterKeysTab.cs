@@ -58,7 +58,8 @@ internal static class ClusterKeysTab
         await using var session = await login.Client.OpenSessionAsync(readWrite: login.IsOfficer, visit.Cancel);
         WireQueryTerm[] query = visit.IsSet("text") ? [new((ulong)QueryOperator.Like, Cka.Label, Encoding.UTF8.GetBytes($"*{visit["text"]}*"))] : [];
         ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLen, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
-        var found = await session.SearchAsync(query, HandleOf(visit["after"]) ?? 0, 0, PageSize + 1, count: false, types, visit.Cancel);
+        var last = HandleOf(visit["after"]) ?? 0;
+        var found = await session.SearchAsync(query, last, skip: 0, PageSize + 1, count: false, types, visit.Cancel);
         if (!await session.IsLoggedInAsync(visit.Cancel))
         {
             throw new RefusedException($"Your login to {cluster.Id} has ended. Log out of the cluster, and log in again.");

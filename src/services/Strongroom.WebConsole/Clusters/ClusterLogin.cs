@@ -64,7 +64,7 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
         }
         catch (Exception gone) when (gone is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or OperationCanceledException)
         {
-            // Nobody else has the ticket.
+            // A failed logout is harmless: only this client has the login's ticket, and it is disposed next.
         }
 
         await client.DisposeAsync();

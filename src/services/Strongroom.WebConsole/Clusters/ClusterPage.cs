@@ -7,7 +7,6 @@ using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
 
-/// <summary>One cluster.</summary>
 internal static class ClusterPage
 {
     public static async Task<Reply> ShowAsync(Visit visit)

@@ -10,7 +10,7 @@ internal static class ClusterRequests
 {
     private const string Prefix = "request-";
 
-    /// <summary>Whether the address names such a request, and not a change that was requested in the console.</summary>
+    /// <summary>Whether the URL names a request stored in the cluster, not a change waiting in the console.</summary>
     public static bool IsMeant(Visit visit) => visit["item"].StartsWith(Prefix, StringComparison.Ordinal);
 
     public static async Task<Html[]> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login) =>

@@ -54,10 +54,9 @@ internal static class ClusterUsersTab
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
         var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
-
         var settings = await login.Client.ListSettingsAsync(visit.Cancel);
 
-        // Under this setting, the console can't get a token for a quorum value. The HSM opens a request when the change is tried, and its refusal names that.
+        // Named approvals have no token for this, so 1 runs the change at once. The HSM's refusal names a new request.
         var neededForQuorum = settings.Contains(new("named-approvals", "on")) ? 1 : quorum.Quorum;
         var change = visit["do"] == "quorum" ? OfQuorum(visit, login, neededForQuorum) : OfUser(visit, login, quorum.User);
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, cluster.Address("users"));

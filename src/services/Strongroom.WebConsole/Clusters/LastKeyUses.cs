@@ -11,7 +11,7 @@ internal static class LastKeyUses
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns a table cell for each key.</summary>
+    /// <summary>Returns a table cell for each key, with its most recent use on any HSM.</summary>
     public static async Task<Html[]> ShowAsync(Visit visit, HsmClient cluster, ulong[] keys)
     {
         var hsms = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms;

@@ -41,7 +41,9 @@ internal static class RequestChecks
         }
 
         var quorum = await client.GetQuorumSettingsAsync(visit.Cancel);
-        if (service == QuorumService.Quorum ? value < Math.Max(quorum.User, quorum.Cluster) : value > quorum.Quorum)
+        var leastForQuorum = Math.Max(quorum.User, quorum.Cluster);
+        var isUnbalanced = service == QuorumService.Quorum ? value < leastForQuorum : value > quorum.Quorum;
+        if (isUnbalanced)
         {
             throw new RefusedException("Changes of the quorum must need at least as many approvals as other changes.");
         }
@@ -49,7 +51,8 @@ internal static class RequestChecks
 
     public static async Task RequireUserAsync(Visit visit, HsmClient client, string name, Role role, bool exists = true)
     {
-        if ((await client.ListUsersAsync(visit.Cancel)).Any(user => user.Name == name && (Role)user.Role == role) != exists)
+        var users = await client.ListUsersAsync(visit.Cancel);
+        if (users.Any(user => user.Name == name && (Role)user.Role == role) != exists)
         {
             throw new RefusedException($"The {RoleName.Of(role)} {name} {(exists ? "does not exist" : "already exists")}.");
         }

@@ -22,7 +22,7 @@ internal sealed record ShownCluster(JsonNode Details)
 
     public static string AddressOf(string id, string tab = "") => To("cluster", ("id", id), ("tab", tab));
 
-    /// <summary>Returns the cluster that the request names. So people reach only clusters that the API shows them.</summary>
+    /// <summary>Asks the API for the request's cluster, so that people reach only clusters they may see.</summary>
     public static async Task<ShownCluster> ReadAsync(Visit visit)
     {
         var filters = new JsonObject { ["clusterIds"] = new[] { visit.Id }.ToJson() };

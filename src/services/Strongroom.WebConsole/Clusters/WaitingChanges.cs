@@ -19,9 +19,12 @@ internal sealed class WaitingChanges(TimeProvider time)
 
     public void ForgetExpired()
     {
-        foreach (var entry in _all.Values.Where(entry => !IsAlive(entry) && Take(entry)))
+        foreach (var entry in _all.Values)
         {
-            CryptographicOperations.ZeroMemory(entry.Change.Secret);
+            if (!IsAlive(entry) && Take(entry))
+            {
+                CryptographicOperations.ZeroMemory(entry.Change.Secret);
+            }
         }
     }
 

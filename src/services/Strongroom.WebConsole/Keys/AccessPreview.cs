@@ -5,7 +5,7 @@ internal static class AccessPreview
 {
     private const string Seen = "seen";
 
-    /// <summary>Returns null if the change can be saved: it affects nobody's access, or the person has confirmed its effect, or may not see it.</summary>
+    /// <summary>Asks the person to confirm a change of access. Null if it can be saved without a question.</summary>
     public static async Task<Reply?> AskAsync(Visit visit, string operation, JsonObject input)
     {
         var change = ChangeOf(operation, input.DeepClone().AsObject());
@@ -15,9 +15,9 @@ internal static class AccessPreview
             return KeyUsers.AskAboutOutsiders(visit, new ShownKey(visit.Id, new JsonObject()).Change(operation), "Nothing is saved yet.");
         }
 
-        // The KMS refuses a policy that locks its author out.
+        // A policy that locks its author out needs no question, because the KMS will refuse it.
         var affectsNobody = report.Items("Gains") is [] && report.Items("Losses") is [];
-        if (report.Flag("LocksOut") || affectsNobody || visit[Seen] == MarkOf(report))
+        if (report.Flag("LocksOut") || affectsNobody || visit[Seen] == EffectHash(report))
         {
             return null;
         }
@@ -31,10 +31,10 @@ internal static class AccessPreview
     {
         var values = visit.Form.Where(field => field.Key != Seen).SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
         var address = new ShownKey(visit.Id, new JsonObject()).Change(operation, visit.Http.Request.Query["item"].ToString().OrNull());
-        return Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden(Seen, MarkOf(report)));
+        return Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden(Seen, EffectHash(report)));
     }
 
-    // Any other failure stops the change, because its effect is not known. The change itself reports invalid input in its own words.
+    // Null if the preview is denied, or the input is invalid, which the change itself reports. Other failures stop it.
     private static async Task<JsonObject?> DescribeAsync(Visit visit, JsonObject change)
     {
         try
@@ -49,11 +49,11 @@ internal static class AccessPreview
         }
     }
 
-    private static string MarkOf(JsonObject report) => Logins.Secrets.Hash($"{report["Gains"]}{report["Losses"]}");
+    private static string EffectHash(JsonObject report) => Logins.Secrets.Hash($"{report["Gains"]}{report["Losses"]}");
 
     private static JsonObject? ChangeOf(string operation, JsonObject input)
     {
-        input.Remove("Name");
+        input.Remove("Name"); // A grant's name does not affect access.
         return operation switch
         {
             "PutKeyPolicy" => new() { ["Policy"] = input.Text("Policy") },

@@ -70,7 +70,7 @@ internal static class KeyDetailsTab
 
     private static async Task<Html> RotationAsync(Visit visit, ShownKey key)
     {
-        var status = await key.AskAsync(visit, "GetKeyRotationStatus");
+        var status = await visit.KmsAsync("GetKeyRotationStatus", new() { ["KeyId"] = key.Name });
         var isOn = status.Flag("KeyRotationEnabled");
         var days = (long)status.Number("RotationPeriodInDays");
         var rotations = (await visit.TryAsync("kms", "ListKeyRotations", new() { ["KeyId"] = key.Name, ["Limit"] = 1000 })).Items("Rotations");

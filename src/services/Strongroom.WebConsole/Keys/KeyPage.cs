@@ -2,7 +2,6 @@ using Strongroom.WebConsole.Activity;
 
 namespace Strongroom.WebConsole.Keys;
 
-/// <summary>One KMS key.</summary>
 internal static class KeyPage
 {
     public static async Task<Reply> ShowAsync(Visit visit)

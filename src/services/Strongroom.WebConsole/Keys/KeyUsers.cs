@@ -42,7 +42,7 @@ internal static class KeyUsers
 
     public static string[] Chosen(Visit visit) => [.. visit.All("user").Union(Typed(visit))];
 
-    /// <summary>Returns a question if the <see cref="Fields"/> name other accounts, until the person has confirmed them.</summary>
+    /// <summary>Asks the person to confirm typed principals of other accounts. Null if none needs confirming.</summary>
     public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
     {
         var account = visit.Session.Person.Account;

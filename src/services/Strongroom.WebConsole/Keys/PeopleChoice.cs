@@ -44,7 +44,7 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
         );
     }
 
-    // A whole name comes first, because no longer text would find it among the names that contain it.
+    // An exact match comes first. Otherwise longer names that contain it could always push it out of the list.
     private Html Matches(string name, string type, string text)
     {
         var found = all.Where(user => user.Name.Contains(text, StringComparison.OrdinalIgnoreCase) || user.Arn == text)

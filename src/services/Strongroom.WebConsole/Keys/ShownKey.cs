@@ -1,13 +1,12 @@
 namespace Strongroom.WebConsole.Keys;
 
-/// <summary>The key of a page.</summary>
 /// <param name="Name">The key's id. For a key of another account, its ARN.</param>
 /// <param name="Details">KeyMetadata from DescribeKey.</param>
 internal sealed record ShownKey(string Name, JsonNode Details)
 {
     public string State => Details.Text("KeyState");
 
-    /// <summary>For dialogs. The replicas of a multi-Region key have the same id, and often the same alias.</summary>
+    /// <summary>Identifies the key in dialogs, with its region: replicas share the id and often the alias.</summary>
     public Html Identity(Html? lastUse) =>
         Facts(
             ("Last used", lastUse ?? "Unknown. You need kms:GetKeyLastUsage."),
@@ -30,7 +29,7 @@ internal sealed record ShownKey(string Name, JsonNode Details)
         return [.. found.Items("Aliases").Select(alias => alias.Text("AliasName"))];
     }
 
-    /// <summary>Returns null if the person may not know it.</summary>
+    /// <summary>Shows the key's last use. Null if the person may not read it.</summary>
     public async Task<Html?> LastUseAsync(Visit visit)
     {
         if (await visit.TryAsync("kms", "GetKeyLastUsage", new() { ["KeyId"] = Name }) is not { } usage)
@@ -60,8 +59,6 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     /// <summary>Returns false only if the person certainly lacks the permission for this key. This does not authorise anything.</summary>
     public async Task<bool> MayAsync(Visit visit, string operation) =>
         await visit.Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = Name }, visit.Region, visit.Cancel) is not { IsDenial: true };
-
-    public Task<JsonObject> AskAsync(Visit visit, string operation) => visit.KmsAsync(operation, new() { ["KeyId"] = Name });
 
     /// <summary>Returns one page of the items that match the search of a tab's list.</summary>
     public Task<JsonObject> SearchAsync(Visit visit, string operation, ListPage page)

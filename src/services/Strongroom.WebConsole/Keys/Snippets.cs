@@ -23,6 +23,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
 
     private static string Kebab(string name) => JsonNamingPolicy.KebabCaseLower.ConvertName(name);
 
+    // blob returns the code that reads a file, or the code for the bytes of "hello" if the file is null.
     private IEnumerable<(string Name, string Value)> Arguments(Func<string?, string> blob) =>
         call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(binary => (binary.Name, blob(binary.File))));
 

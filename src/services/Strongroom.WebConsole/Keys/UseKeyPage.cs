@@ -67,7 +67,7 @@ internal static class UseKeyPage
             ];
     }
 
-    /// <summary>Returns null if the person can see aliases.</summary>
+    /// <summary>A hint that the person may not list aliases. Null if they may.</summary>
     public static async Task<Html?> MissingAliasesAsync(Visit visit) =>
         When(!await visit.MayAsync("kms:ListAliases"), Hint("To see aliases and to search for them, you need the permission kms:ListAliases."));
 

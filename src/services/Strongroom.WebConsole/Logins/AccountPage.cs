@@ -54,7 +54,7 @@ internal static class AccountPage
         return When(session.Roles.Length > 1, Card("Your other roles", Actions([.. buttons])));
     }
 
-    // A one-time address is also the way to replace a forgotten password.
+    // After a login by one-time address, the current password is not needed: that is how a forgotten one is reset.
     private static bool NeedsCurrent(Visit visit) => visit.Session.Method != BrowserSession.ByAddress;
 
     private static async Task<bool> ProvesCurrentAsync(Visit visit, string userId) =>

@@ -27,8 +27,8 @@ internal static class AddressLogin
     }
 
     /// <summary>
-    /// Scripts for earlier releases fetch the address, and send its cookie with their requests. So that cookie contains the code, and the first
-    /// request for a closed route uses it up. The address's page has no link to such a route.
+    /// Logs in a script for an earlier release, which fetches the one-time address but never posts its form. Its cookie
+    /// has the code, which the first request that needs a session uses up. The address's page links to no such route.
     /// </summary>
     public static async Task ContinueScriptAsync(Visit visit)
     {
@@ -44,7 +44,7 @@ internal static class AddressLogin
         }
     }
 
-    // The cookie becomes the session's secret. So a client must not choose it, and an earlier reader of the address must not get the same one.
+    // The cookie becomes the session's secret. The MAC stops clients from choosing it; the random part makes it unique.
     private static string CookieOf(string random, string code) =>
         $"{random}.{code}.{Convert.ToHexString(HMACSHA256.HashData(Key, Encoding.UTF8.GetBytes(random)))}";
 

@@ -34,7 +34,7 @@ internal static class Claims
             throw new RefusedException("The identity provider's UserInfo describes another person than its ID token.");
         }
 
-        // An address and its verification must come from the same source.
+        // UserInfo's e-mail address replaces an unverified one. email_verified must come from the same source.
         if (userInfo.ContainsKey("email") && !(claims.ContainsKey("email") && claims.Flag("email_verified")))
         {
             claims.Remove("email");
@@ -58,7 +58,7 @@ internal static class Claims
             name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
         );
 
-        // Two names must not become one.
+        // A changed name ends with a dash and 12 characters of its hash, so that two names never become one.
         var fits = plain == name && name.Length <= MaxNameLength;
         return fits ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
     }

@@ -84,10 +84,10 @@ internal static class CompanyLogin
         return new Done("./");
     }
 
-    // Only people whom the provider has authenticated get an event, and only a few each. So strangers can't fill the trail.
+    // Logs the refusal in the trail, but only a few times for each authenticated person, so that nobody can fill it.
     private static async Task<RefusedException> RefuseAsync(Visit visit, string name, string cause)
     {
-        if (visit.Site.Attempts.TryCount($"company {name}", ""))
+        if (visit.Site.Attempts.TryCount($"company {name}", address: ""))
         {
             var session = LoginPages.NewSession(visit, new Person("", name, "", "", name), BrowserSession.ByProvider, TimeSpan.Zero);
             await visit.CallsOf(session).LogRefusedLoginAsync(cause);

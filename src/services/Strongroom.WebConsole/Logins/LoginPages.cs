@@ -61,7 +61,7 @@ internal static class LoginPages
 
         if (!await IsRightAsync(visit, user?.Id, visit.Exact("password"), visit["code"]))
         {
-            // The answer does not wait for this event, so that its time does not show which names exist. An unknown name could be a password.
+            // Log only known names: others could be passwords. Don't wait, or the delay would show which names exist.
             if (person is not null)
             {
                 LogRefusalLater(visit, person);
@@ -109,7 +109,7 @@ internal static class LoginPages
 
     public static async Task<bool> IsRightAsync(Visit visit, string? userId, string password, string code)
     {
-        if (!await Queue.WaitAsync(0))
+        if (!await Queue.WaitAsync(millisecondsTimeout: 0))
         {
             throw new RefusedException("Too many people are logging in. Try again in a moment.");
         }
@@ -142,7 +142,7 @@ internal static class LoginPages
         return new RefusedException(message);
     }
 
-    /// <summary>Returns the address at which a login ends. An address outside the console is replaced by that of the overview.</summary>
+    /// <summary>Returns the URL to open after a login: next if it is inside the console, else the overview.</summary>
     public static string Inside(Visit visit, string next)
     {
         var console = visit.Site.Settings.PublicAddress;

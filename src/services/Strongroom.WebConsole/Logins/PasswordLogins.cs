@@ -57,7 +57,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         _records.Change(all =>
         {
             var old = Find(all, userId).MaxBy(login => login.LastStep); // the one with which the user has last logged in
-            if (step == 0 || (totpKey ?? old?.TotpKey) is not { } key)
+            var isWrongCode = step == 0;
+            if (isWrongCode || (totpKey ?? old?.TotpKey) is not { } key)
             {
                 throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
             }
@@ -75,7 +76,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
             throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPassword} characters.");
         }
 
-        // A character is predictable if it forms a known sequence with the two before it.
+        // A character is predictable if it ends three characters that occur in Sequences or earlier in the password.
         const string Sequences = "ABCDEFGHIJKLMNOPQRSTUVWXYZ 01234567890 09876543210 QWERTYUIOP ASDFGHJKL ZXCVBNM PASSWORD STRONGROOM";
         var text = password.ToUpperInvariant();
         var predictable = Enumerable
@@ -96,7 +97,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal bool Check(string? userId, string password, string code) =>
         Find(_records.ReadNewest(), userId).DefaultIfEmpty(Nobody).Any(stored => Check(stored, password, code));
 
-    // Only attempts with a right factor are written. So neither the time nor a failure of that write may show in a refusal.
+    // Only a partly right attempt causes a write. To hide that, all refusals take equally long and look the same.
     private bool Check(Login stored, string password, string code)
     {
         var hashes = Array.ConvertAll(TypedText.FormsOf(System.Text.Encoding.UTF8.GetBytes(password)), form => Hash(form, stored.Salt, stored.Iterations));
@@ -124,22 +125,22 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         var isRight = false;
         _records.Change(all =>
         {
-            isRight = false;
+            isRight = false; // This function can run more than once.
             var login = all.Find(Logins, Logins.NameOf(stored));
             if (login is null || (login.Failures >= MaxFailures && (now - login.Failed).Duration() < TimeSpan.FromMinutes(PauseMinutes)))
             {
                 return all;
             }
 
-            var step = Totp.Check(login.TotpKey, code, now);
+            var step = Totp.Check(login.TotpKey, code, now); // 0 if the code is wrong
             var isPassword = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
-            isRight = isPassword & step > login.LastStep;
+            isRight = isPassword & (step > login.LastStep);
             if (isRight)
             {
                 return all.With(Logins, login with { LastStep = step, Failures = 0 });
             }
 
-            var isPartlyRight = isPassword | step != 0;
+            var isPartlyRight = isPassword | (step != 0);
             return all.With(Logins, isPartlyRight ? login with { Failures = login.Failures + 1, Failed = now } : login);
         });
         return isRight;

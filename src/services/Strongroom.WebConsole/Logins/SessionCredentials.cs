@@ -5,7 +5,7 @@ internal static class SessionCredentials
 {
     public const string Permission = "strongroom:CreateSessionCredentials";
 
-    /// <summary>Returns null for a user.</summary>
+    /// <summary>The card that offers temporary credentials after a company login. Null for an IAM user.</summary>
     public static Html? Offer(Visit visit)
     {
         var person = visit.Session.Person;

@@ -32,9 +32,7 @@ internal static class Totp
         return (truncated % 1_000_000).ToString("D6", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>
-    /// Returns the time step of a code, or 0 if the code is wrong. The steps before and after the current one are accepted too (RFC 6238 5.2).
-    /// </summary>
+    /// <summary>Returns a code's time step, or 0 if it is wrong. It may be one step off (RFC 6238 5.2).</summary>
     public static long Check(byte[] key, string code, DateTimeOffset now)
     {
         var typed = Encoding.UTF8.GetBytes(code.Replace(" ", "", StringComparison.Ordinal));

@@ -12,8 +12,8 @@ internal static class Withdrawals
 {
     private static readonly TimeSpan SweepWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>Checks one session before it is used, and returns whether it continues.</summary>
-    /// <param name="calls">Those of the person's present request. Null if the session is checked for another reason.</param>
+    /// <summary>Ends a revoked session, or its revoked cluster logins. False if the session has ended.</summary>
+    /// <param name="calls">The current request's API caller. If null, each cluster login's own is used.</param>
     /// <exception cref="RefusedException">The server of the APIs does not answer, so a permission can't be checked.</exception>
     public static async Task<bool> CheckAsync(Site site, BrowserSession session, PersonCalls? calls, CancellationToken cancel)
     {

@@ -13,7 +13,7 @@ internal static partial class Csv
     public static byte[] Rows(IEnumerable<string[]> rows) =>
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(row => string.Join(',', row.Select(Cell)) + "\r\n")));
 
-    // OWASP, "CSV Injection". Some spreadsheets skip white space before the sign.
+    // An apostrophe disables a formula (OWASP, "CSV Injection"). Some spreadsheets skip spaces before its sign.
     private static string Cell(string text)
     {
         var isFormula = text is ['\t' or '\r' or '\n', ..] || text.TrimStart() is ['=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠', ..];

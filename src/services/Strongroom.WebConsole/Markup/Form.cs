@@ -17,7 +17,7 @@ internal static class Form
     public static Html Button(string text, string action) =>
         $"""<form method="post" action="{action}" class="single"><button data-needs="">{text}</button></form>""";
 
-    /// <summary>A link to a page whose form is sent to the page's own address.</summary>
+    /// <summary>A link to a page with a form. It is disabled if the person may not submit that form.</summary>
     public static Html OnPage(string text, string address) => $"""<a data-needs="{address}" class="button primary" href="{address}">{text}</a>""";
 
     public static Html Download(string text, string address) => $"""<a data-needs="{address}" class="button" href="{address}">{text}</a>""";

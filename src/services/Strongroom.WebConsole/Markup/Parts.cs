@@ -3,10 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace Strongroom.WebConsole.Markup;
 
-/// <summary>The parts from which all pages are built.</summary>
 internal static partial class Parts
 {
-    /// <summary>Makes an interpolated string markup in places where the compiler would make it a string.</summary>
+    /// <summary>Forces an interpolated string to be Html where the compiler would otherwise choose string.</summary>
     public static Html H(Html html) => html;
 
     public static Html Join(params IEnumerable<Html?> parts) => $"{parts}";
@@ -127,7 +126,7 @@ internal static partial class Parts
     /// <param name="tone">good, warn, bad or quiet.</param>
     public static Html Notice(string tone, Html body) => $"""<div class="notice {tone}">{body}</div>""";
 
-    /// <summary>A refusal with its code. The numbers of PKCS#11 are only logged.</summary>
+    /// <summary>Shows a refusal with its code, except for a PKCS#11 code (CKR), which is only for the log.</summary>
     public static Html Refusal(RefusedException refusal, string tone = "bad")
     {
         var request = When(refusal.Request.Length > 0, $" · request {Id(refusal.Request)}");

@@ -5,7 +5,7 @@ namespace Strongroom.WebConsole.Markup;
 /// <summary>Adds a page's region to all its links and forms. So a tab stays in its region, whatever other tabs do.</summary>
 internal static partial class RegionLinks
 {
-    /// <summary>The patterns find only markup, because <see cref="Html"/> escapes quotes and angle brackets in all other text.</summary>
+    /// <summary>Adds the region to links and forms. The patterns can't match user text, which is escaped.</summary>
     /// <param name="region">A valid name of a region. Such a name needs no escaping.</param>
     public static string Add(Html page, string region) =>
         OwnAddress()

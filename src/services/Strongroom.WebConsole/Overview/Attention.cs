@@ -23,7 +23,7 @@ internal static class Attention
 
     private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData data, string? violations)
     {
-        // The HSM of a new cluster does not serve yet, and that is normal.
+        // Findings about a cluster that is being set up are skipped: it is normal that its HSM does not serve yet.
         var clusters = data.Clusters ?? [];
         var findings = data.Report.Items("Findings").Where(item => !item.Flag("IsNote"));
         foreach (var finding in findings.Where(item => !clusters.Any(cluster => cluster.IsNew && cluster.Id == item.Text("NewCluster"))))
@@ -49,7 +49,7 @@ internal static class Attention
             yield return (true, $"The key store {store.Text("CustomKeyStoreName")} can't connect.", "See what to do", "stores");
         }
 
-        if (data.EndingKeys is > 0 and int ending)
+        if (data.EndingKeys is { } ending && ending > 0)
         {
             yield return (false, $"{Count(ending, "key")} will be deleted.", "See the keys", To("keys", ("state", "PendingDeletion")));
         }

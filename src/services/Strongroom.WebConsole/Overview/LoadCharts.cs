@@ -19,7 +19,7 @@ internal static class LoadCharts
     public static Html Of(JsonNode[] minutes, DateTimeOffset now) =>
         $"""<div class="charts">{Charts.Select(chart => Draw(chart.Title, chart.Member, [.. minutes.TakeLast(Bars)], now))}</div>""";
 
-    /// <summary>Returns a round end of the axis, whose half is a whole number too.</summary>
+    /// <summary>Rounds up to 2, 4, 6, 8 or 10 times a power of ten, so that half of the axis is whole too.</summary>
     private static double TopOf(double highest)
     {
         var unit = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(highest, 1))));

@@ -48,7 +48,7 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
         {
             ["KeyState"] = state,
             ["SortBy"] = "Name",
-            ["Offset"] = int.MaxValue,
+            ["Offset"] = int.MaxValue, // Returns no keys, only their count, which needs SortBy.
         };
         var found = await visit.TryAsync("kms", "ListKeyDetails", input, region);
         return (int?)found?.Number("Count");

@@ -17,7 +17,7 @@ internal static class OverviewPage
             await Attention.OfAsync(visit, data),
             tasks,
             When(hasPicture || tasks is not null, Tiles(data)),
-            data is { Report: null, Outage: null } ? await WorkAsync(visit, tasks is not null) : null,
+            data is { Report: null, Outage: null } ? await WorkAsync(visit, hasTasks: tasks is not null) : null,
             hasPicture ? Card("Deployment", await DeploymentPicture.OfAsync(visit, data)) : null,
             data.Report is { } report ? Measurements(report, visit.Site.Time.GetUtcNow()) : null
         );

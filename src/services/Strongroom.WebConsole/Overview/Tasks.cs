@@ -15,7 +15,7 @@ internal static class Tasks
         ("Verify the log", "Check that no call was changed.", "activity", [Events, "strongroom:VerifyTrail"]),
     ];
 
-    /// <summary>Returns null if the person can do none of them.</summary>
+    /// <summary>The card with the tasks that the person is permitted to do. Null if there are none.</summary>
     public static async Task<Html?> OfAsync(Visit visit)
     {
         var permissions = All.SelectMany(task => task.Permissions).Distinct();

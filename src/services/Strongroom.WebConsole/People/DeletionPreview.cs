@@ -7,7 +7,7 @@ internal static class DeletionPreview
 {
     private const int MaxShown = 20;
 
-    /// <summary>Returns null if the deletion can go ahead: it affects no key, or the person has confirmed its effect, or may not see it.</summary>
+    /// <summary>Asks to confirm a deletion. Null if it affects no key, is confirmed, or can't be previewed.</summary>
     /// <param name="kind">User or Role.</param>
     public static async Task<Reply?> AskAsync(Visit visit, string kind)
     {
@@ -29,7 +29,7 @@ internal static class DeletionPreview
             }
             catch (RefusedException missing) when (missing.Code == "NotFoundException")
             {
-                // The deletion reports this in its own words.
+                // The user or role does not exist. The deletion itself will report that.
                 return null;
             }
             catch (RefusedException failure)

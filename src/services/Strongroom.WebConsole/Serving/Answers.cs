@@ -41,10 +41,10 @@ internal static class Answers
 
     public static string Indented(this JsonNode node) => node.ToJsonString(Readable);
 
-    /// <summary>Returns a policy that can't be formatted unchanged.</summary>
+    /// <summary>Indents a policy. If that is not possible, returns it unchanged.</summary>
     public static string IndentedPolicy(this string policy) => Aws.Policies.PolicyText.Format(policy, Readable);
 
-    /// <summary>Returns the last part of an ARN.</summary>
+    /// <summary>Returns the part of an ARN or alias after the first slash, or all of it if it has none.</summary>
     public static string ShortName(this string arn) => arn[(arn.IndexOf('/', StringComparison.Ordinal) + 1)..];
 
     public static string? OrNull(this string text) => text.Length == 0 ? null : text;

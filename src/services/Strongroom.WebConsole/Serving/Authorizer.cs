@@ -6,10 +6,7 @@ using static Strongroom.WebConsole.Serving.RouteAccess;
 
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>
-/// The console's one authorisation point. It runs a route as the route's <see cref="RouteAccess"/> allows, and logs the
-/// console's own operations.
-/// </summary>
+/// <summary>The console's only authorisation point. It checks each route, and logs the console's operations.</summary>
 internal static class Authorizer
 {
     /// <summary>Runs a route for a person whose session is valid.</summary>
@@ -33,7 +30,7 @@ internal static class Authorizer
         return await route.Run(visit);
     }
 
-    // Another tab can change the session's region. So that region must not decide what a form acts on.
+    // Another tab can change the session's region. After such a change, a form must name its region itself.
     private static void CheckRegion(Visit visit, RouteAccess access)
     {
         if (visit.NamedRegion is { } region && !RegionName.IsValid(region))
@@ -58,7 +55,7 @@ internal static class Authorizer
         }
         catch (RefusedException) when (reply is not null)
         {
-            // No cluster login may continue without its event.
+            // The route ran, but its event may not be logged. A cluster login must not continue unlogged.
             await visit.Session.LeaveAsync(visit.Id);
             throw new RefusedException(
                 "The server of the APIs did not confirm that it logged this. Check whether the change was made, and run: strongroom status"

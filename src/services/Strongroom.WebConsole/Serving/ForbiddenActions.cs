@@ -10,17 +10,17 @@ namespace Strongroom.WebConsole.Serving;
 /// </summary>
 internal static partial class ForbiddenActions
 {
-    /// <summary>The pattern finds only markup, because <see cref="Html"/> escapes quotes and angle brackets in all other text.</summary>
+    /// <summary>Disables forbidden buttons. The pattern can't match user text, because that is escaped.</summary>
     public static async Task<string> DisableAsync(string page, Visit visit)
     {
         Dictionary<string, string?> reasons = [];
         Queue<string> replacements = [];
-        var form = "";
+        var formAction = ""; // of the last form that was opened
         foreach (Match found in FormOrButton().Matches(page))
         {
             var needs = found.Groups["needs"];
-            form = needs.Success ? form : found.Groups["form"].Value;
-            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? form);
+            formAction = needs.Success ? formAction : found.Groups["form"].Value;
+            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction);
             var reason = needs.Success && visit.IsInRegion ? await ReasonAsync(visit, address, reasons) : null;
             var enabled = found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
             replacements.Enqueue(reason is null ? enabled : Disabled(found.Groups["text"].Value, reason).ToString());

@@ -107,7 +107,7 @@ internal sealed class Gate(Site site)
         await WriteAsync(visit.Http, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(text));
     }
 
-    // RequestBody limits the memory for all unfinished forms together. The script sends no multipart forms.
+    // Reads through RequestBody, which limits the memory of all unfinished forms. The console has no multipart forms.
     private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isOpen)
     {
         var isForm = request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase);
@@ -127,7 +127,7 @@ internal sealed class Gate(Site site)
         return new FormCollection(reader.ReadForm());
     }
 
-    // A proxy may remove the public path or not. That path can have the name of a page, such as /keys/.
+    // Removes the console's URL prefix, unless a proxy already did. Routes win, as the prefix may be named like one.
     private string PathOf(HttpRequest request)
     {
         if (request.Path.Value?.TrimStart('/') is { } whole && Routes.All.Any(route => route.Path == whole))
@@ -200,6 +200,7 @@ internal sealed class Gate(Site site)
             visit.Session.Tell(Notice(done.Tone, done.Message));
         }
 
+        // A GET is redirected. Forms are posted by the page's script, which follows Console-Location itself.
         var isGet = HttpMethods.IsGet(http.Request.Method);
         var address = !isGet && visit.IsInRegion ? RegionLinks.With(done.Address, visit.Region) : done.Address;
         headers[isGet ? "Location" : "Console-Location"] = new Uri(_public, address).AbsoluteUri;

@@ -3,10 +3,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>
-/// A route's permission and quorum service, or the reason why it has none. <see cref="Authorizer"/> and <see cref="Visit"/>
-/// enforce them.
-/// </summary>
+/// <summary>A route's permission and quorum service, or why it has none. Authorizer and Visit enforce them.</summary>
 internal sealed class RouteAccess
 {
     private RouteAccess(Guard kind, string[] permissions, QuorumService? quorum, string reason, string? logged)
@@ -52,10 +49,7 @@ internal sealed class RouteAccess
     /// <summary>Why the route has no permission or no quorum service.</summary>
     public string Reason { get; }
 
-    /// <summary>
-    /// The source and the name of the event for an operation of the console, such as signin:ClusterLogin. Null if the
-    /// route has no event of its own.
-    /// </summary>
+    /// <summary>The event to log, such as signin:ClusterLogin. Null if the route has no event of its own.</summary>
     public string? Logged { get; }
 
     public bool IsRegional => Permissions.Any(permission => permission.Split(':')[0] is "kms" or "cloudhsm");

@@ -137,7 +137,7 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
     {
         try
         {
-            // The KMS logs refusals, and the person has not asked for this call. A KMS that does not serve would also let it wait for seconds.
+            // Skip a KMS call that would fail: it would log a refusal, or wait for seconds if the KMS is down.
             var isHopeless =
                 api == "kms"
                 && await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel) is not null;

@@ -11,11 +11,9 @@ public static class StandardNames
         StringComparer.OrdinalIgnoreCase
     );
 
-    /// <summary>Returns CKM_…, or the number in hexadecimal.</summary>
     public static string OfMechanism(uint number) =>
         Pkcs11Names.Mechanisms.TryGetValue(number, out var name) ? name : FormattableString.Invariant($"0x{number:x8}");
 
-    /// <summary>Returns CKR_…, or the number in hexadecimal.</summary>
     public static string OfResult(uint number) => Pkcs11Names.Results.TryGetValue(number, out var name) ? name : FormattableString.Invariant($"0x{number:x}");
 
     /// <summary>Returns the number of CKR_…, or null if the name is unknown.</summary>

@@ -1,9 +1,6 @@
 namespace Strongroom.Audit.Following;
 
-/// <summary>
-/// Reads a log from a given event on, and continues while the log grows from segment to segment. It also works while segments are
-/// compressed or deleted.
-/// </summary>
+/// <summary>Follows a growing log from a given event on, even while segments are compressed or deleted.</summary>
 /// <param name="segment">The first segment to read.</param>
 /// <param name="after">Number of the last event that the caller already knows.</param>
 public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : IDisposable
@@ -22,11 +19,11 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     /// <summary>Number of the last returned event.</summary>
     public ulong Last { get; private set; } = after;
 
-    /// <summary>Returns the next items, in order.</summary>
-    /// <returns>The items; empty if there are no more for now.</returns>
+    /// <summary>Returns the next items in order. Empty if there are no more for now.</summary>
     /// <exception cref="AuditFormatException">The log is damaged at this place. Later calls continue with the next segment, when this one is finished.</exception>
     public async ValueTask<IReadOnlyList<FollowedItem>> NextAsync(int most, CancellationToken cancel)
     {
+        // After damage was reported, skip the rest of its segment as soon as the next one exists.
         if (_isDamageReported && await IsSegmentFinishedAsync(cancel) && await TryNextSegmentAsync(cancel))
         {
             _damage = null;
@@ -108,7 +105,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         }
     }
 
-    // If reading fails after some items were found, these are returned first. The next call then fails again, or continues.
+    // Ignores a read failure if there are items to return first. The next call then tries again.
     private async ValueTask<bool> TryFetchMoreAsync(bool hasItems, CancellationToken cancel)
     {
         try
@@ -131,7 +128,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 
         if (await feed.ReadAsync(Segment, _offset, cancel) is not { } part)
         {
-            // Read the compressed segment from its start. Events that were already returned are skipped by their numbers.
+            // The segment was compressed or deleted. Read it from its start: Collect skips the known events.
             _entries = new SegmentEntries();
             _compressed = await feed.OpenAsync(Segment, cancel);
             return _compressed is not null || await TryNextSegmentAsync(cancel);

@@ -3,9 +3,7 @@ using System.Text;
 
 namespace Strongroom.Audit.Records;
 
-/// <summary>
-/// Encodes records. Each method writes a complete record and returns its length. The tag is left empty; the hash chain fills it in.
-/// </summary>
+/// <summary>Each method encodes one record and returns its length. The hash chain fills in the tag later.</summary>
 public static class RecordWriter
 {
     /// <param name="to">At least <see cref="RecordLayout.MaxSize"/> bytes.</param>
@@ -36,7 +34,7 @@ public static class RecordWriter
         return at.End();
     }
 
-    // An absent optional field only needs a bit in the flags byte.
+    // The flags byte lists the optional fields that follow. Absent ones take no space.
     public static int Event(Span<byte> to, in EventFields fields)
     {
         var at = new Cursor(to, RecordKind.Event);
@@ -98,7 +96,7 @@ public static class RecordWriter
         return at.End();
     }
 
-    /// <summary>Writes the value of the hash chain into a mark.</summary>
+    /// <summary>Writes the value of the hash chain into a mark, after its sequence and time (8 bytes each).</summary>
     public static void PatchMark(Span<byte> mark, in AuditDigest chain) => ((ReadOnlySpan<byte>)chain).CopyTo(mark[(RecordLayout.PrefixSize + 16)..]);
 
     public static int Head(Span<byte> to, HeadRecord record)

@@ -2,10 +2,7 @@ using System.Collections.Frozen;
 
 namespace Strongroom.Audit.Exports;
 
-/// <summary>
-/// The names and numbers of operations in AWS's CloudHSM audit log reference. AWS has published names for all its operations, but numbers
-/// only for some.
-/// </summary>
+/// <summary>The operations of AWS's CloudHSM audit log. AWS has published all names, but only some numbers.</summary>
 public static class AwsOpcodes
 {
     private const int Admin = 1;

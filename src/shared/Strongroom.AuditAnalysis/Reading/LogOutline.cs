@@ -34,7 +34,7 @@ public sealed class LogOutline
             _ => false,
         };
 
-    /// <summary>The entries of one segment must arrive in order. The segments can arrive in any order.</summary>
+    /// <summary>Adds an entry. Segments may arrive in any order, but the entries of each must be in order.</summary>
     public void Take(AuditEntry entry)
     {
         var isInOtherSegment = entry.Log.Segment != _previous?.Log.Segment;
@@ -69,7 +69,7 @@ public sealed class LogOutline
         {
             if (entry.Log.Reboot != previous?.Log.Reboot)
             {
-                // A restart loses the count of the operations that were not logged.
+                // The log was full and the HSM restarted, so it will never report how many events are missing.
                 if (openAlarm is not null)
                 {
                     yield return UnloggedPeriod(openAlarm, entry.Event.Time);
@@ -120,6 +120,7 @@ public sealed class LogOutline
             Until = until,
         };
 
+    // The detail of AuditRefusals ends with "since TIME": the time at which the log became full.
     private static DateTimeOffset? FullSince(AuditEntry entry) =>
         DateTimeOffset.TryParse(entry.Event.Detail.Split("since ")[^1], CultureInfo.InvariantCulture, out var since) ? since : null;
 

@@ -55,7 +55,7 @@ public sealed class SegmentScan
     {
         entry = null;
         var step = reader.Next();
-        IsBroken = step != SegmentStep.End;
+        IsBroken = step != SegmentStep.End; // Reset below if the record is valid.
         if (step != SegmentStep.Record)
         {
             return false;

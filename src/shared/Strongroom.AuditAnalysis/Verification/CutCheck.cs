@@ -13,14 +13,15 @@ internal sealed class CutCheck
     public void Take(CutRecord cut)
     {
         HasAny = true;
-        _read = (cut.Segment, cut.Reason == StoredReceipt.CutReason ? cut.Segment : _read.Moved);
+        var wasMoved = cut.Reason == StoredReceipt.CutReason;
+        _read = (Deleted: cut.Segment, Moved: wasMoved ? cut.Segment : _read.Moved);
     }
 
     public void Mark() => _marked = _read;
 
     public void Sign() => _signed = _marked;
 
-    /// <summary>Call this at a hole, because later heads do not cover the records before it.</summary>
+    /// <summary>Forgets the cuts that no head has signed. Call this at a hole: later heads do not cover them.</summary>
     public void ForgetUnsigned()
     {
         _read = _signed;

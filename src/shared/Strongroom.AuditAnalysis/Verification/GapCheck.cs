@@ -5,10 +5,7 @@ namespace Strongroom.Audit.Verification;
 /// <summary>Checks missing event numbers at a restart of the HSM. A recovery record must explain them.</summary>
 internal sealed class GapCheck(VerifierState state)
 {
-    /// <summary>
-    /// Notes that a segment starts with another event number than expected. This is correct if a recovery record states that the events
-    /// between them were lost.
-    /// </summary>
+    /// <summary>Notes a jump in the event numbers at a segment's start. A recovery record must explain it.</summary>
     public void NoteGap(OpeningRecord opening)
     {
         if (opening.FirstSequence != state.Expected)
@@ -30,6 +27,7 @@ internal sealed class GapCheck(VerifierState state)
         }
         else if (state.Break is not null && state.Break.SegmentEnd - state.Break.Offset == recovery.TornBytes)
         {
+            // The unreadable bytes are the torn write that the HSM has reported, so they are not a fault.
             state.Findings.RemoveRange(state.Break.Findings, state.Findings.Count - state.Break.Findings);
         }
 

@@ -6,10 +6,7 @@ namespace Strongroom.Audit.Verification;
 /// <summary>Compares the signed heads, and the mark records before them, with the hash chain.</summary>
 internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certificate2> certificates)
 {
-    /// <summary>
-    /// Processes a mark. It contains the value of the hash chain, so that verification can continue after an error. The signature in its
-    /// head must confirm this value.
-    /// </summary>
+    /// <summary>Checks a mark. After an error, resumes from its chain value, which its head must confirm.</summary>
     public void Take(MarkRecord mark, AuditDigest before, byte[] record)
     {
         if (!state.ChainKnown && RecordChain.Follows(mark.Chain, record, out var after))

@@ -41,7 +41,7 @@ public sealed class LogVerifier
             return report;
         }
 
-        // A repeated export lacks the segments that the HSM has moved to the repository in between. Only later records show that.
+        // Try again, and accept holes if later signed cuts show that their segments were moved to the repository.
         var lenient = new LogVerifier(certificates, anchors);
         lenient._state.AllowsHoles = true;
         var withHoles = lenient.Run(directory);
@@ -111,9 +111,9 @@ public sealed class LogVerifier
         }
     }
 
-    private void CheckRecord(byte[] record, ReadOnlySpan<byte> following, bool isFirst)
+    private void CheckRecord(byte[] record, ReadOnlySpan<byte> nextRecord, bool isFirst)
     {
-        // The tag of an unreadable record will not match either, unless the HSM itself has written this record.
+        // Null if unreadable. Such a record also fails the chain check below, unless the HSM wrote it like this.
         var decoded = RecordReader.TryRead(record);
         if (isFirst)
         {
@@ -129,7 +129,7 @@ public sealed class LogVerifier
         {
             _state.Chain = after;
         }
-        else if (_state.ChainKnown && RecordChain.Follows(before, following, out _))
+        else if (_state.ChainKnown && RecordChain.Follows(before, nextRecord, out _))
         {
             var claim = decoded is EventRecord e ? Invariant($"; it claims to be event {e.Sequence}") : "";
             _state.Fault(Invariant($"a record was inserted before event {_state.Expected}{claim}"));

@@ -42,7 +42,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
 
         if (opening.Segment > 1)
         {
-            state.MissingStart = new(null, opening);
+            state.MissingStart = new(Before: null, After: opening);
             state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, "");
             state.Expected = opening.FirstSequence;
             return;
@@ -64,7 +64,8 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         }
 
         var lacksSegments = opening.Segment != previous.Segment + 1;
-        var isAfterHole = lacksSegments || (!state.Closed && opening.Before != state.Chain);
+        var lacksEndOfPrevious = !state.Closed && opening.Before != state.Chain;
+        var isAfterHole = lacksSegments || lacksEndOfPrevious;
         if (isAfterHole && state is { AllowsHoles: true, Break: null } && opening.FirstSequence >= state.Expected)
         {
             NoteHole(new(state.LastGoodHead, opening));

@@ -3,12 +3,10 @@ using System.Text;
 
 namespace Strongroom.Audit.Verification;
 
-/// <summary>The result of a verification.</summary>
 /// <param name="CompleteUpTo">The newest head up to which all records exist, are unchanged and are signed; null if there is none.</param>
 /// <param name="LastSequence">Number of the last event that was read.</param>
 /// <param name="Findings">Errors in the order of the log; at most <see cref="LogVerifier.MaxFindings"/>.</param>
-/// <param name="Notes">Facts that are not errors but important: deleted segments, restarts, and losses that the HSM itself has
-/// logged.</param>
+/// <param name="Notes">Important facts that are not errors: deleted segments, restarts, and logged losses.</param>
 public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSequence, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Notes)
 {
     /// <summary>Whether the HSM itself has logged that events were lost.</summary>

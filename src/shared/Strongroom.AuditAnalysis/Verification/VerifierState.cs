@@ -71,6 +71,6 @@ internal sealed class VerifierState
         }
     }
 
-    /// <summary>Remembers this position, unless the segment already has an earlier one.</summary>
-    public void MarkBreak() => Break ??= new Break(Chain, Expected, Offset, Findings.Count, 0);
+    /// <summary>Remembers the first position at which this segment does not match the hash chain.</summary>
+    public void MarkBreak() => Break ??= new Break(Chain, Expected, Offset, Findings.Count, SegmentEnd: 0);
 }

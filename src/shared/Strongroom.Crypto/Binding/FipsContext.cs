@@ -14,7 +14,7 @@ internal static unsafe partial class FipsContext
 
     public static FipsModule? Module { get; private set; }
 
-    /// <summary>Returns the context, or 0 if no module is loaded. Afterwards none can be loaded.</summary>
+    /// <summary>Returns the FIPS context, or 0 without a module. From now on, <see cref="Load"/> refuses.</summary>
     public static nint Take()
     {
         _isTaken = true;
@@ -50,7 +50,8 @@ internal static unsafe partial class FipsContext
     /// <remarks>The provider "default" computes only what a caller asks for with "-fips". .NET does that for MD5, which S3 needs as a checksum.</remarks>
     public static void LoadAsDefault(string module, string configuration)
     {
-        if (!Activate(0, module, configuration) || OSSL_PROVIDER_load(0, "default") == 0)
+        const nint DefaultContext = 0;
+        if (!Activate(DefaultContext, module, configuration) || OSSL_PROVIDER_load(DefaultContext, "default") == 0)
         {
             throw new CryptoException($"the FIPS module {module} does not load for TLS: {TakeErrors()}");
         }

@@ -48,6 +48,6 @@ internal unsafe struct OsslParam
             _type = type,
             _data = data,
             _size = (nuint)size,
-            _returned = nuint.MaxValue,
+            _returned = nuint.MaxValue, // OSSL_PARAM_UNMODIFIED
         };
 }

@@ -21,7 +21,6 @@ public static unsafe class Aead
     /// <summary>Encrypts. The tag's length is the output's length minus the plaintext's.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">1 to 128 bytes. Never use a nonce twice with the same key.</param>
-    /// <param name="associated">Authenticated but not encrypted.</param>
     /// <param name="plaintext">Up to 2^31 - 17 bytes.</param>
     /// <param name="output">Plaintext plus 4, 8 or 12 to 16 bytes. It must not overlap the plaintext, unless both start at the same byte.</param>
     public static void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, ReadOnlySpan<byte> plaintext, Span<byte> output)
@@ -39,13 +38,9 @@ public static unsafe class Aead
         }
     }
 
-    /// <summary>Decrypts and checks the tag. If the tag is wrong, the output is cleared, so that no unauthenticated plaintext remains.</summary>
+    /// <summary>Decrypts. If the tag is wrong, returns false and clears the unauthenticated output.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
-    /// <param name="nonce">The nonce with which the data was encrypted.</param>
-    /// <param name="associated">The associated data with which the data was encrypted.</param>
     /// <param name="ciphertext">Ciphertext and tag. The tag's length is this length minus the output's.</param>
-    /// <param name="output">Receives the plaintext.</param>
-    /// <returns>Whether the tag is correct.</returns>
     public static bool TryOpen(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> nonce,
@@ -111,6 +106,7 @@ public static unsafe class Aead
         {
             int ignored;
             var direction = encrypt ? 1 : 0;
+            // libcrypto expects a nonce of 12 bytes. Any other length must be set before the nonce.
             var started =
                 nonce.Length == NonceSize
                     ? LibCrypto.EVP_CipherInit_ex2(context, cipher, keyStart, nonceStart, direction, null) == 1

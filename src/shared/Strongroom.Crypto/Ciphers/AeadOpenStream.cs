@@ -11,7 +11,6 @@ public sealed unsafe class AeadOpenStream : SafeHandle
     /// <summary>Starts to decrypt. libcrypto keeps its own key schedule and clears it.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">1 to 128 bytes.</param>
-    /// <param name="associated">Authenticated but not encrypted.</param>
     public AeadOpenStream(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
         : base(0, ownsHandle: true)
     {
@@ -21,18 +20,14 @@ public sealed unsafe class AeadOpenStream : SafeHandle
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Decrypts the next part.</summary>
-    /// <param name="data">Ciphertext.</param>
-    /// <param name="output">The plaintext, as long as the ciphertext.</param>
+    /// <summary>Decrypts the next part. The output must be as long as the data.</summary>
     public void Update(ReadOnlySpan<byte> data, Span<byte> output)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         Aead.Update(handle, data, output);
     }
 
-    /// <summary>Starts another decryption with the same key. This is faster than a new stream.</summary>
-    /// <param name="nonce">As long as the first nonce.</param>
-    /// <param name="associated">Authenticated but not encrypted.</param>
+    /// <summary>Restarts with the same key, faster than a new stream. The nonce must keep its length.</summary>
     public void Restart(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);

@@ -6,15 +6,12 @@ public sealed unsafe class AeadSealStream : SafeHandle
     /// <summary>Starts to encrypt. libcrypto keeps its own key schedule and clears it.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">1 to 128 bytes. Never use a nonce twice with the same key.</param>
-    /// <param name="associated">Authenticated but not encrypted.</param>
     public AeadSealStream(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
         : base(0, ownsHandle: true) => SetHandle(Aead.Start(key, nonce, associated, encrypt: true));
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Encrypts the next part.</summary>
-    /// <param name="data">Plaintext.</param>
-    /// <param name="output">The ciphertext, as long as the plaintext.</param>
+    /// <summary>Encrypts the next part. The output must be as long as the data.</summary>
     public void Update(ReadOnlySpan<byte> data, Span<byte> output)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);

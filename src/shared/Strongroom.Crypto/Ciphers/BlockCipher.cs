@@ -1,13 +1,9 @@
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// Encrypts or decrypts a whole input with a block cipher. Each call creates, clears and frees its own libcrypto
-/// context.
-/// </summary>
+/// <summary>Runs a block cipher on a whole input. Each call creates, clears and frees its own context.</summary>
 public static unsafe class BlockCipher
 {
     /// <summary>Encrypts, or wraps a key.</summary>
-    /// <param name="algorithm">Cipher and mode.</param>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="iv">As long as the mode needs. For a wrapping mode it may be empty: then the standard's default value is used.</param>
     /// <param name="padding">Whether to use PKCS#7 padding. Wrapping modes ignore this.</param>
@@ -25,13 +21,8 @@ public static unsafe class BlockCipher
     ) => Run(algorithm, true, key, iv, padding, input, output, out var written) ? written : throw LibCrypto.Failure("Encryption");
 
     /// <summary>Decrypts, or unwraps a key. On failure the output is cleared.</summary>
-    /// <param name="algorithm">Cipher and mode.</param>
     /// <param name="key">16, 24 or 32 bytes.</param>
-    /// <param name="iv">The initialisation vector with which the data was encrypted.</param>
-    /// <param name="padding">Whether the data was encrypted with PKCS#7 padding.</param>
-    /// <param name="input">Ciphertext.</param>
     /// <param name="output">At least two blocks longer than the input.</param>
-    /// <param name="written">Number of bytes written.</param>
     /// <returns>False if the length, the padding or the integrity check of the wrapped key is wrong.</returns>
     public static bool TryDecrypt(
         CipherAlgorithm algorithm,
@@ -43,7 +34,7 @@ public static unsafe class BlockCipher
         out int written
     )
     {
-        if (Run(algorithm, false, key, iv, padding, input, output, out written))
+        if (Run(algorithm, encrypts: false, key, iv, padding, input, output, out written))
         {
             return true;
         }
@@ -55,7 +46,8 @@ public static unsafe class BlockCipher
 
     internal static nint Start(CipherAlgorithm algorithm, bool encrypts, ReadOnlySpan<byte> key, ReadOnlySpan<byte> iv, bool padding)
     {
-        if (iv.Length != algorithm.IvSize && !(algorithm.Wraps && iv.IsEmpty))
+        var usesDefaultIv = algorithm.Wraps && iv.IsEmpty;
+        if (iv.Length != algorithm.IvSize && !usesDefaultIv)
         {
             throw new ArgumentOutOfRangeException(nameof(iv), iv.Length, "The length of the initialisation vector does not fit the cipher mode.");
         }

@@ -1,9 +1,6 @@
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// AES-CCM (SP 800-38C) in one call, because this mode needs all lengths before it starts. The encrypted form is the ciphertext followed by
-/// the tag.
-/// </summary>
+/// <summary>AES-CCM (SP 800-38C). One call, as it needs all lengths first. The tag follows the ciphertext.</summary>
 public static unsafe class Ccm
 {
     /// <summary>The shortest and longest nonce, in bytes.</summary>
@@ -13,7 +10,6 @@ public static unsafe class Ccm
     /// <summary>Encrypts. The tag's length is the output's length minus the plaintext's.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">7 to 13 bytes. Never use a nonce twice with the same key.</param>
-    /// <param name="associated">Authenticated but not encrypted.</param>
     /// <param name="plaintext">Less than 256^(15 - length of the nonce) bytes.</param>
     /// <param name="output">Plaintext plus 4, 6, … or 16 bytes.</param>
     public static void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, ReadOnlySpan<byte> plaintext, Span<byte> output)
@@ -22,22 +18,18 @@ public static unsafe class Ccm
         fixed (byte* input = plaintext)
         fixed (byte* result = output)
         {
-            var context = Start(key, nonce, associated, plaintext.Length, tagSize, null);
+            var context = Start(key, nonce, associated, plaintext.Length, tagSize, tag: null);
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
-            var scratch = stackalloc byte[1];
+            var scratch = stackalloc byte[1]; // replaces the null pointer of an empty message
             LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input is null ? scratch : input, plaintext.Length), "EVP_CipherUpdate");
             LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadGetTag, tagSize, result + plaintext.Length), "EVP_CTRL_AEAD_GET_TAG");
         }
     }
 
-    /// <summary>Decrypts and checks the tag. If the tag is wrong, the output is cleared.</summary>
+    /// <summary>Decrypts. If the tag is wrong, returns false and clears the output.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
-    /// <param name="nonce">The nonce with which the data was encrypted.</param>
-    /// <param name="associated">The associated data with which the data was encrypted.</param>
     /// <param name="ciphertext">Ciphertext and tag. The tag's length is this length minus the output's.</param>
-    /// <param name="output">Receives the plaintext.</param>
-    /// <returns>Whether the tag is correct.</returns>
     public static bool TryOpen(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> nonce,

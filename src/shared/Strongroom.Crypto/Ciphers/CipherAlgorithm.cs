@@ -57,6 +57,7 @@ public sealed class CipherAlgorithm
 
     internal nint Handle(int keyLength)
     {
+        // AES has three names, one for each key size. Triple DES has one.
         var slot = (_names.Length, keyLength) switch
         {
             (3, 16) or (1, 24) => 0,

@@ -6,8 +6,6 @@ public sealed unsafe class CipherStream : SafeHandle
     private readonly int _blockSize;
 
     /// <summary>Starts. libcrypto keeps its own key schedule and clears it.</summary>
-    /// <param name="algorithm">Cipher and mode.</param>
-    /// <param name="encrypts">True to encrypt, false to decrypt.</param>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="iv">As long as the mode needs.</param>
     /// <param name="padding">Whether to use PKCS#7 padding.</param>
@@ -23,10 +21,7 @@ public sealed unsafe class CipherStream : SafeHandle
     /// <summary>Maximum number of bytes that <see cref="Update"/> writes for an input of this length.</summary>
     public int OutputBound(int input) => checked(input + _blockSize);
 
-    /// <summary>Processes the next part.</summary>
-    /// <param name="data">Input.</param>
-    /// <param name="output">At least <see cref="OutputBound"/> bytes.</param>
-    /// <returns>Number of bytes written.</returns>
+    /// <summary>Returns the number of bytes written. The output needs <see cref="OutputBound"/> bytes.</summary>
     public int Update(ReadOnlySpan<byte> data, Span<byte> output)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
@@ -42,7 +37,6 @@ public sealed unsafe class CipherStream : SafeHandle
 
     /// <summary>Ends the operation. After this, the stream can only be disposed.</summary>
     /// <param name="output">At least one block.</param>
-    /// <param name="written">Number of bytes written.</param>
     /// <returns>False if the length of the whole input or the padding of the decrypted data is wrong.</returns>
     public bool TryFinish(Span<byte> output, out int written)
     {

@@ -3,9 +3,6 @@ namespace Strongroom.Crypto;
 /// <summary>Hashes data in one call.</summary>
 public static unsafe class Digest
 {
-    /// <summary>Hashes data.</summary>
-    /// <param name="algorithm">The hash function.</param>
-    /// <param name="data">Any length.</param>
     /// <param name="output">At least <see cref="DigestAlgorithm.Size"/> bytes; exactly that many are written.</param>
     public static void Compute(DigestAlgorithm algorithm, ReadOnlySpan<byte> data, Span<byte> output)
     {

@@ -3,7 +3,6 @@ namespace Strongroom.Crypto;
 /// <summary>Hashes data that arrives in parts. Not thread-safe.</summary>
 public sealed unsafe class DigestStream : SafeHandle
 {
-    /// <summary>Starts a hash.</summary>
     public DigestStream(DigestAlgorithm algorithm)
         : base(0, ownsHandle: true)
     {
@@ -12,12 +11,10 @@ public sealed unsafe class DigestStream : SafeHandle
         LibCrypto.Must(LibCrypto.EVP_DigestInit_ex2(handle, algorithm.Handle, null), "EVP_DigestInit_ex2");
     }
 
-    /// <summary>The hash function.</summary>
     public DigestAlgorithm Algorithm { get; }
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Hashes the next part.</summary>
     public void Update(ReadOnlySpan<byte> data)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);

@@ -5,12 +5,10 @@ public static unsafe class Hkdf
 {
     private static readonly nint Fetched = LibCrypto.Must(LibCrypto.EVP_KDF_fetch(LibCrypto.Context, "HKDF", LibCrypto.Properties), "EVP_KDF_fetch(HKDF)");
 
-    /// <summary>Derives bytes.</summary>
     /// <param name="key">Input key material, at least 1 byte.</param>
     /// <param name="salt">The salt. Empty means a string of zeros.</param>
     /// <param name="info">The purpose of the derived key, for example with epoch and writer.</param>
     /// <param name="output">Receives 1 to 255 times as many bytes as the hash has.</param>
-    /// <param name="algorithm">The hash function; SHA-256 if it is null.</param>
     /// <param name="steps">The steps to run. Extraction without expansion returns exactly as many bytes as the hash has.</param>
     public static void Derive(
         ReadOnlySpan<byte> key,
@@ -52,11 +50,7 @@ public static unsafe class Hkdf
         }
     }
 
-    /// <summary>Derives a key and stores it in locked memory.</summary>
-    /// <param name="key">Input key material.</param>
-    /// <param name="salt">The salt. Empty means a string of zeros.</param>
-    /// <param name="info">The purpose of the derived key.</param>
-    /// <param name="length">Length of the derived key, in bytes.</param>
+    /// <summary>Like <see cref="Derive"/>, but returns a key of this many bytes in locked memory.</summary>
     public static SecretBuffer DeriveKey(ReadOnlySpan<byte> key, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> info, int length)
     {
         using var output = SecretBuffer.Allocate(length);

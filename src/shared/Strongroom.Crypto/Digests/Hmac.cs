@@ -7,13 +7,8 @@ public static unsafe class Hmac
 
     private static readonly nint Mac = LibCrypto.Must(LibCrypto.EVP_MAC_fetch(LibCrypto.Context, "HMAC", LibCrypto.Properties), "EVP_MAC_fetch(HMAC)");
 
-    /// <summary>Computes the HMAC of the concatenated parts.</summary>
-    /// <param name="algorithm">The hash function.</param>
-    /// <param name="key">Any length.</param>
-    /// <param name="data">First part.</param>
+    /// <summary>Computes the HMAC of data, data2 and data3, concatenated. The key may have any length.</summary>
     /// <param name="output">At least <see cref="DigestAlgorithm.Size"/> bytes; exactly that many are written.</param>
-    /// <param name="data2">Second part.</param>
-    /// <param name="data3">Third part.</param>
     public static void Compute(
         DigestAlgorithm algorithm,
         ReadOnlySpan<byte> key,
@@ -36,17 +31,18 @@ public static unsafe class Hmac
         var context = LibCrypto.Must(LibCrypto.EVP_MAC_CTX_new(Mac), "EVP_MAC_CTX_new");
 
         // SP 800-131A, 10 allows short keys for verifying. The HSM decides about that, so a FIPS provider must not refuse them.
-        var checksKey = 0;
+        var off = 0;
+        var isShortFipsKey = LibCrypto.FipsProvider && key.Length < MinApprovedKeySize;
         var parameters = stackalloc OsslParam[]
         {
             OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length),
-            LibCrypto.FipsProvider && key.Length < MinApprovedKeySize ? OsslParam.Int32("key-check"u8, &checksKey) : OsslParam.End,
+            isShortFipsKey ? OsslParam.Int32("key-check"u8, &off) : OsslParam.End,
             OsslParam.End,
         };
         return Initialize(context, key, parameters);
     }
 
-    /// <summary>Returns the context. On failure, it frees the context.</summary>
+    /// <summary>Sets the key and returns the context. On failure, it frees the context and throws.</summary>
     internal static nint Initialize(nint context, ReadOnlySpan<byte> key, OsslParam* parameters)
     {
         // libcrypto would take a null pointer as "keep the previous key". So an empty key needs a pointer that is not null.

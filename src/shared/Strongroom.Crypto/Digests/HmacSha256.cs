@@ -6,12 +6,8 @@ public static class HmacSha256
     /// <summary>Length of an HMAC, in bytes.</summary>
     public const int Size = 32;
 
-    /// <summary>Computes the HMAC of the concatenated parts.</summary>
-    /// <param name="key">Any length.</param>
-    /// <param name="data">First part.</param>
+    /// <summary>Computes the HMAC of data, data2 and data3, concatenated. The key may have any length.</summary>
     /// <param name="output">At least 32 bytes. Exactly 32 are written.</param>
-    /// <param name="data2">Second part.</param>
-    /// <param name="data3">Third part.</param>
     public static void Compute(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> data,

@@ -20,24 +20,19 @@ public sealed unsafe class MacStream : SafeHandle
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Starts an HMAC.</summary>
-    /// <param name="algorithm">The hash function.</param>
-    /// <param name="key">Any length.</param>
+    /// <summary>Starts an HMAC with a key of any length.</summary>
     public static MacStream Hmac(DigestAlgorithm algorithm, ReadOnlySpan<byte> key) => new(Crypto.Hmac.Start(algorithm, key), algorithm.Size);
 
-    /// <summary>Starts an AES-CMAC.</summary>
-    /// <param name="key">16, 24 or 32 bytes.</param>
+    /// <summary>Starts an AES-CMAC with a key of 16, 24 or 32 bytes.</summary>
     public static MacStream AesCmac(ReadOnlySpan<byte> key) => new(Cmac.Start(key), CmacSize);
 
-    /// <summary>Processes the next part.</summary>
     public void Update(ReadOnlySpan<byte> data)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         Crypto.Hmac.Feed(handle, data);
     }
 
-    /// <summary>Starts another code with the same algorithm. This is faster than a new stream.</summary>
-    /// <param name="key">The key, which may be another one. Not empty.</param>
+    /// <summary>Starts a new MAC, faster than a new stream. The key may differ, but must not be empty.</summary>
     public void Restart(ReadOnlySpan<byte> key)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);

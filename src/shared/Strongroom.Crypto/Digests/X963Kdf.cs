@@ -3,11 +3,7 @@ namespace Strongroom.Crypto;
 /// <summary>The key derivation function of ANSI X9.63 (SEC 1, 3.6.1). PKCS#11 applies it to the shared secret of ECDH.</summary>
 public static unsafe class X963Kdf
 {
-    /// <summary>Derives bytes.</summary>
-    /// <param name="algorithm">The hash function.</param>
-    /// <param name="secret">The shared secret.</param>
-    /// <param name="info">SharedInfo; may be empty.</param>
-    /// <param name="output">Receives the derived bytes; any key length.</param>
+    /// <summary>Fills an output of any length from the shared secret and the SharedInfo, which may be empty.</summary>
     public static void Derive(DigestAlgorithm algorithm, ReadOnlySpan<byte> secret, ReadOnlySpan<byte> info, Span<byte> output)
     {
         fixed (byte* secretStart = secret)

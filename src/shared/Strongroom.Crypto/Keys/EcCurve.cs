@@ -28,7 +28,6 @@ public sealed unsafe class EcCurve
     /// <summary>The Koblitz curve of SEC 2. SP 800-186 does not approve it for anything that we use it for.</summary>
     public static EcCurve Secp256k1 { get; } = new(5, "secp256k1", 256, 714, "06052B8104000A", approved: false);
 
-    /// <summary>All supported curves.</summary>
     public static IReadOnlyList<EcCurve> All { get; } = [P224, P256, P384, P521, Secp256k1];
 
     /// <summary>Number of the curve in our own key encodings. Never reuse a number.</summary>
@@ -57,7 +56,6 @@ public sealed unsafe class EcCurve
 
     internal byte* NativeName { get; }
 
-    /// <summary>Returns the curve with this object identifier, or null.</summary>
     public static EcCurve? FromOid(ReadOnlySpan<byte> der)
     {
         foreach (var curve in All)
@@ -83,7 +81,6 @@ public sealed unsafe class EcCurve
             _ => null,
         };
 
-    /// <summary>Returns the curve with this <see cref="Number"/>, or null.</summary>
     public static EcCurve? FromNumber(byte number) => All.FirstOrDefault(curve => curve.Number == number);
 
     /// <summary>Computes the public point of a private scalar.</summary>

@@ -6,19 +6,22 @@ namespace Strongroom.Crypto;
 /// </summary>
 public static class EcdsaSignature
 {
-    /// <summary>The longest DER encoding for numbers of this many bytes.</summary>
+    private const byte SequenceTag = 0x30;
+    private const byte IntegerTag = 0x02;
+    private const byte LengthInNextByte = 0x81;
+
+    /// <summary>The longest DER for numbers of this size. Each of the three elements adds at most 3 bytes.</summary>
     public static int MaxDerSize(int size) => 2 * (size + 3) + 3;
 
-    /// <summary>Converts DER to the plain form.</summary>
-    /// <param name="der">A signature from libcrypto.</param>
+    /// <summary>Converts libcrypto's DER to the plain form.</summary>
     /// <param name="plain">Receives two numbers of equal length, big-endian, padded with zeros.</param>
     /// <exception cref="CryptoException">The input is not such a sequence. This never happens with signatures from libcrypto.</exception>
     public static void FromDer(ReadOnlySpan<byte> der, Span<byte> plain)
     {
         var size = plain.Length / 2;
-        var body = TakeElement(0x30, ref der);
-        CopyRightAligned(TakeElement(0x02, ref body), plain[..size]);
-        CopyRightAligned(TakeElement(0x02, ref body), plain[size..]);
+        var body = TakeElement(SequenceTag, ref der);
+        CopyRightAligned(TakeElement(IntegerTag, ref body), plain[..size]);
+        CopyRightAligned(TakeElement(IntegerTag, ref body), plain[size..]);
     }
 
     /// <summary>Like <see cref="FromDer"/>, but returns false if the input is not such a sequence.</summary>
@@ -35,10 +38,9 @@ public static class EcdsaSignature
         }
     }
 
-    /// <summary>Converts the plain form to DER.</summary>
+    /// <summary>Converts the plain form to DER, and returns the number of bytes written.</summary>
     /// <param name="plain">Two numbers of equal length, big-endian; up to 66 bytes each.</param>
     /// <param name="der">At least <see cref="MaxDerSize"/> bytes.</param>
-    /// <returns>Number of bytes written.</returns>
     public static int ToDer(ReadOnlySpan<byte> plain, Span<byte> der)
     {
         var size = plain.Length / 2;
@@ -46,10 +48,10 @@ public static class EcdsaSignature
         var length = WriteInteger(plain[..size], body);
         length += WriteInteger(plain[size..], body[length..]);
         var header = 0;
-        der[header++] = 0x30;
+        der[header++] = SequenceTag;
         if (length > 127)
         {
-            der[header++] = 0x81;
+            der[header++] = LengthInNextByte;
         }
 
         der[header++] = (byte)length;
@@ -62,16 +64,16 @@ public static class EcdsaSignature
         var significant = number.TrimStart((byte)0);
         // Zero is encoded as one zero byte; a number whose first bit is 1 needs a zero byte in front, or it would be negative.
         var leadingZeros = significant.IsEmpty || significant[0] >= 0x80 ? 1 : 0;
-        output[0] = 0x02;
+        output[0] = IntegerTag;
         output[1] = (byte)(significant.Length + leadingZeros);
-        output[2] = 0;
+        output[2] = 0; // Overwritten below if no leading zero is needed.
         significant.CopyTo(output[(2 + leadingZeros)..]);
         return 2 + leadingZeros + significant.Length;
     }
 
     private static ReadOnlySpan<byte> TakeElement(byte tag, ref ReadOnlySpan<byte> rest)
     {
-        var header = rest.Length > 2 && rest[1] == 0x81 ? 3 : 2;
+        var header = rest.Length > 2 && rest[1] == LengthInNextByte ? 3 : 2;
         var hasValidHeader = rest.Length >= header && rest[0] == tag && (header == 3 || rest[1] <= 127);
         if (!hasValidHeader || rest[header - 1] > rest.Length - header)
         {

@@ -12,9 +12,7 @@ public static unsafe class Ed25519
     // Clients prove their identity with Ed25519. The FIPS module 3.1.2 computes it, but does not mark it as approved.
     private const string AnyApproval = "-fips";
 
-    /// <summary>Computes the public key of a seed.</summary>
-    /// <param name="seed">32 secret random bytes.</param>
-    /// <param name="publicKey">Receives 32 bytes.</param>
+    /// <summary>Computes the 32-byte public key of a seed, which is 32 secret random bytes.</summary>
     public static void DerivePublicKey(ReadOnlySpan<byte> seed, Span<byte> publicKey)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(publicKey.Length, KeySize);
@@ -28,10 +26,7 @@ public static unsafe class Ed25519
         }
     }
 
-    /// <summary>Signs.</summary>
-    /// <param name="seed">32 bytes.</param>
-    /// <param name="data">Any length.</param>
-    /// <param name="signature">Receives 64 bytes.</param>
+    /// <summary>Signs data of any length with a 32-byte seed. The signature has 64 bytes.</summary>
     public static void Sign(ReadOnlySpan<byte> seed, ReadOnlySpan<byte> data, Span<byte> signature)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(signature.Length, SignatureSize);
@@ -53,10 +48,7 @@ public static unsafe class Ed25519
         }
     }
 
-    /// <summary>Verifies.</summary>
-    /// <param name="publicKey">32 bytes. With any other length the result is false.</param>
-    /// <param name="data">The signed data.</param>
-    /// <param name="signature">64 bytes. With any other length the result is false.</param>
+    /// <summary>Verifies a signature of 64 bytes with a key of 32 bytes. Other lengths return false.</summary>
     public static bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         if (publicKey.Length != KeySize || signature.Length != SignatureSize)

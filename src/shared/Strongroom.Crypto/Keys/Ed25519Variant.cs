@@ -3,21 +3,15 @@ using BouncyCastle25519 = Org.BouncyCastle.Math.EC.Rfc8032.Ed25519;
 
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// Ed25519ph and Ed25519ctx (RFC 8032 5.1). libcrypto 3.0 does not support them, so BouncyCastle computes them. For clusters in NON_FIPS
-/// mode.
-/// </summary>
+/// <summary>Ed25519ph and Ed25519ctx (RFC 8032 5.1), for NON_FIPS clusters. libcrypto 3.0 lacks them.</summary>
 public static class Ed25519Variant
 {
     /// <summary>The longest context in bytes (RFC 8032 5.1).</summary>
     public const int LongestContext = 255;
 
-    /// <summary>Signs.</summary>
-    /// <param name="seed">32 bytes.</param>
-    /// <param name="form">The variant.</param>
+    /// <summary>Signs with a 32-byte seed. The signature has 64 bytes.</summary>
     /// <param name="context">At most 255 bytes. Ed25519ctx needs at least one.</param>
     /// <param name="data">The data or its hash, depending on the form.</param>
-    /// <param name="signature">Receives 64 bytes.</param>
     public static void Sign(ReadOnlySpan<byte> seed, Ed25519Form form, ReadOnlySpan<byte> context, ReadOnlySpan<byte> data, Span<byte> signature)
     {
         // BouncyCastle accepts only arrays. This one is pinned, so that the garbage collector makes no further copies, and wiped afterwards.
@@ -25,7 +19,7 @@ public static class Ed25519Variant
         try
         {
             seed.CopyTo(secret);
-            var input = Input(form, data);
+            var input = HashIfPrehash(form, data);
             var result = new byte[Ed25519.SignatureSize];
             if (form != Ed25519Form.Context)
             {
@@ -44,7 +38,6 @@ public static class Ed25519Variant
         }
     }
 
-    /// <summary>Verifies a signature made by <see cref="Sign"/>.</summary>
     public static bool Verify(ReadOnlySpan<byte> publicKey, Ed25519Form form, ReadOnlySpan<byte> context, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         if (signature.Length != Ed25519.SignatureSize)
@@ -52,13 +45,13 @@ public static class Ed25519Variant
             return false;
         }
 
-        var input = Input(form, data);
+        var input = HashIfPrehash(form, data);
         return form != Ed25519Form.Context
             ? BouncyCastle25519.VerifyPrehash(signature.ToArray(), 0, publicKey.ToArray(), 0, context.ToArray(), input, 0)
             : BouncyCastle25519.Verify(signature.ToArray(), 0, publicKey.ToArray(), 0, context.ToArray(), input, 0, input.Length);
     }
 
-    private static byte[] Input(Ed25519Form form, ReadOnlySpan<byte> data)
+    private static byte[] HashIfPrehash(Ed25519Form form, ReadOnlySpan<byte> data)
     {
         if (form != Ed25519Form.Prehash)
         {

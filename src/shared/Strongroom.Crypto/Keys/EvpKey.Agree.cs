@@ -4,8 +4,7 @@ public sealed unsafe partial class EvpKey
 {
     /// <summary>Diffie-Hellman: computes the shared secret of this private key and a public key (SP 800-56A 5.7.1.2; RFC 7748 6).</summary>
     /// <param name="peer">A public key of the same curve.</param>
-    /// <returns>The secret, as long as a coordinate. Null if there is no shared secret, because the public key is a point of low
-    /// order.</returns>
+    /// <returns>The secret, as long as a coordinate. Null if the public key is a point of low order.</returns>
     public SecretBuffer? Agree(EvpKey peer)
     {
         using var lease = new Lease(this);

@@ -5,18 +5,14 @@ public sealed unsafe partial class EvpKey
     private const int MaxModulusLength = 1024;
 
     /// <summary>Encrypts with an RSA public key.</summary>
-    /// <param name="scheme">The padding.</param>
-    /// <param name="input">At most <see cref="RsaEncryption.LongestInput"/> bytes. For Raw it must be exactly as long as the
-    /// modulus.</param>
+    /// <param name="input">At most <see cref="RsaEncryption.LongestInput"/> bytes; for Raw, the modulus's size.</param>
     /// <param name="output">Receives as many bytes as the modulus has.</param>
     /// <returns>False if the input, read as a number, is not less than the modulus. This can happen only with Raw.</returns>
     public bool TryEncrypt(in RsaEncryption scheme, ReadOnlySpan<byte> input, Span<byte> output) => Run(scheme, encrypts: true, input, output, out _);
 
     /// <summary>Decrypts with an RSA private key. On failure the output is cleared.</summary>
-    /// <param name="scheme">The padding.</param>
     /// <param name="input">As long as the modulus.</param>
     /// <param name="output">At least as long as the modulus.</param>
-    /// <param name="written">Length of the plaintext, in bytes.</param>
     public bool TryDecrypt(in RsaEncryption scheme, ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         var isDecrypted =
@@ -35,11 +31,9 @@ public sealed unsafe partial class EvpKey
     /// constant time (RSA_padding_check_PKCS1_type_2), and so does the selection here.
     /// </summary>
     /// <param name="input">As long as the modulus.</param>
-    /// <param name="isAllowed">One element for each length from 0 to that of the modulus: 0xFF if a plaintext may have this length, else
-    /// 0.</param>
+    /// <param name="isAllowed">For each plaintext length from 0 to the modulus's: 0xFF if allowed, else 0.</param>
     /// <param name="substitute">As long as the modulus. The caller must use the same substitute every time for the same ciphertext.</param>
     /// <param name="substituteLength">Number of bytes of the substitute to return.</param>
-    /// <returns>The plaintext or the substitute.</returns>
     public SecretBuffer DecryptPkcs1OrSubstitute(ReadOnlySpan<byte> input, ReadOnlySpan<byte> isAllowed, ReadOnlySpan<byte> substitute, int substituteLength)
     {
         var size = SignatureSize;
@@ -61,9 +55,7 @@ public sealed unsafe partial class EvpKey
     }
 
     /// <summary>Decrypts RSAES-PKCS1-v1_5. Neither the result nor the time shows whether the padding was right.</summary>
-    /// <param name="input">The ciphertext.</param>
     /// <param name="output">As long as the modulus. It begins with a substitute, which the message replaces if the padding is right.</param>
-    /// <param name="substituteLength">The substitute's length in bytes.</param>
     /// <returns>The length of the message or of the substitute.</returns>
     public int DecryptPkcs1OrSubstitute(ReadOnlySpan<byte> input, Span<byte> output, int substituteLength)
     {
@@ -74,7 +66,8 @@ public sealed unsafe partial class EvpKey
         var isRead = ReadPkcs1(input, message, out var length);
 
         // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
-        var validMask = ~(length >> 31) & (isRead ? -1 : 0);
+        var badPaddingMask = length >> 31;
+        var validMask = ~badPaddingMask & (isRead ? -1 : 0);
         for (var index = 0; index < size; index++)
         {
             output[index] = (byte)((message.Span[index] & validMask) | (output[index] & ~validMask));
