@@ -19,19 +19,14 @@ public static unsafe partial class RandomSource
     /// </summary>
     public static void FillSecret(Span<byte> output) => Generate(LibCrypto.RAND_get0_private(LibCrypto.Context), output);
 
-    /// <summary>
-    /// Adds new kernel bytes to the generator that libcrypto itself uses on this thread. Called before each key
-    /// generation.
-    /// </summary>
+    /// <summary>Adds new kernel bytes to libcrypto's generator of this thread, before each key generation.</summary>
     public static void Stir()
     {
         Span<byte> discarded = stackalloc byte[16];
         FillSecret(discarded);
     }
 
-    /// <summary>
-    /// Implements C_SeedRandom. The seed is added when the primary generator is reseeded. It never replaces the operating system's entropy.
-    /// </summary>
+    /// <summary>Implements C_SeedRandom: reseeds with the seed in addition to the operating system's entropy.</summary>
     public static void AddSeed(ReadOnlySpan<byte> seed)
     {
         Span<byte> digest = stackalloc byte[32];
@@ -45,7 +40,7 @@ public static unsafe partial class RandomSource
     private static void Generate(nint generator, Span<byte> output)
     {
         LibCrypto.Must(generator, "RAND_get0");
-        var fresh = stackalloc byte[32];
+        var fresh = stackalloc byte[32]; // additional input, so that a resumed snapshot repeats no output
         fixed (byte* start = output)
         {
             for (var offset = 0L; offset < output.Length; offset += MaxRequest)

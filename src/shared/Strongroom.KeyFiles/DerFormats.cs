@@ -13,7 +13,7 @@ internal static class DerFormats
     private const byte Tagged = 0xA0;
     private const int MaxFields = 10;
 
-    /// <summary>A text can begin with "0" too, but it does not continue like this.</summary>
+    /// <summary>Whether a file begins like DER. Its first tag alone could also be a text's "0".</summary>
     public static bool IsBinary(ReadOnlySpan<byte> file) =>
         file is [Sequence, >= 0x80, ..] or [Sequence, _, Integer or Oid, ..] or [Sequence, _, Sequence, _, Oid, ..];
 
@@ -32,7 +32,7 @@ internal static class DerFormats
             [Integer, Integer] when Fields(der)[1].Span is not [_, 1, 2 or 5] => DerFormat.Pkcs1PublicKey,
             [Oid, Tagged] => DerFormat.Pkcs7,
 
-            // Requests and CRLs are signed in the same way.
+            // Requests and CRLs have the same outer fields, so the signed part decides.
             [Sequence, Sequence, Bits] when Tags(Fields(der)[0]) is [Tagged, ..] or [Integer, Sequence, Sequence, Sequence, ..] => DerFormat.Certificate,
             _ => DerFormat.Other,
         };

@@ -5,7 +5,7 @@ namespace Strongroom.KeyFiles;
 /// <summary>Decrypts an EncryptedPrivateKeyInfo (RFC 5958, section 3).</summary>
 public static class EncryptedPkcs8
 {
-    /// <summary>Returns null if the passphrase does not open the key.</summary>
+    /// <summary>Returns the key in PKCS#8, or null if it is damaged, or the passphrase does not open it.</summary>
     /// <param name="passphrase">In UTF-8. It is cleared.</param>
     public static byte[]? TryDecrypt(ReadOnlyMemory<byte> encrypted, byte[] passphrase)
     {

@@ -80,9 +80,10 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
             X25519.GeneratePublicKey(secret, point);
         }
 
-        byte[] algorithm = [0x30, 5, 6, 3, 0x2B, 0x65, (byte)(isEdwards ? 0x70 : 0x6E)];
+        byte[] algorithm = [0x30, 5, 6, 3, 0x2B, 0x65, (byte)(isEdwards ? 0x70 : 0x6E)]; // OID 1.3.101.112 or .110
         var pkcs8 = Pkcs8.Encode25519(isEdwards ? Pkcs8.Ed25519 : Pkcs8.X25519, secret);
-        return new(label, isEdwards ? Ckk.EcEdwards : Ckk.EcMontgomery, pkcs8, [0x30, 42, .. algorithm, 3, 33, 0, .. point]);
+        byte[] publicKeyInfo = [0x30, 42, .. algorithm, 3, 33, 0, .. point]; // SEQUENCE { algorithm, BIT STRING }
+        return new(label, isEdwards ? Ckk.EcEdwards : Ckk.EcMontgomery, pkcs8, publicKeyInfo);
     }
 
     /// <summary>Reads unencrypted PKCS#8. Returns null if the key is damaged or of another type.</summary>
@@ -122,7 +123,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     {
         var stated = certificate.PublicKey;
         var point = stated.EncodedKeyValue.RawData;
-        var isUncompressedOnNamedCurve = point is [4, ..] && stated.EncodedParameters?.RawData is [6, ..];
+        var isUncompressedOnNamedCurve = point is [4, ..] && stated.EncodedParameters?.RawData is [6, ..]; // 6: OID
         if (stated.Oid.Value == Pkcs8.Ec && point.Length > 1 && !isUncompressedOnNamedCurve)
         {
             var isCompressed = point[0] is 2 or 3;
@@ -133,7 +134,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
 
         if (stated.Oid.Value == Pkcs8.RsaPss)
         {
-            stated = new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue);
+            stated = new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue); // 5, 0: NULL
         }
 
         return stated.ExportSubjectPublicKeyInfo();

@@ -32,7 +32,7 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
         }
     }
 
-    /// <summary>Returns the first result that is not null.</summary>
+    /// <summary>Calls open with each form of the passphrase, and returns the first result that is not null.</summary>
     public T? TryUtf8<T>(Func<byte[], T?> open)
         where T : class => Forms.Select(open).FirstOrDefault(result => result is not null);
 
@@ -40,8 +40,8 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
         where T : class => TryUtf8(form => Wiping(Encoding.UTF8.GetChars(form), open));
 
     /// <summary>
-    /// Tries UTF-16 with two zeros at the end (RFC 7292, B.1). Windows and .NET encode a missing passphrase as no bytes. OpenSSL 1.0 takes each byte of UTF-8
-    /// for a character.
+    /// Tries the passphrase as UTF-16 with two zeros at the end (RFC 7292, B.1). Then tries two deviations: no bytes
+    /// for an empty passphrase (Windows, .NET), and one character for each byte of UTF-8 (OpenSSL 1.0).
     /// </summary>
     public T? TryPkcs12<T>(Func<byte[], T?> open)
         where T : class
@@ -58,7 +58,7 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
             });
     }
 
-    /// <summary>Checks the cost of a key derivation before it runs.</summary>
+    /// <summary>Counts a derivation's iterations against the limits before it runs, and returns them.</summary>
     public int Allow(BigInteger iterations)
     {
         if (iterations < 1)

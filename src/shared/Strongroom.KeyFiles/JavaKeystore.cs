@@ -61,6 +61,7 @@ internal sealed class JavaKeystore
 
     public List<StoredEntry> Entries { get; } = [];
 
+    /// <summary>Whether the bytes begin with the magic number of JKS or JCEKS.</summary>
     public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
 
     /// <summary>Returns the key and the IV of Java's PBEWithMD5AndTripleDES. Each half of the salt gives one half of the result.</summary>
@@ -112,6 +113,7 @@ internal sealed class JavaKeystore
     public bool HasPassphrase(ReadOnlySpan<char> passphrase)
     {
         Span<byte> checksum = stackalloc byte[HashSize];
+        // Java's format puts this fixed text in front of the content.
         Hash(passphrase, [.. "Mighty Aphrodite"u8, .. _file.AsSpan(..^HashSize)], checksum);
         return CryptographicOperations.FixedTimeEquals(checksum, _rest.Span);
     }

@@ -15,14 +15,14 @@ internal static class JsonComments
             }
             else if (json[at] == '\\')
             {
-                at++;
+                at++; // skips the escaped character
             }
             else if (!isInString)
             {
                 var length = CommentLength(json[at..]);
                 if (length < 0)
                 {
-                    return;
+                    return; // The comment never ends, so the parser reports it.
                 }
 
                 foreach (ref var letter in json.Slice(at, length))

@@ -59,7 +59,7 @@ public static class Jwk
     {
         var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
         string? name = null;
-        var depth = 1;
+        var depth = 1; // the depth of the key's members: 1 in a single key, 3 in a set
         var keyCount = 0;
         while (json.Read())
         {

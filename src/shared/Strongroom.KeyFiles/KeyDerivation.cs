@@ -23,7 +23,7 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
         var cost = limits.Allow(fields.ReadInteger());
         if (oid == Scrypt)
         {
-            // Each unit needs 128 bytes of memory.
+            // The limit on cost * blocks * lanes also limits memory: 128 bytes for each unit.
             var blocks = limits.Allow(fields.ReadInteger());
             var lanes = limits.Allow(fields.ReadInteger());
             limits.Allow((System.Numerics.BigInteger)cost * blocks * lanes);

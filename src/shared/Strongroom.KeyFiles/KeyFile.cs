@@ -44,7 +44,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    // Any number is a valid secret of a curve. So only a public key shows whether a secret is damaged.
+    // Compares unchecked keys with the file's public keys. Only these show damage, as any number is a valid secret.
     private void CheckKeysWith(byte[][] publicKeys)
     {
         var statedCoordinates = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
@@ -61,7 +61,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             {
                 found.Keys[index] = key with { IsUnchecked = false };
             }
-            else if (lengthsWithoutSecret.Contains(coordinate.Length))
+            else if (lengthsWithoutSecret.Contains(coordinate.Length)) // A public key of this size has no match.
             {
                 const string Mismatch =
                     "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file";
@@ -70,7 +70,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    // No option could give different labels to the keys of one file.
+    // Appends -2, -3 … to repeated labels, because no option could give different labels to the keys of one file.
     private void NumberEqualLabels()
     {
         Dictionary<string, int> counts = [];
@@ -107,7 +107,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         {
             ReadAllDer(bytes);
         }
-        else if (text is [(byte)'M', ..] && Base64.IsValid(text))
+        else if (text is [(byte)'M', ..] && Base64.IsValid(text)) // DER in Base64 begins with M
         {
             Base64.DecodeFromUtf8InPlace(text, out var size);
             ReadAllDer(text.AsMemory(0, size));
@@ -131,7 +131,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         var encrypted = EncryptedPem.Blocks(pem.Text);
         encrypted.ForEach(block => Guard(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase))));
 
-        // A key names its curve itself.
+        // EC PARAMETERS blocks are skipped, because a key names its curve itself.
         foreach (var (label, der) in pem.Blocks.Where(block => block.Label != "EC PARAMETERS"))
         {
             var kind = label.EndsWith("CERTIFICATE", StringComparison.Ordinal) ? StoredEntry.Certificate : WholeFile;
@@ -184,7 +184,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 bundle.Decode(block.Span);
                 found.Certificates.AddRange(bundle.Certificates);
                 var parts = DerFormats.Fields(new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes());
-                var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]);
+                var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]); // SignedData's field [1], not empty
                 _others.AddRange(hasCrls ? [(path, "CRL", null)] : []);
                 break;
             case DerFormat.Pkcs12:
@@ -261,10 +261,11 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         return key ?? throw new KeyFileException(KeyFileException.WrongPassphrase);
     }
 
+    // Adds the key, and clears der. A null der means that the decryption has failed.
     private void AddDecrypted(string label, byte[]? der) =>
         found.Keys.Add(FilePassphrase.Wiping(der ?? throw KeyFileException.NotOpened(), plain => PrivateKeyDer.Read(label, plain)));
 
-    // The failure of one part does not stop the others.
+    // Runs read, and reports its failure as a skipped entry, so that the other parts are still read.
     private void Guard(string kind, string name, Action read)
     {
         try

@@ -11,7 +11,7 @@ public sealed class KeyFileException(string message, Exception? inner = null) : 
     internal static KeyFileException Unsupported(string protection) =>
         new($"it is protected with {protection}, which is not supported") { IsConvertible = true };
 
-    /// <summary>For a check that a damaged file fails too.</summary>
+    /// <summary>For a failed check that can't tell a wrong passphrase from a damaged file.</summary>
     internal static KeyFileException NotOpened() => new($"{WrongPassphrase}, or the file was changed");
 
     internal static string NameOf(string oid) => new Oid(oid, null).FriendlyName ?? oid;

@@ -27,7 +27,7 @@ internal static class OpenPgpFile
         try
         {
             List<SecretKeyPacket> keys = [];
-            if (bytes[0] is 0x94 or 0x95 or 0xC5)
+            if (bytes[0] is 0x94 or 0x95 or 0xC5) // the tag of a secret-key packet, so the file is binary
             {
                 Read(new MemoryStream(bytes), keys);
                 return keys;
@@ -58,7 +58,7 @@ internal static class OpenPgpFile
         return Convert.ToHexString(fingerprint[^8..]);
     }
 
-    /// <summary>Returns why a key can't move, or null.</summary>
+    /// <summary>Returns why a key can't be imported, or null.</summary>
     public static string? ObstacleOf(SecretKeyPacket key)
     {
         if (key.PublicKeyPacket.Version != 4)
@@ -84,7 +84,7 @@ internal static class OpenPgpFile
 
     public static bool IsEncrypted(SecretKeyPacket key) => key.S2kUsage != SecretKeyPacket.UsageNone;
 
-    /// <summary>Returns null if the passphrase is wrong.</summary>
+    /// <summary>Decrypts and reads a key. Returns null if the passphrase is wrong.</summary>
     /// <exception cref="CryptographicException">The key is damaged, or on an unknown curve.</exception>
     public static FileKey? Open(string label, SecretKeyPacket key, char[] passphrase)
     {
@@ -129,7 +129,7 @@ internal static class OpenPgpFile
         }
     }
 
-    // The plaintext ends with its SHA-1.
+    // Returns null if the passphrase is wrong: the plaintext then does not end with its SHA-1.
     private static byte[]? Decrypt(SecretKeyPacket key, char[] passphrase)
     {
         const int Block = 16;
@@ -172,7 +172,7 @@ internal static class OpenPgpFile
             // OpenPGP stores an X25519 key with its bytes in reverse order.
             var seed = curve == Ed25519 ? Bytes(secret, 32) : [.. Enumerable.Reverse(Bytes(secret, 32))];
             var fileKey = FileKey.Of25519(label, curve == Ed25519, seed);
-            var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1));
+            var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1)); // skips 0x40
             return matches ? fileKey : throw new CryptographicException("its secret does not match its public key");
         }
 

@@ -77,7 +77,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
 
         return type switch
         {
-            Bags + "1" or Bags + "2" => new(StoredEntry.PrivateKey, alias, value),
+            Bags + "1" or Bags + "2" => new(StoredEntry.PrivateKey, alias, value), // plain or encrypted
             Bags + "3" when ReadX509(value) is { } certificate => new(StoredEntry.Certificate, alias, certificate),
             Bags + "4" => new("CRL", alias, default),
             Bags + "5" => new(StoredEntry.SecretKey, alias, default),
@@ -136,6 +136,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         byte[] DeriveKey(byte[] form) => KeyDerivation.Run(new Pkcs12ParametersGenerator(hashFunction), form, salt, iterations, hashFunction.GetDigestSize());
         return passphrase.TryPkcs12(form => Verify(DeriveKey(form))) is not null;
 
+        // The Try methods take null for a wrong passphrase, and any other result for success.
         byte[]? Verify(byte[] key) =>
             CryptographicOperations.FixedTimeEquals(MacUtilities.CalculateMac($"HMAC-{hash}", new KeyParameter(key), safes), expected) ? expected : null;
     }

@@ -12,7 +12,7 @@ internal static class PrivateKeyDer
         DerFormats.Of(der) switch
         {
             DerFormat.Pkcs1 => Rsa(label, der),
-            DerFormat.Sec1 => Ec(label, der, default),
+            DerFormat.Sec1 => Ec(label, der, parameters: default),
             DerFormat.Pkcs8 => FromPkcs8(label, DerFormats.Fields(der)),
             DerFormat.Dsa => throw OtherAlgorithm("DSA"),
             _ => throw new CryptographicException("a private key has an unknown structure"),
@@ -56,7 +56,7 @@ internal static class PrivateKeyDer
     private static FileKey Rsa(string label, ReadOnlyMemory<byte> der)
     {
         // Checking the primes of a huge key would take minutes.
-        var fields = DerFormats.Fields(der);
+        var fields = DerFormats.Fields(der); // A key with two primes has 9 fields.
         if (fields.Count > 9 || fields.Exists(number => number.Length > (FileKey.MaxRsaBits / 8) + 8))
         {
             var limit = fields.Count > 9 ? "two primes" : $"{FileKey.MaxRsaBits} bits";
@@ -71,7 +71,7 @@ internal static class PrivateKeyDer
     // .NET's own import refuses compressed points, and secrets without their leading zeros.
     private static FileKey Ec(string label, ReadOnlyMemory<byte> der, ReadOnlyMemory<byte> parameters)
     {
-        var fields = DerFormats.Fields(der);
+        var fields = DerFormats.Fields(der); // version, secret, optional curve (0xA0), optional public key (0xA1)
         var (curve, size) = CurveOf(parameters.IsEmpty ? FieldWithTag(0xA0) : parameters);
 
         // The version is an INTEGER of one byte, and the secret is an OCTET STRING. With a damaged length, other bytes could pass as the secret.
@@ -111,12 +111,12 @@ internal static class PrivateKeyDer
     public static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
     {
         var isOid = parameters.Span is [6, ..];
-        var oid = isOid ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(IsSpelledOut);
+        var oid = isOid ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(HasNumbersOf);
         return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)
             ? (ECCurve.CreateFromValue(oid), size)
             : throw new KeyFileException(FileKey.OtherCurve(oid));
 
-        bool IsSpelledOut(string candidate)
+        bool HasNumbersOf(string candidate)
         {
             using var example = ECDsa.Create(ECCurve.CreateFromValue(candidate));
             var curve = example.ExportExplicitParameters(includePrivateParameters: false).Curve;

@@ -19,7 +19,7 @@ internal static class QuotedPem
         (@"\:", ':'),
     ];
 
-    /// <summary>Changes the text in place, so that no copy of a secret remains.</summary>
+    /// <summary>Unescapes the quoted PEM blocks in place, so that no copy of a secret remains.</summary>
     public static void Unquote(Span<char> text)
     {
         while (TryFindBlock(text, out var start, out var end))
@@ -41,7 +41,7 @@ internal static class QuotedPem
     {
         start = text.IndexOf(Begin);
         end = 0;
-        foreach (var mark in (ReadOnlySpan<string>)[Begin, End, Dashes])
+        foreach (var mark in (ReadOnlySpan<string>)[Begin, End, Dashes]) // The block ends after the third mark.
         {
             var distance = text[end..].IndexOf(mark);
             if (distance < 0)
@@ -55,7 +55,7 @@ internal static class QuotedPem
         return true;
     }
 
-    // PemEncoding finds a block only between white space. A dash belongs to the next block.
+    // Writes a line feed, as PemEncoding needs white space around a block. A dash belongs to another block and stays.
     private static void Separate(Span<char> text, int at)
     {
         if (at >= 0 && at < text.Length && text[at] != '-')
@@ -82,7 +82,7 @@ internal static class QuotedPem
             read += length;
         }
 
-        block[written..].Fill('\n');
+        block[written..].Fill('\n'); // The block has become shorter.
     }
 
     private static (char Letter, int Length) ReadLetter(ReadOnlySpan<char> text)

@@ -23,13 +23,13 @@ internal static class SshKeyFile
 
     public static bool IsPutty(ReadOnlySpan<char> text) => text.TrimStart().StartsWith("PuTTY-User-Key-File-", StringComparison.Ordinal);
 
-    /// <summary>The format is described in OpenSSH's PROTOCOL.key.</summary>
+    /// <summary>Reads a key in OpenSSH's format (see its PROTOCOL.key).</summary>
     public static FileKey ReadOpenSsh(string label, ReadOnlyMemory<byte> block, FilePassphrase passphrase)
     {
         var rest = block[Magic.Length..];
         var cipher = TakeField(ref rest);
         TakeField(ref rest); // the name of the key derivation
-        var options = TakeField(ref rest);
+        var options = TakeField(ref rest); // bcrypt's salt, then its number of rounds
         var cost = options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]);
         passphrase.Allow(cost);
         rest = rest[4..]; // the number of keys
@@ -49,7 +49,7 @@ internal static class SshKeyFile
         return key;
     }
 
-    /// <summary>The format is described in appendix C of PuTTY's manual.</summary>
+    /// <summary>Reads a key in PuTTY's format (appendix C of its manual).</summary>
     public static FileKey ReadPutty(string label, ReadOnlySpan<char> file, FilePassphrase passphrase)
     {
         if (file.Contains('\uFFFD'))
@@ -103,7 +103,7 @@ internal static class SshKeyFile
         };
     }
 
-    // The library has no exception for a wrong passphrase. It reports the check that has failed.
+    // Returns null for a wrong passphrase. The library reports that only by naming the failed check in its message.
     private static PrivateKeyFile? Open(string text, string? passphrase)
     {
         try
@@ -121,12 +121,12 @@ internal static class SshKeyFile
         }
     }
 
-    private static FileKey Rsa(string label, BigInteger[] numbers)
+    private static FileKey Rsa(string label, BigInteger[] pkcs1Fields)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {
-            Array.ForEach(numbers, number => writer.WriteInteger(number));
+            Array.ForEach(pkcs1Fields, number => writer.WriteInteger(number));
         }
 
         return FilePassphrase.Wiping(writer.Encode(), der => PrivateKeyDer.Read(label, der));

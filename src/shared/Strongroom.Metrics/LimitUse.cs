@@ -12,7 +12,6 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
     private const string RefusedMetric = "strongroom_limit_refusals_total";
     private const string Label = "{limit=\"";
 
-    /// <summary>The explanations of the metrics.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Help =>
         [
             new(UsedMetric, "Connections, sessions or other entries that count towards a limit."),
@@ -31,7 +30,7 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
         let label = used.Key[UsedMetric.Length..]
         where counters.ContainsKey(MaxMetric + label)
         select new LimitUse(
-            label[Label.Length..^2],
+            label[Label.Length..^2], // the NAME in {limit="NAME"}
             used.Value,
             counters[MaxMetric + label],
             counters.GetValueOrDefault(EvictedMetric + label),

@@ -6,9 +6,7 @@ namespace Strongroom.Metrics;
 /// <summary>Writes metrics in Prometheus' text format, version 0.0.4.</summary>
 public static class MetricsText
 {
-    /// <summary>
-    /// Writes counters and histograms. Metrics with the same name are in one group after one HELP line and one TYPE line, as the format requires.
-    /// </summary>
+    /// <summary>Returns Prometheus text. The format requires one group, HELP and TYPE for each metric name.</summary>
     /// <param name="help">Returns the explanation of a metric by its name.</param>
     public static string Render(IEnumerable<Counter> counters, IEnumerable<Histogram> histograms, Func<string, string> help)
     {

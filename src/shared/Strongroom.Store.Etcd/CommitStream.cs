@@ -33,7 +33,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     {
         try
         {
-            while (!await FollowAsync(stop))
+            while (!await FollowUntilCompactedAsync(stop))
             {
                 await _hurry.WaitAsync(_pause.Length, stop);
                 _pause = _pause.Next;
@@ -55,8 +55,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
 
     public void Dispose() => _hurry.Dispose();
 
-    /// <returns>True if etcd has compacted the next commits. False if the stream broke.</returns>
-    private async Task<bool> FollowAsync(CancellationToken stop)
+    // Follows one stream. Returns true if etcd has compacted the next commits, and false if the stream broke.
+    private async Task<bool> FollowUntilCompactedAsync(CancellationToken stop)
     {
         MemberConnection? member = null;
         var restart = new CancellationTokenSource();
@@ -101,12 +101,13 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         var last = received.Received;
         if (newest.Commit > last)
         {
-            return new(Math.Max(last.Value, 1));
+            return new(Math.Max(last.Value, 1)); // For etcd, 0 would mean "from now on".
         }
         received.Reach(newest.ReadAt);
         return new(newest.ReadAt.Value + 1);
     }
 
+    // Returns true if etcd has compacted the next commits, and false if another stream must take over.
     private async Task<bool> ReadAsync(MemberConnection member, IAsyncStreamReader<WatchResponse> stream, CancellationToken end)
     {
         // etcd divides a long answer into fragments. A fragment can end in the middle of a commit.

@@ -11,6 +11,7 @@ internal sealed class CompactedRevision(EtcdStore store)
     // The oldest readable revision that the last search found. It only grows, so any thread may store its result.
     private long _oldestReadable = 1;
 
+    /// <summary>Returns the oldest revision that etcd can still read, by binary search.</summary>
     public async Task<Revision> FindAsync(CancellationToken cancel)
     {
         var compacted = Volatile.Read(ref _oldestReadable);

@@ -54,9 +54,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         return (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
     }
 
-    /// <summary>
-    /// Sends a request whose answer has only a few bytes. The deadline is short, so that another member is asked soon if one does not answer.
-    /// </summary>
+    /// <summary>Sends a request with a tiny answer. A short deadline soon moves it on to another member.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadShortAsync<T>(Call<T> call, CancellationToken cancel)
         where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel))!;
@@ -70,7 +68,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         var began = clock.GetTimestamp();
         var answer = await AskAsync(call, mayRepeat: false, AnswerDeadline, cancel);
         var took = Math.Min(clock.GetElapsedTime(began).Ticks, MaxCountedWrite.Ticks);
-        Volatile.Write(ref _writeTakes, ((3 * WriteTakes.Ticks) + took) / 4);
+        Volatile.Write(ref _writeTakes, ((3 * WriteTakes.Ticks) + took) / 4); // a moving average
         return answer;
     }
 
@@ -101,6 +99,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         _ring.Dispose();
     }
 
+    // Asks the members in turn. Returns null if the request must not be repeated, and its outcome is unknown.
     private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan within, CancellationToken cancel)
         where T : class, IAnswer
     {
@@ -155,9 +154,9 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                     return null;
                 }
             }
-            if (attempt % memberCount == 0)
+            if (attempt % memberCount == 0) // the end of a round
             {
-                // The files may have been replaced during the first round.
+                // Faults of certificates count only after two rounds, because the files may just have been replaced.
                 var lasts = attempt > memberCount && failures.Values.All(failure => failure.Lasts);
                 if (lasts || wait.IsOver || clock.GetElapsedTime(began) > MaxWaitWhenBusy)
                 {

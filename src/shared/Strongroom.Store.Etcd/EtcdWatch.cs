@@ -20,21 +20,21 @@ internal sealed class EtcdWatch : IStoreWatch
     }
 
     /// <summary>
-    /// A commit of this process often arrives here before its writer has received the answer. Such a commit need not be reported: the writer skips it
-    /// (<see cref="Advance"/>) before it releases the write lock. So changes that arrive under the lock count only if they are still here after its release.
+    /// Waits for a change to report. An own commit often arrives while its writer still has the write lock, and the
+    /// writer then skips it (<see cref="Advance"/>). So such a change counts only if it outlasts the lock.
     /// </summary>
     public async ValueTask WaitAsync(CancellationToken cancel)
     {
-        var awaited = Revision.None;
+        var seenUnderLock = Revision.None;
         while (true)
         {
             var firstUnreported = await _received.ForNewsAsync(cancel);
             var released = _store.LockReleased;
-            if (firstUnreported == awaited || released.IsCompleted)
+            if (firstUnreported == seenUnderLock || released.IsCompleted)
             {
                 return;
             }
-            awaited = firstUnreported;
+            seenUnderLock = firstUnreported;
             await released.WaitAsync(cancel);
         }
     }

@@ -26,7 +26,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         OthersWrote = true;
         if (await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is { } queued)
         {
-            await store.Queue.WaitAsync(_place, queued.Responses[1].ResponseRange, cancel);
+            await store.Queue.WaitAsync(_place, queue: queued.Responses[1].ResponseRange, cancel);
         }
     }
 
@@ -41,12 +41,12 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
             {
                 return CommitOutcome.Committed(new(firstTry.Header.Revision));
             }
-            _queued = true;
+            _queued = true; // A failed transaction enters the queue, and an unanswered one may have.
             if (firstTry is null)
             {
                 return CommitOutcome.Unknown;
             }
-            await store.Queue.WaitAsync(_place, firstTry.Responses[1].ResponseRange, cancel);
+            await store.Queue.WaitAsync(_place, queue: firstTry.Responses[1].ResponseRange, cancel);
 
             // The transaction may have failed only because there were other writers. That is not a conflict.
             var compared = await store.Etcd.ReadAsync((records, options) => records.TxnAsync(Transactions.Compares(store.Keys, transaction), options), cancel);

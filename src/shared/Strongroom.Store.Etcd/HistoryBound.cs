@@ -17,7 +17,7 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
     private int _commits;
     private long _bytes;
 
-    /// <summary>Counts a commit. It is counted only once, even if several watches deliver it.</summary>
+    /// <summary>Counts a commit once, even if several watches deliver it. Ends the chapter if it is full.</summary>
     public void Count(Revision revision, long bytes)
     {
         lock (_lock)

@@ -70,7 +70,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     private SocketsHttpHandler Handler()
     {
-        var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(1), ReadTls = Tls }.CreateHandler();
+        var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(1), ReadTls = LoadTlsFiles }.CreateHandler();
 
         // A watch may receive nothing for hours. These pings detect that its connection is dead.
         handler.KeepAlivePingDelay = TimeSpan.FromSeconds(20);
@@ -79,7 +79,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         return handler;
     }
 
-    private SslClientAuthenticationOptions Tls()
+    private SslClientAuthenticationOptions LoadTlsFiles()
     {
         var policy = Read(location.Ca, path =>
         {
@@ -93,6 +93,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
             return loaded;
         });
         var own = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
+        // A certificate that a root has issued needs no intermediate CAs from this machine.
         var isIssuedByRoot = policy.CustomTrustStore.Any(ca => ca.Subject == own.Issuer && ca.Issuer == ca.Subject);
         return new()
         {

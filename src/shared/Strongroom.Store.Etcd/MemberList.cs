@@ -39,17 +39,17 @@ internal sealed class MemberList : IDisposable
     /// <summary>The state of each member at the last check.</summary>
     public IReadOnlyList<StoreMember> States { get; private set; } = [];
 
-    /// <summary>Does not wait for the loop, because the loop may be waiting for an answer.</summary>
+    /// <summary>Stops the loop. Does not wait for it, because it may be waiting for an answer.</summary>
     public void Dispose() => _stop.Cancel();
 
     private async Task CheckAsync(CancellationToken stop)
     {
-        await FollowAsync(stop);
+        await RefreshListAsync(stop);
         States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop)));
         await ReturnToOwnMemberAsync(stop);
     }
 
-    // The first address is that of this machine's own member. After one failure, requests would otherwise stay with a distant or slow one.
+    // Goes back to this machine's member (the first address), so requests don't stay with a distant or slow one.
     private async Task ReturnToOwnMemberAsync(CancellationToken stop)
     {
         var own = _ring.All[0];
@@ -75,7 +75,7 @@ internal sealed class MemberList : IDisposable
     }
 
     // If etcd's own access control refuses to show the list, the members from the configuration stay in use.
-    private async Task FollowAsync(CancellationToken stop)
+    private async Task RefreshListAsync(CancellationToken stop)
     {
         foreach (var member in _ring.All.Prepend(_ring.First))
         {

@@ -37,7 +37,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     {
         lock (_lock)
         {
-            _order = _order with { First = Math.Max(0, Array.IndexOf(_order.Members, member)) };
+            _order = _order with { First = Math.Max(0, Array.IndexOf(_order.Members, member)) }; // 0 if it has left
         }
     }
 

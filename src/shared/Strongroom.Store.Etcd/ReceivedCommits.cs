@@ -73,6 +73,7 @@ internal sealed class ReceivedCommits(Revision after)
             }
         });
 
+    /// <summary>Waits until the buffer has room for more commits.</summary>
     public Task ForRoomAsync(CancellationToken cancel) => UntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
 
     /// <summary>Waits until there is something to report.</summary>
@@ -92,7 +93,7 @@ internal sealed class ReceivedCommits(Revision after)
         {
             if (_compacted && _commits.Count == 0)
             {
-                result = new(null, _reported);
+                result = new(Changes: null, _reported);
                 return;
             }
             var changes = new List<StoreChange>();
@@ -116,7 +117,7 @@ internal sealed class ReceivedCommits(Revision after)
         return commit;
     }
 
-    // Waits until a function of the fields returns a result.
+    // Calls findResult under the lock, now and after each change, until its result is not null.
     private async Task<T> UntilAsync<T>(Func<T?> findResult, CancellationToken cancel)
         where T : struct
     {
@@ -162,6 +163,6 @@ internal sealed class ReceivedCommits(Revision after)
             return first.Revision;
         }
 
-        return _compacted ? Revision.None : null;
+        return _compacted ? Revision.None : null; // None reports the compaction. Null keeps waiting.
     }
 }

@@ -59,7 +59,7 @@ internal static class Transactions
 
     private static void AddOperations(TxnRequest request, EtcdKeys keys, StoreTransaction transaction)
     {
-        request.Success.Add(Put(keys.Newest, ByteString.Empty));
+        request.Success.Add(Put(keys.Newest, ByteString.Empty)); // This key's revision marks the newest commit.
         foreach (var operation in transaction.Operations)
         {
             var key = keys.Record(operation.Path);

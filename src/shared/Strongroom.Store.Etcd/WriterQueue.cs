@@ -27,7 +27,6 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.WriteTakes);
 
     /// <summary>Waits until all places before this writer's own place are gone.</summary>
-    /// <param name="ownPlace">The key of this writer's own place.</param>
     /// <param name="queue">The queue, as it was read when this writer entered it.</param>
     public async Task WaitAsync(ByteString ownPlace, RangeResponse queue, CancellationToken cancel)
     {
@@ -44,14 +43,14 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         try
         {
             var readAt = queue.Kvs.First(place => place.Key == ownPlace).CreateRevision;
-            if (_stream is null)
+            if (_stream is null) // A new watch misses earlier changes, so the queue is read again.
             {
-                await FollowAsync(cancel);
+                await OpenWatchAsync(cancel);
                 queue = await store.Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel);
                 ahead = PlacesAhead(ownPlace, queue);
                 readAt = queue.Header.Revision;
             }
-            await WaitAsync(ahead, readAt, cancel);
+            await WaitUntilGoneAsync(ahead, readAt, cancel);
         }
         catch (Exception broken) when (broken is RpcException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
@@ -88,7 +87,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         return [.. queue.Kvs.Where(place => place.CreateRevision < entered).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
     }
 
-    private async Task FollowAsync(CancellationToken cancel)
+    private async Task OpenWatchAsync(CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(MaxLockTime);
@@ -99,7 +98,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         _nextAnswer = _stream.ResponseStream.MoveNext(CancellationToken.None);
     }
 
-    private async Task WaitAsync(List<ByteString> ahead, long readAt, CancellationToken cancel)
+    private async Task WaitUntilGoneAsync(List<ByteString> ahead, long readAt, CancellationToken cancel)
     {
         var timeout = Task.Delay(MaxLockTime, cancel);
         while (ahead.Count > 0)
@@ -109,7 +108,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
             {
                 await timeout; // throws if it was cancelled
                 ahead.RemoveAt(0);
-                await RemoveAsync(first);
+                await RemoveAsync(first); // That writer has died or is too slow.
             }
             else if (await _nextAnswer)
             {
@@ -127,7 +126,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
             }
             if (ahead.Count > 0 && ahead[0] != first)
             {
-                timeout = Task.Delay(MaxLockTime, cancel);
+                timeout = Task.Delay(MaxLockTime, cancel); // The next writer gets its own time.
             }
         }
     }

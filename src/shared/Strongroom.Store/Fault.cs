@@ -3,10 +3,7 @@ using System.Diagnostics;
 
 namespace Strongroom.Store;
 
-/// <summary>
-/// Named points at which tests can inject failures. The compiler removes the calls of <see cref="Point"/> from Release
-/// builds.
-/// </summary>
+/// <summary>Named points at which tests inject failures. Release builds omit calls of <see cref="Point"/>.</summary>
 public static class Fault
 {
     private static readonly ConcurrentDictionary<string, Action> Armed = new(StringComparer.Ordinal);

@@ -15,7 +15,7 @@ public sealed class Freshness
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     // If a read takes this long, the server also reads between rare calls.
-    private static readonly TimeSpan DistantRead = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan SlowRead = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(10);
 
     private readonly Follower _follower;
@@ -42,13 +42,13 @@ public sealed class Freshness
 
     private TimeSpan ReadTakes => new(Volatile.Read(ref _readTakes));
 
-    /// <summary>Whether a call may be answered at once.</summary>
+    /// <summary>Whether the last read is newer than the limit. Starts a background read before it expires.</summary>
     public bool IsWithin(TimeSpan limit)
     {
         var age = Age;
-        if (ReadTakes > DistantRead)
+        if (ReadTakes > SlowRead)
         {
-            Volatile.Write(ref _askedAt, _clock.Now.Ticks);
+            Volatile.Write(ref _askedAt, _clock.Now.Ticks); // keeps the background reads of a slow store going
         }
 
         if (age > RenewalAge(limit) && age < limit)
@@ -66,7 +66,7 @@ public sealed class Freshness
     public async ValueTask<bool> TryReadAsync(TimeSpan limit, TimeSpan patience, CancellationToken cancel)
     {
         var now = _clock.Now.Ticks;
-        var since = Interlocked.CompareExchange(ref _waitingSince, now, 0);
+        var since = Interlocked.CompareExchange(ref _waitingSince, now, 0); // 0: this caller is the first to wait
         var patienceLeft = patience - new TimeSpan(since == 0 ? 0 : now - since);
 
         // A caller waits for the read that has begun, and then for its own.
@@ -81,7 +81,7 @@ public sealed class Freshness
             return false;
         }
 
-        if (ReadTakes > DistantRead)
+        if (ReadTakes > SlowRead)
         {
             ReadInBackground(limit);
         }
@@ -92,7 +92,8 @@ public sealed class Freshness
     /// <inheritdoc cref="Follower.ReadAsync"/>
     public Task ReadAsync() => _follower.ReadAsync();
 
-    // Every read counts, and from its own start. With a distant store, the time in which a caller waits for that start would use up the limit.
+    // Returns the action that records a successful read. The age counts from the start of the read itself,
+    // because with a distant store, a caller's wait for that start would use up the limit.
     private Action BeginRead()
     {
         var began = _clock.Now.Ticks;
@@ -101,12 +102,13 @@ public sealed class Freshness
             Volatile.Write(ref _readAt, began);
             Volatile.Write(ref _waitingSince, 0);
 
-            // One long read, such as that during an election, must not count fully.
+            // A moving average. One long read, such as that during an election, must not count fully.
             var took = Math.Min(_clock.Now.Ticks - began, MaxWait.Ticks / 4);
             Volatile.Write(ref _readTakes, ((3 * ReadTakes.Ticks) + took) / 4);
         };
     }
 
+    // The age at which the next read starts: in time to end at half the limit, but not before a quarter of it.
     private TimeSpan RenewalAge(TimeSpan limit) => new(Math.Max(limit.Ticks / 4, (limit.Ticks / 2) - ReadTakes.Ticks));
 
     private void ReadInBackground(TimeSpan limit)
@@ -123,10 +125,10 @@ public sealed class Freshness
         {
             do
             {
-                // The pause is short, because admins can lower the limit.
+                // Waits until the next read is due, but only briefly, because admins can lower the limit.
                 await Task.Delay(new TimeSpan(Math.Clamp((RenewalAge(limit) - Age).Ticks, 0, MinWait.Ticks * 2)));
                 await ReadAsync();
-            } while (ReadTakes > DistantRead && _clock.Now.Ticks - Volatile.Read(ref _askedAt) < IdleAfter.Ticks);
+            } while (ReadTakes > SlowRead && _clock.Now.Ticks - Volatile.Read(ref _askedAt) < IdleAfter.Ticks);
         }
         catch (StoreException)
         {

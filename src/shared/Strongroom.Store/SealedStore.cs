@@ -31,10 +31,7 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>The position that is fully applied to the consumer.</summary>
     public HeadPosition Position => _state.Current.Position;
 
-    /// <summary>
-    /// The newest commit of which the consumer may already show a part. It is newer than <see cref="Position"/> while a commit is being
-    /// applied.
-    /// </summary>
+    /// <summary>Like <see cref="Position"/>, but includes a commit that the consumer is still applying.</summary>
     public HeadPosition Shown => _state.Shown;
 
     /// <summary>Position and hash of the newest applied head.</summary>
@@ -55,7 +52,7 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>Whether another's head shows a fork. Call <see cref="LookAsync"/> after the head has arrived, because lagging is not a fork.</summary>
     public bool Lacks(WitnessedHead seen) => _state.Current.Lacks(seen, _state.Recent.Find(seen.Head.Position));
 
-    /// <summary>Whether a head is certainly not in the history, even if admins have accepted that.</summary>
+    /// <summary>Whether a head is certainly not in the history. Admins' acceptances make no difference here.</summary>
     public bool Excludes(HeadId head) => _state.Current.Excludes(head);
 
     /// <inheritdoc cref="IStore.Members"/>
@@ -86,7 +83,7 @@ public sealed class SealedStore : IAsyncDisposable
         {
             throw new StoreException("A new cluster needs an empty store, but this one has records.");
         }
-        var head = new Head(new(keys.CurrentEpoch, 1), default, CommitId.Draw(), default, 0);
+        var head = new Head(new(keys.CurrentEpoch, 1), Previous: default, CommitId.Draw(), Sum: default, Records: 0);
         var transaction = new StoreTransaction([new(Head.Path, Revision.None)], [StoreOperation.Put(Head.Path, vault.SealHead(head))]);
         if ((await store.CommitAsync(transaction, cancel)).Status != CommitStatus.Committed)
         {
@@ -150,8 +147,7 @@ public sealed class SealedStore : IAsyncDisposable
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
     public Task LookAsync() => Committer.LookAsync();
 
-    /// <summary>Reads the store once, and returns whether everything up to a position is applied.</summary>
-    /// <returns>False if it is not applied, or if reading took too long.</returns>
+    /// <summary>Applies the commits up to a position. Returns false if one read does not reach it in time.</summary>
     public async ValueTask<bool> CatchUpAsync(HeadPosition position, TimeSpan within, CancellationToken cancel)
     {
         if (Position >= position)

@@ -98,11 +98,11 @@ public sealed unsafe class TlsContext : SafeHandle
         }
     }
 
-    // libssl calls this instead of its own check of the chain. It checks the client's proof of its key itself.
+    // Replaces libssl's check of the chain: 1 accepts, 0 refuses. libssl still checks the client's proof of its key.
     [UnmanagedCallersOnly]
     private static int Verify(nint store, nint options)
     {
-        X509_STORE_CTX_set_error(store, Refused);
+        X509_STORE_CTX_set_error(store, Refused); // stays unless the client is accepted below
         try
         {
             var refuse = GCHandle<TlsOptions>.FromIntPtr(options).Target.RefuseClient;
@@ -123,7 +123,7 @@ public sealed unsafe class TlsContext : SafeHandle
         }
     }
 
-    // Each offered name has its length in front. libssl has checked these lengths.
+    // The ALPN callback. Each offered name has its length in front. libssl has checked these lengths.
     [UnmanagedCallersOnly]
     private static int ChooseProtocol(nint ssl, byte** chosen, byte* chosenLength, byte* offered, uint offeredLength, nint options)
     {

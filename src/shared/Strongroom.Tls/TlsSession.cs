@@ -71,7 +71,7 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>Whether the session has bytes from the network that <see cref="Read"/> has not looked at.</summary>
     public bool HasReadAhead { get; private set; }
 
-    /// <summary>In DER. The client has proved that it has the key of the first one, and nothing else.</summary>
+    /// <summary>Returns the chain in DER. Only the client's possession of the leaf's key was checked.</summary>
     public byte[][] UncheckedClientCertificates()
     {
         lock (_lock)
@@ -81,8 +81,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    /// <summary>Continues the handshake.</summary>
-    /// <returns>false if it must wait for the network</returns>
+    /// <summary>Continues the handshake. Returns true when it is complete, false if it awaits the network.</summary>
     /// <exception cref="TlsException">The handshake has failed. An alert may be ready to send.</exception>
     /// <exception cref="IOException">The client has disconnected.</exception>
     public bool Accept()
@@ -102,7 +101,7 @@ public sealed unsafe class TlsSession : IDisposable
             fixed (byte* start = data)
             {
                 var length = InterpretResult(SSL_read(BeginCall(), start, data.Length));
-                _recordsOfKey += length > 0 ? 1 : 0;
+                _recordsOfKey += length > 0 ? 1 : 0; // Received records also count towards a key update.
                 return length;
             }
         }
@@ -167,7 +166,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    /// <summary>Returns the bytes for the network.</summary>
+    /// <summary>Moves all pending TLS records into the writer, for the network.</summary>
     public void Send(IBufferWriter<byte> records)
     {
         lock (_lock)
@@ -195,7 +194,7 @@ public sealed unsafe class TlsSession : IDisposable
         GC.KeepAlive(_context);
     }
 
-    // SSL_read does not return while the socket has further key updates. So a client could keep the thread forever.
+    // Ends the connection if one call takes too many steps. Endless key updates would keep SSL_read from returning.
     [UnmanagedCallersOnly]
     private static void CountStep(nint ssl, int where, int result)
     {
@@ -205,7 +204,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    // The following SSL_write sends the KeyUpdate. TLS 1.2 has none, so libssl refuses the call there.
+    // Asks for new keys when enough records have used them. The next SSL_write sends that. TLS 1.2 refuses the call.
     private void CountWrite(int length)
     {
         if (_recordsOfKey >= _context.Options.RecordsPerKey)
@@ -217,7 +216,7 @@ public sealed unsafe class TlsSession : IDisposable
         _recordsOfKey += 1 + (length / MaxRecord);
     }
 
-    // SSL_get_error reads the thread's error queue, which must be empty before each call.
+    // Returns the handle for a call of libssl. Empties the thread's error queue first, as SSL_get_error requires.
     private nint BeginCall()
     {
         ObjectDisposedException.ThrowIf(_ssl == 0, this);
@@ -243,6 +242,7 @@ public sealed unsafe class TlsSession : IDisposable
         return error;
     }
 
+    // Returns a positive result as it is, 0 if the client has closed, and null if the call must wait for the network.
     private int? InterpretResult(int result)
     {
         var error = result > 0 ? 0 : TakeError(result);

@@ -56,7 +56,7 @@ internal static class Fields
     public static T[] List<T>(CborReader reader, int max, Func<CborReader, T> item, string place)
     {
         // Each item needs at least one byte. So a count larger than the remaining bytes is refused before the array is allocated.
-        var count = reader.ReadStartArray().GetValueOrDefault(-1);
+        var count = reader.ReadStartArray().GetValueOrDefault(-1); // -1 (indefinite length) is too large as a uint
         if ((uint)count > max || count > reader.BytesRemaining)
         {
             throw new WireFormatException($"{place}: not a list of at most {max}");
@@ -136,6 +136,7 @@ internal static class Fields
         writer.WriteEndArray();
     }
 
+    // Consumes the next item only if it is null.
     private static bool IsNull(CborReader reader)
     {
         if (reader.PeekState() != CborReaderState.Null)

@@ -15,22 +15,15 @@ public sealed class FrameBuffer : IBufferWriter<byte>
     /// <summary>The bytes written since the last <see cref="Wipe"/>.</summary>
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _count);
 
-    /// <inheritdoc/>
     public void Advance(int count) => _count += count;
 
-    /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        Grow(sizeHint);
+        EnsureRoom(sizeHint);
         return _bytes.AsMemory(_count);
     }
 
-    /// <inheritdoc/>
-    public Span<byte> GetSpan(int sizeHint = 0)
-    {
-        Grow(sizeHint);
-        return _bytes.AsSpan(_count);
-    }
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     /// <summary>Overwrites the written bytes with zeros and empties the buffer.</summary>
     public void Wipe()
@@ -39,7 +32,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>
         _count = 0;
     }
 
-    private void Grow(int room)
+    private void EnsureRoom(int room)
     {
         if (_bytes.Length - _count >= Math.Max(room, 1))
         {

@@ -16,13 +16,12 @@ public sealed class FrameWriter
     private const int FirstCapacity = 32 * 1024;
     private readonly CborWriter _cbor = new(CborConformanceMode.Canonical, initialCapacity: FirstCapacity);
 
-    /// <summary>Writes a request.</summary>
     /// <exception cref="WireFormatException">the frame would be longer than the protocol allows</exception>
     public void Request<TRequest, TReply>(IBufferWriter<byte> output, ulong id, ulong epoch, ulong sequence, in TRequest request)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        Head(TRequest.Count, id, (ulong)TRequest.Function, epoch, sequence);
+        WriteHead(TRequest.Count, id, (ulong)TRequest.Function, epoch, sequence);
         request.Write(_cbor);
         Finish(output);
     }
@@ -37,27 +36,24 @@ public sealed class FrameWriter
             return;
         }
 
-        Head(TReply.Count, id, 0, epoch, sequence);
+        WriteHead(TReply.Count, id, functionOrRv: 0, epoch, sequence);
         reply.Write(_cbor);
         Finish(output);
     }
 
     /// <summary>Writes the reply to a refused request.</summary>
-    /// <param name="output">receives the frame</param>
-    /// <param name="id">the id of the request</param>
     /// <param name="rv">a CKR_ value, not 0</param>
-    /// <param name="epoch">the cluster's epoch</param>
     /// <param name="sequence">the sequence of the last change that this HSM has applied</param>
     /// <param name="cause">the reason; the same text for each kind of refusal</param>
     public void Refusal(IBufferWriter<byte> output, ulong id, ulong rv, ulong epoch, ulong sequence, string cause)
     {
         ArgumentOutOfRangeException.ThrowIfZero(rv);
-        Head(1, id, rv, epoch, sequence);
+        WriteHead(fieldCount: 1, id, rv, epoch, sequence);
         _cbor.WriteTextString(cause);
         Finish(output);
     }
 
-    private void Head(int fieldCount, ulong id, ulong functionOrRv, ulong epoch, ulong sequence)
+    private void WriteHead(int fieldCount, ulong id, ulong functionOrRv, ulong epoch, ulong sequence)
     {
         _cbor.Reset();
         _cbor.WriteStartArray(HeadCount + fieldCount);

@@ -12,11 +12,10 @@ public static class Frames
     // The array header and [id, function, epoch, sequence] need at least one byte each.
     private const int MinFrameLength = 5;
 
-    /// <summary>Removes the first frame from the received bytes.</summary>
+    /// <summary>Removes the first frame from the received bytes. Returns false if it is not complete yet.</summary>
     /// <param name="received">all unread bytes; advanced past the frame if it is complete</param>
     /// <param name="frame">the frame without its length, a slice of <paramref name="received"/></param>
     /// <param name="limit">the longest allowed frame, in bytes; checked as soon as the length is known</param>
-    /// <returns>false if the frame is not complete yet</returns>
     /// <exception cref="WireFormatException">the announced length is out of bounds</exception>
     public static bool TryTake(ref ReadOnlySequence<byte> received, out ReadOnlySequence<byte> frame, int limit = ProtocolLimits.Frame)
     {

@@ -55,6 +55,7 @@ internal static class PerformReplyFrame
         return head + value.Length;
     }
 
+    // Writes the head of a CBOR item (RFC 8949 3), and returns its length. Codes 24 to 27 announce 1 to 8 more bytes.
     private static int WriteHead(Span<byte> to, byte type, ulong value)
     {
         var (code, length) = value switch

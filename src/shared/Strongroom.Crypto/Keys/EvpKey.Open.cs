@@ -6,7 +6,6 @@ namespace Strongroom.Crypto;
 public sealed unsafe partial class EvpKey
 {
     /// <summary>Generates an RSA key pair (FIPS 186-5 A.1) and tests it.</summary>
-    /// <param name="bits">Length of the modulus, in bits.</param>
     /// <param name="exponent">The public exponent, little-endian: odd, at least 65537.</param>
     /// <exception cref="SelfTestException">The new key can't verify its own signature.</exception>
     public static EvpKey GenerateRsa(int bits, ReadOnlySpan<byte> exponent)
@@ -15,7 +14,7 @@ public sealed unsafe partial class EvpKey
         fixed (byte* e = exponent)
         {
             var parameters = stackalloc OsslParam[] { OsslParam.UInt32("bits"u8, &size), OsslParam.Number("e"u8, e, exponent.Length), OsslParam.End };
-            return Generate("RSA", parameters, null);
+            return Generate("RSA", parameters, curve: null);
         }
     }
 
@@ -34,14 +33,11 @@ public sealed unsafe partial class EvpKey
         fixed (byte* pe = e)
         {
             var parameters = stackalloc OsslParam[] { OsslParam.Number("n"u8, pn, n.Length), OsslParam.Number("e"u8, pe, e.Length), OsslParam.End };
-            return FromData("RSA", LibCrypto.SelectPublicKey, parameters, null);
+            return FromData("RSA", LibCrypto.SelectPublicKey, parameters, curve: null);
         }
     }
 
-    /// <summary>
-    /// Opens an RSA private key from its eight numbers, little-endian. This does not check them; see
-    /// <see cref="IsConsistent"/>.
-    /// </summary>
+    /// <summary>Opens an RSA private key (little-endian). Only <see cref="IsConsistent"/> checks the numbers.</summary>
     public static EvpKey OpenRsaPrivate(
         ReadOnlySpan<byte> n,
         ReadOnlySpan<byte> e,
@@ -74,12 +70,11 @@ public sealed unsafe partial class EvpKey
                 OsslParam.Number("rsa-coefficient1"u8, pqi, qi.Length),
                 OsslParam.End,
             };
-            return FromData("RSA", LibCrypto.SelectKeyPair, parameters, null);
+            return FromData("RSA", LibCrypto.SelectKeyPair, parameters, curve: null);
         }
     }
 
     /// <summary>Opens an EC public key.</summary>
-    /// <param name="curve">Its curve.</param>
     /// <param name="point">Uncompressed. Refused if it is not on the curve.</param>
     public static EvpKey OpenEcPublic(EcCurve curve, ReadOnlySpan<byte> point)
     {
@@ -95,11 +90,8 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    /// <summary>Opens an EC public key that was received from outside the HSM.</summary>
-    /// <param name="curve">Its curve.</param>
+    /// <summary>Opens an EC public key from outside the HSM. Returns false if the point is not on the curve.</summary>
     /// <param name="point">Uncompressed or compressed.</param>
-    /// <param name="key">The opened key, or null.</param>
-    /// <returns>False if the point is not on the curve.</returns>
     public static bool TryOpenEcPublic(EcCurve curve, ReadOnlySpan<byte> point, [NotNullWhen(true)] out EvpKey? key)
     {
         try
@@ -122,11 +114,7 @@ public sealed unsafe partial class EvpKey
         return false;
     }
 
-    /// <summary>
-    /// Opens an EC private key. This does not check that point and scalar belong together; see
-    /// <see cref="IsConsistent"/>.
-    /// </summary>
-    /// <param name="curve">Its curve.</param>
+    /// <summary>Opens an EC private key. Only <see cref="IsConsistent"/> checks that point and scalar match.</summary>
     /// <param name="scalar">Little-endian.</param>
     /// <param name="point">Uncompressed.</param>
     public static EvpKey OpenEcPrivate(EcCurve curve, ReadOnlySpan<byte> scalar, ReadOnlySpan<byte> point)
@@ -183,7 +171,7 @@ public sealed unsafe partial class EvpKey
             }
 
             var opened = new EvpKey(key, curve) { Raw = raw };
-            key = 0;
+            key = 0; // EvpKey owns it now, so the finally block must not free it.
             return curve is null ? opened : WithUncompressedPoint(opened, curve);
         }
         finally

@@ -21,7 +21,6 @@ public sealed unsafe partial class EvpKey
     }
 
     /// <summary>Opens a private key and computes its public key.</summary>
-    /// <param name="curve">Its curve.</param>
     /// <param name="seed">32 bytes, as in RFC 8032 and RFC 7748.</param>
     public static EvpKey OpenRawPrivate(RawCurve curve, ReadOnlySpan<byte> seed)
     {
@@ -34,7 +33,6 @@ public sealed unsafe partial class EvpKey
     }
 
     /// <summary>Opens a public key.</summary>
-    /// <param name="curve">Its curve.</param>
     /// <param name="point">32 bytes.</param>
     public static EvpKey OpenRawPublic(RawCurve curve, ReadOnlySpan<byte> point)
     {
@@ -52,7 +50,6 @@ public sealed unsafe partial class EvpKey
     /// X25519 accepts any 32 bytes by design (RFC 7748 5), except for a few that give the shared secret zero with every private key.
     /// libcrypto detects these when it computes a shared secret.
     /// </summary>
-    /// <param name="curve">Its curve.</param>
     /// <param name="point">32 bytes.</param>
     /// <param name="key">The opened key, or null if the bytes are not a valid public key.</param>
     public static bool TryOpenRawPublic(RawCurve curve, ReadOnlySpan<byte> point, [NotNullWhen(true)] out EvpKey? key)
@@ -106,8 +103,7 @@ public sealed unsafe partial class EvpKey
         return seed.Move();
     }
 
-    /// <summary>Signs with Ed25519 (RFC 8032 5.1.6). The input is the data itself, not its hash.</summary>
-    /// <param name="data">Any length.</param>
+    /// <summary>Signs with Ed25519 (RFC 8032 5.1.6). The input is the data, of any length, not its hash.</summary>
     /// <param name="signature">Receives 64 bytes.</param>
     public void SignWhole(ReadOnlySpan<byte> data, Span<byte> signature)
     {
@@ -116,7 +112,6 @@ public sealed unsafe partial class EvpKey
     }
 
     /// <summary>Verifies an Ed25519 signature (RFC 8032 5.1.7).</summary>
-    /// <param name="data">The signed data.</param>
     /// <param name="signature">Any length.</param>
     public bool VerifyWhole(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {

@@ -9,7 +9,7 @@ public sealed unsafe partial class EvpKey
     // Elements are only accessed by atomic exchange, so the thread that takes a context out owns it.
     private readonly ReadyContext?[] _idle = new ReadyContext?[IdleSlots];
 
-    /// <summary>Signs.</summary>
+    /// <summary>Signs with RSA or ECDSA. libcrypto returns ECDSA in DER, which is converted to r and s.</summary>
     /// <param name="scheme">A scheme that fits the type of the key.</param>
     /// <param name="input">A hash. For PKCS#1 without a digest: any data that is at least 11 bytes shorter than the modulus.</param>
     /// <param name="signature">Receives exactly <see cref="SignatureSize"/> bytes; may be longer.</param>
@@ -39,11 +39,9 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    /// <summary>Verifies.</summary>
+    /// <summary>Whether this key signed the input. An ECDSA signature is converted to DER for libcrypto.</summary>
     /// <param name="scheme">A scheme that fits the type of the key.</param>
-    /// <param name="input">The signed input.</param>
     /// <param name="signature">Any length.</param>
-    /// <returns>Whether this key signed this input.</returns>
     public bool Verify(in SignatureScheme scheme, ReadOnlySpan<byte> input, ReadOnlySpan<byte> signature)
     {
         if (signature.Length != SignatureSize)

@@ -26,8 +26,7 @@ public sealed unsafe partial class EvpKey : SafeHandle
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Reads a number of the key ("n", "e", "d", "rsa-factor1" … or "priv"), little-endian.</summary>
-    /// <param name="name">Name of the parameter in libcrypto.</param>
+    /// <summary>Reads a number by its libcrypto name ("n", "e", "d", "rsa-factor1", "priv"…), little-endian.</summary>
     /// <param name="length">Length of the result, in bytes. 0: as long as the number needs.</param>
     /// <exception cref="CryptoException">The key does not have this number, or the number is longer.</exception>
     public SecretBuffer ReadNumber(string name, int length = 0)

@@ -6,7 +6,6 @@ namespace Strongroom.Crypto;
 /// </summary>
 public static class PairwiseConsistency
 {
-    /// <summary>Tests a key pair.</summary>
     /// <exception cref="SelfTestException">The test failed. This process must not continue.</exception>
     public static void Test(EvpKey pair) => Test(pair, pair);
 
@@ -26,7 +25,7 @@ public static class PairwiseConsistency
     internal static void Test(EvpKey privateHalf, EvpKey publicHalf)
     {
         bool consistent;
-        if (privateHalf.Raw is null)
+        if (privateHalf.Raw is null) // RSA or ECDSA
         {
             consistent = Verifies(privateHalf, privateHalf.Curve is null ? SignatureScheme.Pkcs1(DigestAlgorithm.Sha256) : SignatureScheme.Ecdsa, publicHalf);
         }

@@ -33,20 +33,12 @@ public sealed class RawCurve
     /// <summary>The object identifier in DER (RFC 8410).</summary>
     public byte[] Oid { get; }
 
-    /// <summary>
-    /// Other names of the curve in CKA_EC_PARAMS: the PrintableString of PKCS#11, and the object identifiers that were used before RFC
-    /// 8410.
-    /// </summary>
+    /// <summary>Other names in CKA_EC_PARAMS: PKCS#11's PrintableString, and OIDs from before RFC 8410.</summary>
     public IReadOnlyList<byte[]> OtherNames { get; }
 
     /// <summary>Whether CKA_EC_PARAMS names this curve.</summary>
     public bool IsNamedBy(ReadOnlySpan<byte> parameters)
     {
-        if (parameters.SequenceEqual(Oid))
-        {
-            return true;
-        }
-
         foreach (var other in OtherNames)
         {
             if (parameters.SequenceEqual(other))
@@ -55,7 +47,7 @@ public sealed class RawCurve
             }
         }
 
-        return false;
+        return parameters.SequenceEqual(Oid);
     }
 
     public override string ToString() => Name;

@@ -1,7 +1,6 @@
 namespace Strongroom.Crypto;
 
 /// <summary>An RSA encryption scheme with its parameters (RFC 8017 7).</summary>
-/// <param name="Kind">The padding.</param>
 /// <param name="Digest">For OAEP: the hash function for the label.</param>
 /// <param name="Mgf">For OAEP: the hash function of the mask generation function.</param>
 /// <param name="Label">For OAEP: the label; may be empty.</param>
@@ -18,13 +17,11 @@ public readonly record struct RsaEncryption(
     /// <summary>RSAES-PKCS1-v1_5.</summary>
     public static RsaEncryption Pkcs1 => new(RsaEncryptionKind.Pkcs1);
 
-    /// <summary>RSAES-OAEP.</summary>
     public static RsaEncryption Oaep(DigestAlgorithm digest, DigestAlgorithm mgf, ReadOnlyMemory<byte> label) =>
         new(RsaEncryptionKind.Oaep, digest, mgf, label);
 
-    /// <summary>The longest input, in bytes.</summary>
+    /// <summary>The longest input, in bytes. Negative if the modulus is too short for the hash function.</summary>
     /// <param name="size">Length of the modulus, in bytes.</param>
-    /// <returns>The length in bytes. It is negative if the modulus is too short for the hash function.</returns>
     public int LongestInput(int size) =>
         Kind switch
         {

@@ -16,9 +16,6 @@ public sealed unsafe class RsaFactors : IDisposable
     private RsaFactors() => BN_CTX_start(_numbers);
 
     /// <summary>Computes p, q, d mod (p − 1), d mod (q − 1) and 1/q mod p. All numbers are little-endian.</summary>
-    /// <param name="n">The modulus.</param>
-    /// <param name="e">The public exponent.</param>
-    /// <param name="d">The private exponent.</param>
     /// <param name="isLargerFirst">Whether p is the larger prime. Both orders are valid.</param>
     /// <returns>The five numbers, which the caller must dispose. Null if n, e and d are not a key with two primes of similar size.</returns>
     public static SecretBuffer[]? Recover(ReadOnlySpan<byte> n, ReadOnlySpan<byte> e, ReadOnlySpan<byte> d, bool isLargerFirst)
@@ -43,15 +40,13 @@ public sealed unsafe class RsaFactors : IDisposable
             return null;
         }
 
-        // a is a small multiple of (p − 1)(q − 1), and b becomes p + q.
+        // The steps of SP 800-56B C.2: k * divisor is a small multiple of (p − 1)(q − 1), and b becomes p + q.
         var k = Subtract(Multiply(d, e), one);
-        var divisor = New();
-        Must(BN_gcd(divisor, Subtract(n, one), k, _numbers), "BN_gcd");
+        var divisor = Compute(gcd => BN_gcd(gcd, Subtract(n, one), k, _numbers), "BN_gcd");
         var (m, r) = Divide(Multiply(k, divisor), n);
         var (quotient, rest) = Divide(Subtract(n, r), Add(m, one));
         var b = Add(quotient, one);
-        var fourN = New();
-        Must(BN_lshift(fourN, n, 2), "BN_lshift");
+        var fourN = Compute(shifted => BN_lshift(shifted, n, 2), "BN_lshift");
         var square = Multiply(b, b);
         if (BN_is_zero(rest) != 1 || BN_cmp(square, fourN) <= 0)
         {

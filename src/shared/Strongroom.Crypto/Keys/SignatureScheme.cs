@@ -4,7 +4,6 @@ namespace Strongroom.Crypto;
 /// A signature scheme with all parameters that libcrypto needs before the input. It is the key of the cache of prepared contexts, so it is
 /// small and can be compared.
 /// </summary>
-/// <param name="Kind">The kind of scheme.</param>
 /// <param name="Digest">The hash function that made the input. Optional for Pkcs1, absent for Ecdsa.</param>
 /// <param name="Mgf">For PSS: the hash function of the mask generation function.</param>
 /// <param name="SaltLength">For PSS: length of the salt, in bytes.</param>

@@ -18,18 +18,13 @@ public static class PasswordHash
 
     private static readonly SemaphoreSlim Slots = new(AtATime);
 
-    /// <summary>Hashes a new password with a new salt.</summary>
+    /// <summary>Hashes a new password with a new salt, and returns the record to store.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
-    /// <param name="fips">Whether the cluster is in FIPS mode.</param>
-    /// <returns>The record to store.</returns>
     public static ValueTask<byte[]> CreateAsync(ReadOnlyMemory<byte> password, bool fips, CancellationToken cancel = default) =>
         CreateAsync(password, PasswordCost.Login, fips, cancel);
 
-    /// <summary>Hashes a new password with a given cost.</summary>
+    /// <summary>Hashes a new password with a given cost, and returns the record to store.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
-    /// <param name="cost">How expensive each guess is.</param>
-    /// <param name="fips">Whether the cluster is in FIPS mode.</param>
-    /// <returns>The record to store.</returns>
     public static async ValueTask<byte[]> CreateAsync(ReadOnlyMemory<byte> password, PasswordCost cost, bool fips, CancellationToken cancel = default)
     {
         var parameters = PasswordParameters.Draw(cost, fips);
@@ -37,9 +32,8 @@ public static class PasswordHash
         return [.. parameters.Encoded, .. hash.Span];
     }
 
-    /// <summary>Checks a password against a record. The comparison takes constant time.</summary>
+    /// <summary>Checks a password against a record from <c>CreateAsync</c>, in a constant-time comparison.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
-    /// <param name="record">From <c>CreateAsync</c>.</param>
     /// <exception cref="CryptoException">The record is malformed.</exception>
     public static async ValueTask<bool> VerifyAsync(ReadOnlyMemory<byte> password, ReadOnlyMemory<byte> record, CancellationToken cancel = default)
     {

@@ -34,7 +34,6 @@ public readonly struct PasswordParameters
     /// <summary>Set by tests, which log in thousands of times with passwords that protect nothing.</summary>
     internal static bool AreCheap { get; set; }
 
-    /// <summary>The encoding, 24 bytes.</summary>
     public ReadOnlySpan<byte> Encoded => _encoded;
 
     /// <summary>Returns the present default cost with a new salt.</summary>
@@ -45,9 +44,9 @@ public readonly struct PasswordParameters
         var encoded = new byte[Size];
         encoded[0] = Format;
         encoded[1] = fips ? Pbkdf2 : Scrypt;
-        encoded[6] = 8;
-        encoded[7] = 1;
-        var count = (fips, cost) switch
+        encoded[6] = 8; // scrypt's r
+        encoded[7] = 1; // scrypt's p
+        var iterationsOrN = (fips, cost) switch
         {
             (true, _) when AreCheap => 1000u,
             (false, _) when AreCheap => 1u << 5,
@@ -58,8 +57,8 @@ public readonly struct PasswordParameters
             (false, PasswordCost.DevelopmentLogin) => 1u << 12,
             (false, _) => 1u << 17,
         };
-        BinaryPrimitives.WriteUInt32LittleEndian(encoded.AsSpan(2), count);
-        RandomSource.Fill(encoded.AsSpan(8));
+        BinaryPrimitives.WriteUInt32LittleEndian(encoded.AsSpan(2), iterationsOrN);
+        RandomSource.Fill(encoded.AsSpan(8)); // the salt
         return new PasswordParameters(encoded);
     }
 

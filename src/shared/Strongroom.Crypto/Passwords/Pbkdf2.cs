@@ -6,10 +6,8 @@ namespace Strongroom.Crypto;
 /// </summary>
 public static class Pbkdf2
 {
-    /// <summary>Derives a key and stores it in locked memory.</summary>
+    /// <summary>Derives a key into locked memory. Password and salt can have any length.</summary>
     /// <param name="hash">The hash function of the HMAC.</param>
-    /// <param name="password">Any length.</param>
-    /// <param name="salt">Any length.</param>
     /// <param name="iterations">At least 1; a million takes about half a second.</param>
     /// <param name="length">Length of the key in bytes, at least 1.</param>
     public static SecretBuffer DeriveKey(DigestAlgorithm hash, ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, ulong iterations, int length)

@@ -14,12 +14,10 @@ public static class MlDsa
 
     private const int RandomSize = 32; // the random value rnd in FIPS 204, algorithm 2
 
-    /// <summary>Signs a message (FIPS 204 5.2).</summary>
-    /// <param name="set">The parameter set.</param>
+    /// <summary>Signs a message of any length (FIPS 204 5.2).</summary>
     /// <param name="secretKey">The seed or the expanded key.</param>
     /// <param name="context">At most 255 bytes.</param>
     /// <param name="deterministic">True: without random bytes (3.4). False: hedged.</param>
-    /// <param name="message">Any length.</param>
     public static byte[] Sign(MlDsaParameterSet set, ReadOnlySpan<byte> secretKey, ReadOnlySpan<byte> context, bool deterministic, ReadOnlySpan<byte> message)
     {
         using var stream = MlDsaStream.ForSigning(set, secretKey, context, deterministic);
@@ -42,11 +40,9 @@ public static class MlDsa
     }
 
     /// <summary>Signs a hash (HashML-DSA, FIPS 204 5.4.1).</summary>
-    /// <param name="set">The parameter set.</param>
     /// <param name="secretKey">The seed or the expanded key.</param>
     /// <param name="context">At most 255 bytes.</param>
     /// <param name="deterministic">True: without random bytes. False: hedged.</param>
-    /// <param name="algorithm">The hash function that made the hash.</param>
     /// <param name="hash">As long as the output of the hash function.</param>
     public static byte[] SignHash(
         MlDsaParameterSet set,
@@ -99,7 +95,6 @@ public static class MlDsa
     /// Signs a message representative μ that the caller has computed. μ is SHAKE256 of two parts: SHAKE256 of the public key, and the
     /// message with its context (FIPS 204 6.2, algorithm 7, line 6).
     /// </summary>
-    /// <param name="set">The parameter set.</param>
     /// <param name="secretKey">The seed or the expanded key.</param>
     /// <param name="deterministic">True: without random bytes. False: hedged.</param>
     /// <param name="representative">μ, 64 bytes.</param>
@@ -144,7 +139,7 @@ public static class MlDsa
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(representative.Length, RepresentativeSize);
         var signer = new MLDsaSigner(set.Parameters, deterministic);
-        MessageDigest(signer) = new GivenRepresentative(representative.ToArray());
+        MessageDigest(signer) = new GivenRepresentative(representative.ToArray()); // makes BouncyCastle use our μ
         signer.Init(signs, key);
         return signer;
     }

@@ -21,7 +21,6 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
 
     public static MlDsaParameterSet MlDsa87 { get; } = new(3, "ML-DSA-87", "0609608648016503040313", 2592, 4896, 4627, MLDsaParameters.ml_dsa_87);
 
-    /// <summary>All supported parameter sets.</summary>
     public static IReadOnlyList<MlDsaParameterSet> All { get; } = [MlDsa44, MlDsa65, MlDsa87];
 
     public override int SeedSize => 32;
@@ -38,6 +37,7 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
 
     public override bool IsPublicKey(ReadOnlySpan<byte> key) => IsNativePublicKey(key) || OpenPublic(key) is not null;
 
+    // Opens a seed or an expanded key in BouncyCastle. Null if it is malformed, or if a FIPS module must be used.
     internal MLDsaPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
     {
         using var copy = new PinnedCopy(secret);

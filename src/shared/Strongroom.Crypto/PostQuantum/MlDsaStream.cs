@@ -4,10 +4,7 @@ using Org.BouncyCastle.Crypto.Signers;
 
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// ML-DSA for a message that arrives in parts of any length. Only the hash of the message is kept in memory. Not
-/// thread-safe.
-/// </summary>
+/// <summary>ML-DSA for a message in parts of any length. Keeps only the message's hash. Not thread-safe.</summary>
 public sealed class MlDsaStream : IDisposable
 {
     private readonly MlDsaParameterSet _set;
@@ -36,8 +33,6 @@ public sealed class MlDsaStream : IDisposable
         _signer.Init(signs, new ParametersWithContext(key, context));
     }
 
-    /// <summary>Starts a signature.</summary>
-    /// <param name="set">The parameter set.</param>
     /// <param name="secretKey">The seed or the expanded key.</param>
     /// <param name="context">At most 255 bytes.</param>
     /// <param name="deterministic">True: without random bytes (FIPS 204 3.4). False: hedged.</param>
@@ -52,13 +47,11 @@ public sealed class MlDsaStream : IDisposable
         return new(set, signs: true, deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance), context, deterministic);
     }
 
-    /// <summary>Starts a verification.</summary>
     public static MlDsaStream ForVerifying(MlDsaParameterSet set, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> context) =>
         NativePostQuantumKey.TryOpenPublic(set, publicKey) is { } native
             ? new(set, native, context, deterministic: true)
             : new(set, signs: false, set.OpenPublic(publicKey) ?? throw PostQuantumParameterSet.Malformed(), context, deterministic: true);
 
-    /// <summary>Processes the next part.</summary>
     public void Update(ReadOnlySpan<byte> part)
     {
         if (_message is not null)
@@ -70,11 +63,10 @@ public sealed class MlDsaStream : IDisposable
         Signer.BlockUpdate(part);
     }
 
-    /// <summary>Returns the signature and ends.</summary>
+    /// <summary>Returns the signature. The stream can't be used afterwards.</summary>
     public byte[] Sign() => _native?.Sign(Representative(), _isDeterministic) ?? Signer.GenerateSignature();
 
-    /// <summary>Checks the signature and ends.</summary>
-    /// <param name="signature">Any length.</param>
+    /// <summary>Checks a signature of any length. The stream can't be used afterwards.</summary>
     public bool Verify(ReadOnlySpan<byte> signature) =>
         signature.Length == _set.SignatureSize && (_native?.Verify(Representative(), signature) ?? Signer.VerifySignature(signature.ToArray()));
 

@@ -7,7 +7,6 @@ namespace Strongroom.Crypto;
 public static class MlKem
 {
     /// <summary>Generates a shared secret, and a ciphertext from which the owner of the private key can recover it.</summary>
-    /// <param name="set">The parameter set.</param>
     /// <param name="publicKey">The encapsulation key.</param>
     /// <param name="ciphertext">Receives exactly <see cref="MlKemParameterSet.CiphertextSize"/> bytes.</param>
     /// <returns>The secret, 32 bytes. Null if the public key is invalid (FIPS 203 7.2).</returns>
@@ -34,14 +33,9 @@ public static class MlKem
         return secret.Move();
     }
 
-    /// <summary>
-    /// Recovers the shared secret. For an invalid ciphertext the result is a secret that looks random, not an error (FIPS 203 6.3, implicit
-    /// rejection).
-    /// </summary>
-    /// <param name="set">The parameter set.</param>
+    /// <summary>Recovers the 32-byte secret. A wrong ciphertext gives a random-looking one (FIPS 203 6.3).</summary>
     /// <param name="secretKey">The seed or the expanded key.</param>
     /// <param name="ciphertext">Exactly <see cref="MlKemParameterSet.CiphertextSize"/> bytes.</param>
-    /// <returns>The secret, 32 bytes.</returns>
     public static SecretBuffer Decapsulate(MlKemParameterSet set, ReadOnlySpan<byte> secretKey, ReadOnlySpan<byte> ciphertext)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(ciphertext.Length, set.CiphertextSize);

@@ -21,7 +21,6 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
 
     public static MlKemParameterSet MlKem1024 { get; } = new(3, "ML-KEM-1024", "0609608648016503040403", 1568, 3168, 1568, MLKemParameters.ml_kem_1024);
 
-    /// <summary>All supported parameter sets.</summary>
     public static IReadOnlyList<MlKemParameterSet> All { get; } = [MlKem512, MlKem768, MlKem1024];
 
     public override int SeedSize => 64;
@@ -35,6 +34,7 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
 
     public override bool IsPublicKey(ReadOnlySpan<byte> key) => IsNativePublicKey(key) || OpenPublic(key) is not null;
 
+    // Opens a seed or an expanded key in BouncyCastle. Null if it is malformed, or if a FIPS module must be used.
     internal MLKemPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
     {
         using var copy = new PinnedCopy(secret);

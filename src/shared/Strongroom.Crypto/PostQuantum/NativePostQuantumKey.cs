@@ -25,7 +25,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Opens a seed or an expanded private key.</summary>
+    /// <summary>Opens a seed or an expanded private key. Null if it is malformed, or libcrypto is too old.</summary>
     public static NativePostQuantumKey? TryOpen(PostQuantumParameterSet set, ReadOnlySpan<byte> secret)
     {
         if (secret.Length == set.SeedSize)
@@ -67,7 +67,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Signs a message representative μ with ML-DSA.</summary>
     public byte[] Sign(ReadOnlySpan<byte> representative, bool deterministic)
     {
-        var yes = 1;
+        var yes = 1; // The input is μ, and not the message.
         var isDeterministic = deterministic ? 1 : 0;
         var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.Int32("deterministic"u8, &isDeterministic), OsslParam.End };
         var signature = new byte[((MlDsaParameterSet)_set).SignatureSize];
@@ -87,7 +87,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Verifies the ML-DSA signature of a message representative μ.</summary>
     public bool Verify(ReadOnlySpan<byte> representative, ReadOnlySpan<byte> signature)
     {
-        var yes = 1;
+        var yes = 1; // The input is μ, and not the message.
         var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.End };
         using var operation = new Operation(this);
         Must(EVP_PKEY_verify_message_init(operation.Context, operation.Signature, parameters), "EVP_PKEY_verify_message_init");

@@ -15,17 +15,14 @@ public sealed class ClearedWriter : IBufferWriter<byte>, IDisposable
     /// <summary>The written bytes. Valid until the next write or <see cref="Dispose"/>.</summary>
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _count);
 
-    /// <inheritdoc/>
     public void Advance(int count) => _count += count;
 
-    /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        Grow(sizeHint);
+        EnsureRoom(sizeHint);
         return _bytes.AsMemory(_count);
     }
 
-    /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public void Dispose()
@@ -35,7 +32,7 @@ public sealed class ClearedWriter : IBufferWriter<byte>, IDisposable
         _count = 0;
     }
 
-    private void Grow(int room)
+    private void EnsureRoom(int room)
     {
         if (_bytes.Length - _count >= Math.Max(room, 1))
         {

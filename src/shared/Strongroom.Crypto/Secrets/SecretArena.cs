@@ -16,6 +16,8 @@ public static unsafe partial class SecretArena
     private const int Memlock = 8; // RLIMIT_MEMLOCK, getrlimit(2).
     private const int MinSize = 32;
     private const int Orders = 18; // 32 bytes … 4 MiB
+    private const int Next = 0; // indexes of the two pointers at the start of a free block
+    private const int Previous = 1;
     private const byte Interior = 0xFF;
     private const byte FreeFlag = 0x80;
 
@@ -36,7 +38,7 @@ public static unsafe partial class SecretArena
     {
         try
         {
-            if (Base is null)
+            if (Base is null) // Reading the field runs the type initializer, which maps the memory.
             {
                 throw new CryptoException("The secret arena was not mapped.");
             }
@@ -66,7 +68,7 @@ public static unsafe partial class SecretArena
 
             var block = (byte*)FreeLists[freeOrder];
             Unlink(block, freeOrder);
-            while (freeOrder > order)
+            while (freeOrder > order) // halves a larger block, and frees the upper half each time
             {
                 freeOrder--;
                 Link(block + (MinSize << freeOrder), freeOrder);
@@ -85,7 +87,7 @@ public static unsafe partial class SecretArena
         {
             var order = (int)State[IndexOf(block)];
             _used -= MinSize << order;
-            while (order < Orders - 1)
+            while (order < Orders - 1) // merges the block with its buddy as long as that is free
             {
                 var buddy = Base + ((block - Base) ^ (MinSize << order));
                 if (State[IndexOf(buddy)] != (byte)(order | FreeFlag))
@@ -104,6 +106,7 @@ public static unsafe partial class SecretArena
         }
     }
 
+    // Returns the smallest order whose blocks (MinSize << order bytes) have room for this length.
     private static int OrderOf(int length) => length <= MinSize ? 0 : BitOperations.Log2((uint)(length - 1)) + 1 - BitOperations.Log2(MinSize);
 
     private static int IndexOf(byte* block) => (int)((block - Base) / MinSize);
@@ -113,11 +116,11 @@ public static unsafe partial class SecretArena
     private static void Link(byte* block, int order)
     {
         var links = (nint*)block;
-        links[0] = FreeLists[order];
-        links[1] = 0;
-        if (links[0] != 0)
+        links[Next] = FreeLists[order];
+        links[Previous] = 0;
+        if (links[Next] != 0)
         {
-            ((nint*)links[0])[1] = (nint)block;
+            ((nint*)links[Next])[Previous] = (nint)block;
         }
 
         FreeLists[order] = (nint)block;
@@ -127,29 +130,29 @@ public static unsafe partial class SecretArena
     private static void Unlink(byte* block, int order)
     {
         var links = (nint*)block;
-        if (links[0] != 0)
+        if (links[Next] != 0)
         {
-            ((nint*)links[0])[1] = links[1];
+            ((nint*)links[Next])[Previous] = links[Previous];
         }
 
-        if (links[1] != 0)
+        if (links[Previous] != 0)
         {
-            ((nint*)links[1])[0] = links[0];
+            ((nint*)links[Previous])[Next] = links[Next];
         }
         else
         {
-            FreeLists[order] = links[0];
+            FreeLists[order] = links[Next];
         }
 
-        links[0] = 0;
-        links[1] = 0;
+        links[Next] = 0;
+        links[Previous] = 0;
     }
 
     private static byte[] InitialState()
     {
         var state = new byte[Size / MinSize];
         Array.Fill(state, Interior);
-        state[0] = Orders - 1 | FreeFlag;
+        state[0] = Orders - 1 | FreeFlag; // The whole arena is one free block of the highest order.
         return state;
     }
 
@@ -191,7 +194,7 @@ public static unsafe partial class SecretArena
         return arena;
     }
 
-    // Every process may raise its soft limit to the hard one.
+    // Raises the soft limit [0] to the hard one [1], which every process may do.
     private static void RaiseLockLimit()
     {
         var limit = stackalloc ulong[2];

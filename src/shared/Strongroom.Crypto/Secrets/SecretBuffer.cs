@@ -33,8 +33,7 @@ public sealed unsafe class SecretBuffer : IDisposable
 
     internal byte* Pointer => _block is not null ? _block : throw new ObjectDisposedException(nameof(SecretBuffer));
 
-    /// <summary>Allocates a buffer of zeros.</summary>
-    /// <param name="length">Length in bytes; 0 is allowed.</param>
+    /// <summary>Allocates a buffer of zeros. The length may be 0.</summary>
     /// <exception cref="SecretArenaFullException">There is no free block of this size.</exception>
     public static SecretBuffer Allocate(int length) => new(length);
 
@@ -47,7 +46,6 @@ public sealed unsafe class SecretBuffer : IDisposable
     }
 
     /// <summary>Allocates a buffer of random bytes.</summary>
-    /// <param name="length">Length in bytes.</param>
     public static SecretBuffer Random(int length)
     {
         using var buffer = new SecretBuffer(length);

@@ -3,7 +3,6 @@ namespace Strongroom.Crypto;
 /// <summary>One known-answer test.</summary>
 /// <param name="Source">The document or file that contains the vector.</param>
 /// <param name="Expected">The expected answer, in upper-case hexadecimal.</param>
-/// <param name="Compute">Computes the answer of this process.</param>
 internal sealed record KnownAnswer(string Name, string Source, string Expected, Func<byte[]> Compute)
 {
     /// <summary>Whether the vector has a key or salt that is too short for a FIPS module. The module tests that algorithm itself.</summary>

@@ -7,14 +7,14 @@ public static partial class SelfTests
     {
         var output = new byte[256];
         using var key = EvpKey.FromPkcs8(Convert.FromHexString(RsaPrivateKey));
-        var scheme = RsaEncryption.Oaep(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, default);
+        var scheme = RsaEncryption.Oaep(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, label: default);
         return key is not null && key.TryDecrypt(scheme, Convert.FromHexString(OaepCiphertext), output, out var length) ? output[..length] : [];
     }
 
     private static byte[] EcdhAgreed()
     {
         var scalar = Convert.FromHexString("0612465C89A023AB17855B0A6BCEBFD3FEBB53AEF84138647B5352E02C10C346");
-        Array.Reverse(scalar);
+        Array.Reverse(scalar); // EvpKey takes little-endian numbers.
         const string Point =
             "04B59CC7671DD6A6B836E2CD9396EF5618B2FF3E8192DD7C9D36C27CB56FF916614826D9DBD5AE64CDD8575068BBC9E63F231EA57ED03248844C09331B95392053";
         const string PeerPoint =

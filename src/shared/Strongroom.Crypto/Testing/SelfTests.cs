@@ -24,10 +24,7 @@ public static partial class SelfTests
     /// <summary>libcrypto's version, for logs.</summary>
     public static string LibraryVersion => Binding.LibCrypto.Version;
 
-    /// <summary>
-    /// Runs all tests. If the program is compiled just in time, the compilation takes longer than the tests: 0.3 s for ML-DSA and ML-KEM.
-    /// </summary>
-    /// <returns>The number of tests.</returns>
+    /// <summary>Runs all tests, and returns their number. JIT compilation adds 0.3 s for ML-DSA and ML-KEM.</summary>
     /// <exception cref="SelfTestException">A test failed. The message names it. The process must not serve.</exception>
     public static int Run()
     {
@@ -70,14 +67,14 @@ public static partial class SelfTests
     private static byte[] StretchedKey()
     {
         var output = new byte[64];
-        PasswordDerivation.Pbkdf2(DigestAlgorithm.Sha256, "passwd"u8, "salt"u8, 1, output);
+        PasswordDerivation.Pbkdf2(DigestAlgorithm.Sha256, "passwd"u8, "salt"u8, iterations: 1, output);
         return output;
     }
 
     private static byte[] HardStretchedKey()
     {
         var output = new byte[64];
-        PasswordDerivation.Scrypt(default, default, 16, 1, 1, output);
+        PasswordDerivation.Scrypt(password: default, salt: default, n: 16, r: 1, p: 1, output);
         return output;
     }
 
@@ -101,7 +98,7 @@ public static partial class SelfTests
     private static byte[] GcmSealed()
     {
         var output = new byte[32];
-        Aead.Seal(new byte[32], new byte[12], default, new byte[16], output);
+        Aead.Seal(key: new byte[32], nonce: new byte[12], associated: default, plaintext: new byte[16], output);
         return output;
     }
 
@@ -162,7 +159,7 @@ public static partial class SelfTests
     {
         var hash = Hash(DigestAlgorithm.Sha256, TwentyZeros);
         var modulus = Convert.FromHexString(PssPublicModulus);
-        Array.Reverse(modulus);
+        Array.Reverse(modulus); // EvpKey takes little-endian numbers.
         using var key = EvpKey.OpenRsaPublic(modulus, [1, 0, 1]);
         var scheme = SignatureScheme.Pss(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, 32);
         return Verdict(key.Verify(scheme, hash, Convert.FromHexString(PssSignature)));
@@ -178,7 +175,7 @@ public static partial class SelfTests
     private static byte[] EcPairGenerated()
     {
         using var key = EvpKey.GenerateEc(EcCurve.P256); // this already runs the pairwise consistency test
-        return [1];
+        return Verdict(isVerified: true);
     }
 
     private static byte[] Ed25519Signed()

@@ -66,7 +66,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         }
         catch when (createdPublicKey is { } unused)
         {
-            // The first failure names the cause.
+            // Removes the public key again. An error here must not hide the first one.
             await target.DestroyAsync(unused).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
@@ -104,7 +104,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
-    // Programs find a key's certificate by its id. Empty if no earlier command has stored a certificate for this key.
+    // Returns the CKA_ID of this key's stored certificate, by which programs pair the two. Empty if there is none.
     private async Task<byte[]> IdOfCertificateAsync()
     {
         if (key.PublicKey is null)
@@ -117,7 +117,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         return hasCertificate ? id : [];
     }
 
-    // A user who asks for another label or id gets a second copy.
+    // Returns a stored token key with this public key, or null. A key with another wanted label or id does not count.
     private async Task<ulong?> FindAsync(ulong keyClass, ImportTemplate wanted)
     {
         if (key.PublicKey is null || wanted[Cka.Token].Value is not { Span: [not 0] })

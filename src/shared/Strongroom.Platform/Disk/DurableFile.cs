@@ -11,11 +11,8 @@ public static class DurableFile
     }
 
     /// <summary>Replaces a file: writes a new file in the same directory, fsyncs it, renames it, and fsyncs the directory.</summary>
-    /// <param name="path">The file to replace.</param>
-    /// <param name="content">The whole new content.</param>
     /// <param name="mode">The mode of the file, independent of the umask; null: 0666 with the umask.</param>
-    /// <param name="draft">The name of the new file before it is renamed, in the same directory; null: a name that no other process
-    /// uses.</param>
+    /// <param name="draft">The temporary file, in the same directory; null: a name unique to this process.</param>
     /// <exception cref="IOException">A step failed. The old file still exists, unless only the fsync of the directory failed.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft = null) =>
         Write(path, content, mode, draft, Rights.OfMode);
@@ -35,9 +32,7 @@ public static class DurableFile
     public static void Publish(string path, ReadOnlySpan<byte> content) =>
         Write(path, content, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead, draft: null, Rights.OfDirectory);
 
-    /// <summary>
-    /// Renames a file, and replaces an existing file with the new name. The file must be in the same directory, and must have been fsynced.
-    /// </summary>
+    /// <summary>Renames an fsynced file within its directory, and replaces any file with the new name.</summary>
     /// <exception cref="IOException">The file could not be renamed, or the new name is not durable.</exception>
     public static void Rename(string from, string to)
     {
@@ -45,10 +40,7 @@ public static class DurableFile
         DiskSync.DirectoryOf(to);
     }
 
-    /// <summary>
-    /// Writes a command's output to the place that the user has named, which can be a link, a pipe or a terminal. If it is a file, makes it
-    /// durable.
-    /// </summary>
+    /// <summary>Writes a command's output to a file, link, pipe or terminal. A file is made durable.</summary>
     /// <exception cref="IOException">The output was not written, or is not durable.</exception>
     public static void WriteOutput(string path, ReadOnlySpan<byte> content)
     {

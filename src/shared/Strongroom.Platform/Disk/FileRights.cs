@@ -25,7 +25,7 @@ internal static partial class FileRights
     /// <exception cref="IOException">Some users would lose their access.</exception>
     public static void Copy(string path, SafeFileHandle draft) => Copy(path, draft, File.GetUnixFileMode(path) & ~Special);
 
-    /// <summary>Lets the users who could replace a new file in this directory also write it in place.</summary>
+    /// <summary>Lets all users who can replace files in the directory also write the draft.</summary>
     public static void AddWriters(string directory, SafeFileHandle draft)
     {
         var mode = File.GetUnixFileMode(directory);
@@ -44,7 +44,7 @@ internal static partial class FileRights
         // Only members can give a file to a group. Nobody loses access if the group of a private file changes.
         var isPrivate = (mode & ~OfOwner) == UnixFileMode.None;
         var hasOwner = fchown(descriptor, user, group) == 0 || (isPrivate && fchown(descriptor, user, Unchanged) == 0);
-        Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path);
+        Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path); // All can read it, whoever owns it.
         if (!hasOwner && fchown(descriptor, Unchanged, group) != 0)
         {
             mode &= ~UnixFileMode.GroupWrite; // The draft has another group.

@@ -24,7 +24,7 @@ public static partial class SharedFolder
     /// <summary>Returns the mode for a new file or folder. In a shared folder, both users get the owner's rights.</summary>
     public static UnixFileMode ModeOf(string path, UnixFileMode mode) =>
         OperatingSystem.IsLinux() && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && HasSharingAcl(folder, OfNewFiles)
-            ? mode | (UnixFileMode)((int)(mode & OfOwner) >> 3)
+            ? mode | (UnixFileMode)((int)(mode & OfOwner) >> 3) // copies the owner's bits to the group bits (ACL mask)
             : mode;
 
     /// <summary>Whether the file or folder has an ACL of <see cref="Share"/>.</summary>
@@ -36,7 +36,6 @@ public static partial class SharedFolder
     /// <summary>Shares a folder and all in it that belongs to this process's user. Links in the folder are not followed.</summary>
     /// <param name="owner">The id of the user who can read and write.</param>
     /// <param name="guest">The id of the other user.</param>
-    /// <param name="canWrite">Whether the guest can write too.</param>
     /// <exception cref="IOException">The file system has refused an ACL.</exception>
     public static void Share(string folder, uint owner, uint guest, bool canWrite)
     {
@@ -90,22 +89,22 @@ public static partial class SharedFolder
         }
 
         var error = Marshal.GetLastPInvokeError();
-        if (error is not (NotPermitted or Missing or Denied))
+        if (error is not (NotPermitted or Missing or Denied)) // Other users' files and deleted files are skipped.
         {
             throw new IOException($"Cannot set the ACL of {path}: {Marshal.GetPInvokeErrorMessage(error)}");
         }
     }
 
-    // Compares only the two entries for groups, because a file's mode changes others.
+    // Recognizes our ACL by its two entries for groups, because chmod changes the other entries.
     private static bool HasSharingAcl(string path, string name)
     {
         Span<byte> found = stackalloc byte[Length];
         const int GroupsOffset = 4 + (3 * 8);
-        var expected = Encode(0, 0, 0, 0).AsSpan();
+        var expected = Encode(owner: 0, guest: 0, rights: 0, enter: 0).AsSpan();
         return getxattr(path, name, found, Length) == Length && found.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
     }
 
-    // The form of linux/posix_acl_xattr.h. The entry that gives root's group nothing tells this ACL from one that a person has set.
+    // Encodes an ACL as in linux/posix_acl_xattr.h. Each entry has a tag, rights and an id.
     private static byte[] Encode(uint owner, uint guest, ushort rights, ushort enter)
     {
         const uint Nobody = uint.MaxValue;
@@ -113,15 +112,15 @@ public static partial class SharedFolder
         (ushort Tag, int Rights, uint Id)[] users = [(0x02, all, owner), (0x02, rights | enter, guest)];
         (ushort Tag, int Rights, uint Id)[] entries =
         [
-            (0x01, all, Nobody),
-            .. users.OrderBy(user => user.Id),
-            (0x04, 0, Nobody),
-            (0x08, 0, 0),
-            (0x10, all, Nobody),
-            (0x20, 0, Nobody),
+            (0x01, all, Nobody), // ACL_USER_OBJ
+            .. users.OrderBy(user => user.Id), // ACL_USER
+            (0x04, 0, Nobody), // ACL_GROUP_OBJ
+            (0x08, 0, 0), // ACL_GROUP: nothing for root's group. This tells our ACL from one that a person has set.
+            (0x10, all, Nobody), // ACL_MASK
+            (0x20, 0, Nobody), // ACL_OTHER
         ];
         var acl = new byte[Length];
-        acl[0] = 2;
+        acl[0] = 2; // the version
         foreach (var (index, entry) in entries.Index())
         {
             var place = acl.AsSpan(4 + (8 * index));

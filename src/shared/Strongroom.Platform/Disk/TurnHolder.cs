@@ -12,7 +12,6 @@ namespace Strongroom.Files;
 /// </summary>
 /// <param name="Pid">Process id; 0 if no process has the lock.</param>
 /// <param name="Started">Distinguishes the process from a later one with the same id.</param>
-/// <param name="Turn">Counts how often the process has taken the lock.</param>
 public readonly record struct TurnHolder(long Pid, long Started, long Turn)
 {
     /// <summary>Offset in the lock file.</summary>
@@ -67,8 +66,8 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
         {
             // The second field is the program's name in parentheses, which can contain any characters.
             var text = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"));
-            var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-            return (fields[0][0], long.Parse(fields[19], CultureInfo.InvariantCulture));
+            var fields = text[(text.LastIndexOf(')') + 2)..].Split(' '); // begins with field 3, the state
+            return (fields[0][0], long.Parse(fields[19], CultureInfo.InvariantCulture)); // 19: field 22, starttime
         }
         catch (IOException)
         {

@@ -15,10 +15,10 @@ internal static partial class WindowsSync
     private const int AddFile = 2; // FILE_ADD_FILE
     private const int BackupSemantics = 0x02000000; // needed to open a directory
 
-    /// <summary>Does nothing for a pipe or console.</summary>
+    /// <summary>Flushes a file, but not a pipe or console. Returns 0 or the error number.</summary>
     public static int File(SafeFileHandle file) => GetFileType(file) > DiskFile || FlushFileBuffers(file) != 0 ? 0 : Marshal.GetLastPInvokeError();
 
-    /// <summary>Does nothing if the file system can't flush directories, or if this user can't have added a file.</summary>
+    /// <summary>Flushes a directory. Also returns 0 if that is unsupported, or this user can't add files.</summary>
     public static int Directory(string path)
     {
         using var directory = CreateFileW(path, AddFile, FileShare.ReadWrite | FileShare.Delete, 0, FileMode.Open, BackupSemantics, 0);

@@ -10,7 +10,6 @@ namespace Strongroom.Files;
 /// <param name="Hsm">hsm-…</param>
 /// <param name="Address">IP address</param>
 /// <param name="Port">the port for applications</param>
-/// <param name="Zone">availability zone</param>
 public sealed record HsmPlace(string Hsm, string Address, int Port, string Zone)
 {
     /// <summary>An HSM that starts with this file in its state directory gives up all other HSMs, as soon as admins accept its store.</summary>

@@ -22,7 +22,10 @@ public static partial class MachineCas
 
     private static string Folders => Environment.GetEnvironmentVariable(FolderVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_dir())!;
 
-    /// <summary>Call this before the program starts a thread. Afterwards, a connection trusts the machine's CAs only through <see cref="Policy"/>.</summary>
+    /// <summary>
+    /// Hides the machine's CAs from .NET, so that connections trust them only through <see cref="Policy"/>.
+    /// Call this before the program starts a thread.
+    /// </summary>
     public static void Defer()
     {
         if (OperatingSystem.IsLinux())
@@ -37,7 +40,7 @@ public static partial class MachineCas
     /// <summary>Returns the policy for a server with a public certificate. Null stands for .NET's default.</summary>
     public static X509ChainPolicy? Policy() => _isDeferred ? Read(Bundle, Folders) : null;
 
-    /// <summary>Returns null if no CA contains this name. Searching their bytes is much faster than parsing them.</summary>
+    /// <summary>Like <see cref="Read"/>, but null if a fast search of the CAs' bytes lacks the issuer.</summary>
     internal static X509ChainPolicy? ReadIfNamed(X500DistinguishedName issuer, string bundle, string folders)
     {
         var encoded = BlocksIn(FilesIn(bundle, folders)).Select(Convert.FromBase64String);
@@ -55,7 +58,7 @@ public static partial class MachineCas
             _lastParsed = last;
         }
 
-        var policy = PrivateCa.Policy("");
+        var policy = PrivateCa.Policy(pem: "");
         policy.CustomTrustStore.AddRange(last.Certificates);
         return policy;
     }

@@ -47,7 +47,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
             }
         };
 
-    /// <summary>Adds an idle connection. Returns null if it exceeds a limit and no connection within that limit is idle.</summary>
+    /// <summary>Adds an idle connection. At a limit, closes the oldest idle one within it, or returns null.</summary>
     /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
     public Connection? Admit(Action close, string address = "")
     {
@@ -68,11 +68,11 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
                 }
 
                 _evicted++;
-                oldest.Dispose();
+                oldest.Dispose(); // only removes it here; it is closed outside the lock
             }
 
             Count(address, +1);
-            added.EndRequest();
+            added.EndRequest(); // marks it as idle
         }
 
         oldest?.Close();

@@ -16,8 +16,7 @@ public static class PrivateCa
         return handler;
     }
 
-    /// <summary>Returns the policy that checks a server's certificate.</summary>
-    /// <param name="pem">The certificates of the CAs.</param>
+    /// <summary>Returns a policy that accepts only server certificates from the CAs in a PEM text.</summary>
     /// <param name="offline">Forbids the download of intermediate certificates that the server does not send.</param>
     public static X509ChainPolicy Policy(string pem, bool offline = false)
     {

@@ -13,7 +13,6 @@ public sealed class RequestSigner(string accessKeyId, string secret, string regi
     /// <summary>Creates a POST request. The signature covers the body, the header Host and all X-Amz headers.</summary>
     /// <param name="url">A URL without a query string.</param>
     /// <param name="body">JSON in UTF-8.</param>
-    /// <param name="now">The time of the signature.</param>
     /// <param name="target">The X-Amz-Target of the protocol AWS JSON 1.1, whose Content-Type is also signed. Null for a REST API.</param>
     public HttpRequestMessage Post(Uri url, byte[] body, DateTimeOffset now, string? target = null)
     {

@@ -25,7 +25,8 @@ public static class ReplacedCode
         }
     }
 
-    // The fields are address, permissions, offset, device, inode and path. See proc_pid_maps(5).
+    // Returns the deleted files that are mapped as executable (x) in proc_pid_maps(5).
+    // Its fields are address, permissions, offset, device, inode and path.
     internal static string[] Parse(IEnumerable<string> mappings) =>
         [
             .. mappings

@@ -39,7 +39,6 @@ public sealed class SecretLine : IDisposable
     public bool IsEndOfInput => _saved.Length == 0;
 
     /// <summary>Reads only to the end of the line, because the next line of a pipe may be the answer to the next question.</summary>
-    /// <param name="input">a file or pipe</param>
     /// <param name="longest">the maximum length in bytes of UTF-8</param>
     /// <returns>null if the line is longer</returns>
     public static SecretLine? Read(Stream input, int longest)
@@ -78,7 +77,6 @@ public sealed class SecretLine : IDisposable
         return null;
     }
 
-    /// <summary>Clears the secret.</summary>
     public void Dispose()
     {
         CryptographicOperations.ZeroMemory(_text);

@@ -5,11 +5,9 @@ namespace Strongroom.Files;
 /// </summary>
 /// <param name="Shell">bash, zsh or fish</param>
 /// <param name="Example">the command that installs the file</param>
-/// <param name="Script">its text</param>
 public sealed record ShellCompletion(string Shell, string Example, string Script)
 {
-    /// <summary>The files for all shells.</summary>
-    /// <param name="program">the program's name, e.g. cloudhsm-cli</param>
+    /// <summary>Returns the files of a program such as cloudhsm-cli, for all shells.</summary>
     public static IReadOnlyList<ShellCompletion> Of(string program)
     {
         ArgumentNullException.ThrowIfNull(program);

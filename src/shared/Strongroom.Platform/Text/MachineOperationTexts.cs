@@ -3,7 +3,6 @@ namespace Strongroom.Files;
 /// <summary>The <see cref="OperationTexts"/> that change the list of machines. A pin is the SHA-256 of a machine's certificate.</summary>
 public static class MachineOperationTexts
 {
-    /// <summary>The admission of a machine.</summary>
     public static string Add(string name, string address, string zone, string rootOfTrust, ReadOnlySpan<byte> pin) =>
         $"add the machine {name} at {address} in zone {zone}, with the root of trust {rootOfTrust} and the certificate {Convert.ToHexStringLower(pin)}";
 
@@ -11,7 +10,6 @@ public static class MachineOperationTexts
     public static string Move(string name, string from, string to, ReadOnlySpan<byte> pin) =>
         $"move the machine {name} from {from} to {to}, with the certificate {Convert.ToHexStringLower(pin)}";
 
-    /// <summary>The removal of a machine.</summary>
     public static string Remove(string name, string address, ReadOnlySpan<byte> pin) =>
         $"remove the machine {name} at {address}, with the certificate {Convert.ToHexStringLower(pin)}";
 

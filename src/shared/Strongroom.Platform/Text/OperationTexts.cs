@@ -82,6 +82,7 @@ public static class OperationTexts
 
     /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other operations.</summary>
     public static (int Role, string Name)? FindUser(string operations) =>
+        // The roles are admin (1), crypto user (2) and auditor (6).
         operations.Split(' ', ',') is ["as", _, _, var role, var name, ..] && role is "1" or "2" or "6" ? (role[0] - '0', name) : null;
 
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
@@ -95,14 +96,11 @@ public static class OperationTexts
     public static string RenewCertificates(IEnumerable<string> hsms, bool withCluster) =>
         $"{JobBeginning}renew the certificates of {string.Join(", ", hsms)}{(withCluster ? " and of the cluster" : "")}, with the same keys and CAs";
 
-    /// <summary>The removal of an HSM.</summary>
     public static string WithdrawHsm(string hsm, string cluster) => $"withdraw {hsm} from {cluster}";
 
-    /// <summary>The enrolment of a KMS server with this identity.</summary>
     public static string EnrolKmsServer(string name, ReadOnlySpan<byte> publicKey) =>
         $"enrol the KMS server {name} with the identity {Convert.ToHexStringLower(publicKey)}";
 
-    /// <summary>The withdrawal of a KMS server.</summary>
     public static string WithdrawKmsServer(string name) => $"withdraw the KMS server {name}, and replace the KMS's metadata key";
 
     /// <summary>An operation that one admin carries out in a login.</summary>
@@ -127,14 +125,14 @@ public static class OperationTexts
 
     private static byte[] HashText(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 
-    // Returns the heading of a part without its number.
+    // Returns "of N of the change with the SHA-256 …", which all parts of an operation share. Null for other texts.
     private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
 
     /// <summary>Returns the target of a change of a password, which can also remove the user's public key.</summary>
     public static string PasswordTarget(string user, bool approvalKey, bool secondFactor) =>
         RemovedKeys(approvalKey, secondFactor) is { } more ? $"{user}, and {more}" : user;
 
-    /// <summary>Returns null if nothing is removed.</summary>
+    /// <summary>Returns the text for the removal of a user's keys, or null if none is removed.</summary>
     public static string? RemovedKeys(bool approvalKey, bool secondFactor) =>
         (approvalKey, secondFactor) switch
         {

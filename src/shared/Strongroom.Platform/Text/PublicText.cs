@@ -47,6 +47,7 @@ public static class PublicText
         return IsShare(line) ? "a key share, which its holder knows" : null;
     }
 
+    // A share is "share1" and hex digits. People may type l or I for 1, and O for 0.
     private static bool IsShare(ReadOnlySpan<byte> line) =>
         line is [_, _, _, _, _, (byte)'1' or (byte)'l' or (byte)'I', .. { Length: >= MinShareDigits } digits]
         && Ascii.EqualsIgnoreCase(line[..5], "share"u8)

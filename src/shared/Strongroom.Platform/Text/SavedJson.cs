@@ -22,8 +22,6 @@ public static class SavedJson
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> OptionsForFiles = [];
 
     /// <summary>Reads a file.</summary>
-    /// <param name="path">path of the file</param>
-    /// <param name="type">the type of its content</param>
     /// <returns>null if the content of the file is <c>null</c></returns>
     /// <exception cref="JsonException">The content does not fit the type, or is neither UTF-8 nor UTF-16. The message says where and
     /// why.</exception>

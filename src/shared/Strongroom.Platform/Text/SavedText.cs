@@ -13,7 +13,6 @@ public static class SavedText
     private static readonly Encoding Utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>Converts a text to UTF-8 without a byte-order mark.</summary>
-    /// <param name="saved">the bytes of the file</param>
     /// <returns>a new pinned array, so that the runtime makes no copies. If the text is secret, the caller must clear it</returns>
     public static byte[] ToUtf8(ReadOnlySpan<byte> saved)
     {
@@ -81,10 +80,9 @@ public static class SavedText
         Decode(await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false));
 
     /// <summary>Returns why a text is neither UTF-8 nor UTF-16, or null if it is one of them.</summary>
-    /// <param name="saved">the bytes of the file</param>
     public static string? FaultOf(ReadOnlySpan<byte> saved) => TextFault.Find(saved);
 
-    // Without a mark, a zero byte beside the first letter shows that it is UTF-16, because no text contains the character U+0000.
+    // Mark is the length of the byte-order mark. Without one, a zero byte shows UTF-16, as no text contains U+0000.
     internal static (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> saved) =>
         saved switch
         {

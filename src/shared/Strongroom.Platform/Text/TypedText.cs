@@ -36,9 +36,8 @@ public static class TypedText
         return result.ToString();
     }
 
-    /// <summary>Converts a secret to Unicode's composed form.</summary>
+    /// <summary>Converts a secret in UTF-8 to Unicode's composed form.</summary>
     /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
-    /// <param name="secret">UTF-8</param>
     /// <returns>a new pinned array, which the caller clears; the bytes as they were if they are not UTF-8</returns>
     public static byte[] Normalize(ReadOnlySpan<byte> secret) => Normalize(secret, Compose);
 
@@ -49,6 +48,7 @@ public static class TypedText
     {
         var text = secret.StartsWith(Encoding.UTF8.Preamble) ? secret[Encoding.UTF8.Preamble.Length..] : secret;
         List<byte[]> forms = [Normalize(text)];
+        // The other forms: NFC of Unicode 17, not normalized, and with the byte-order mark.
         foreach (var form in (byte[][])[Normalize(text, OperatingSystem.IsWindows() ? Compose : Unicode17.Compose), PinnedCopy(text), PinnedCopy(secret)])
         {
             if (forms.Exists(known => CryptographicOperations.FixedTimeEquals(known, form)))
@@ -63,11 +63,7 @@ public static class TypedText
         return [.. forms];
     }
 
-    /// <summary>
-    /// Whether letters were lost because the input had another encoding. .NET replaces them with U+FFFD, so different passwords would
-    /// become equal.
-    /// </summary>
-    /// <param name="secret">UTF-8</param>
+    /// <summary>Whether UTF-8 has U+FFFD for wrongly encoded letters. That would make passwords equal.</summary>
     public static bool HasLostLetters(ReadOnlySpan<byte> secret) => secret.IndexOf("\uFFFD"u8) >= 0;
 
     private static byte[] Normalize(ReadOnlySpan<byte> secret, Func<ReadOnlySpan<byte>, Span<byte>, int> compose)

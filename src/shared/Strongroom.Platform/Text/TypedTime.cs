@@ -11,7 +11,7 @@ public static class TypedTime
     /// <summary>For the help of an option that <see cref="ParseEnd"/> reads.</summary>
     public const string EndHelp = "up to this time, in the same forms as --since. A date includes that day";
 
-    /// <summary>Returns the time. Returns null if the text is not a time. A time without a zone is UTC.</summary>
+    /// <summary>Reads a date (UTC unless it has a zone), or an age such as 7d. Returns null for other texts.</summary>
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)
     {
         if (ParseSeconds(text) is { } seconds)
@@ -22,7 +22,7 @@ public static class TypedTime
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
     }
 
-    /// <summary>Like <see cref="Parse"/>, for the end of a period, which is not a part of it. A date without a time includes that whole day.</summary>
+    /// <summary>Like <see cref="Parse"/>, for an exclusive end. A bare date gives the next day's start.</summary>
     public static DateTimeOffset? ParseEnd(string text, DateTimeOffset now)
     {
         var time = Parse(text, now);
@@ -39,16 +39,13 @@ public static class TypedTime
             return null;
         }
 
-        return count * Seconds(text[^1]);
-    }
-
-    private static long? Seconds(char unit) =>
-        unit switch
+        return text[^1] switch
         {
-            's' => 1,
-            'm' => 60,
-            'h' => 60 * 60,
-            'd' => 24 * 60 * 60,
+            's' => count,
+            'm' => count * TimeSpan.SecondsPerMinute,
+            'h' => count * TimeSpan.SecondsPerHour,
+            'd' => count * TimeSpan.SecondsPerDay,
             _ => null,
         };
+    }
 }

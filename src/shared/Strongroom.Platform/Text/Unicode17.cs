@@ -56,6 +56,7 @@ internal static class Unicode17
         return length;
     }
 
+    // Decomposes a letter, and inserts the parts in canonical order: marks are sorted by their combining class.
     private static void AddInOrder(List<int> letters, int letter)
     {
         var (composite, first, second) = Array.Find(Composites, row => row.Composite == letter);
@@ -70,10 +71,11 @@ internal static class Unicode17
         letters.Insert(letterClass == 0 ? letters.Count : letters.FindLastIndex(other => ClassOf(other) <= letterClass) + 1, letter);
     }
 
+    // Canonical composition (UAX #15), in place. A starter is a letter of combining class 0.
     private static Span<int> Join(Span<int> letters)
     {
         var count = 0;
-        var starter = -1;
+        var starter = -1; // the index of the last starter; none yet
         foreach (var letter in letters)
         {
             var isBlocked = starter < 0 || (count > starter + 1 && ClassOf(letters[count - 1]) >= ClassOf(letter));
@@ -93,7 +95,7 @@ internal static class Unicode17
 
     private static int CompositeOf(int first, int second)
     {
-        var recent = Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite;
+        var recent = Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite; // 0 if none
         return recent != 0 ? recent : Unistring.CompositeOf(first, second);
     }
 

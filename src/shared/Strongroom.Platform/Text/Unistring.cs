@@ -2,10 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Strongroom.Files;
 
-/// <summary>
-/// Unicode normalization by GNU libunistring, which is loaded at the first call. The programs run without ICU, so .NET would leave text
-/// unchanged.
-/// </summary>
+/// <summary>Normalizes with GNU libunistring, loaded at first use. Without ICU, .NET leaves text unchanged.</summary>
 internal static unsafe class Unistring
 {
     /// <summary>The largest factor by which NFC or NFD can lengthen UTF-8.</summary>

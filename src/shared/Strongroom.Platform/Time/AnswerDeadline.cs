@@ -48,7 +48,6 @@ public sealed class AnswerDeadline : IDisposable
     /// <summary>Is cancelled when the time is over, or when the caller cancels.</summary>
     public CancellationToken Token { get; }
 
-    /// <summary>Whether the time is over.</summary>
     public bool IsOver
     {
         get
@@ -61,10 +60,9 @@ public sealed class AnswerDeadline : IDisposable
     }
 
     /// <summary>
-    /// Runs a query that has a fixed limit of its own. If the query gives up while the machine is overloaded, it runs again. It does not after an error of
-    /// the network, such as a refused connection.
+    /// Runs a query that has a fixed limit of its own. Repeats it if it gives up while the machine is overloaded,
+    /// but not after an error of the network, such as a refused connection.
     /// </summary>
-    /// <typeparam name="T">The answer.</typeparam>
     /// <typeparam name="TSilence">The exception with which the query gives up.</typeparam>
     public async Task<T> AskAsync<T, TSilence>(Func<CancellationToken, Task<T>> query)
         where TSilence : Exception
@@ -109,7 +107,7 @@ public sealed class AnswerDeadline : IDisposable
         }
     }
 
-    // A timer that fires late counts only once. So the time in which this process could not run does not count either.
+    // Counts one tick of the timer, less under load. A late tick counts only once, so a paused process loses no time.
     private void Step()
     {
         var share = Math.Clamp(_readShare(), MinShare, 1);

@@ -1,8 +1,6 @@
 namespace Strongroom.Files;
 
-/// <summary>
-/// Runs work that a process repeats for as long as it lives. Loops that must keep a fixed rate have their own code.
-/// </summary>
+/// <summary>Repeats work for as long as a process lives. Loops that need a fixed rate have their own code.</summary>
 public static class Background
 {
     private static readonly long Started = Environment.TickCount64;
@@ -26,12 +24,8 @@ public static class Background
     }
 
     /// <summary>Runs a step at once, and repeats it after each pause, until it is stopped. Being stopped is not an error.</summary>
-    /// <param name="interval">The pause between two steps.</param>
-    /// <param name="time">The clock for the pauses.</param>
-    /// <param name="step">The work.</param>
     /// <param name="isExpected">Which exceptions the loop survives. Any other exception ends it.</param>
     /// <param name="report">Receives the message of each expected exception.</param>
-    /// <param name="stop">Stops the loop, and is passed to the step.</param>
     public static async Task RepeatAsync(
         TimeSpan interval,
         TimeProvider time,
@@ -93,6 +87,7 @@ public static class Background
         }
     }
 
+    // Changes a pause so that it ends at the nearest multiple of its length, or of a second if it is longer.
     internal static TimeSpan Align(TimeSpan interval, long nowMs)
     {
         var pause = (long)interval.TotalMilliseconds;

@@ -22,8 +22,6 @@ public sealed class PassedTime
 
     /// <param name="path">the file that stores the time; only one process at a time may use it. Null: the time is not stored, as in
     /// tests</param>
-    /// <param name="wall">the wall clock</param>
-    /// <param name="boot">the boot clock</param>
     public PassedTime(string? path, TimeProvider wall, BootClock boot)
     {
         ArgumentNullException.ThrowIfNull(wall);
@@ -58,8 +56,7 @@ public sealed class PassedTime
         }
     }
 
-    /// <summary>Reads the record that another process has written.</summary>
-    /// <returns>null if it does not exist, or this version can't read it</returns>
+    /// <summary>Reads the record of another process. Null if it is missing, or this version can't read it.</summary>
     public static TimeRecord? Read(string path)
     {
         try
@@ -84,7 +81,7 @@ public sealed class PassedTime
     private bool IsWriteDue() =>
         _written is null || _written.Boot != _record.Boot || _record.Uptime - _written.Uptime >= WriteEvery || _written.Jumps != _record.Jumps;
 
-    // A pause of the machine between the two readings would look like a jump of the wall clock.
+    // Reads again if the machine has paused between the two readings, which would look like a jump of the wall clock.
     private (TimeSpan Uptime, DateTimeOffset Wall) ReadClocks()
     {
         while (true)
@@ -112,7 +109,7 @@ public sealed class PassedTime
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    // Deployments of earlier releases do not have this file, but other files that were written while they ran.
+    // Returns the last write time in the file's folder. Earlier releases wrote no time record, only other files.
     private static DateTimeOffset? NewestBeside(string path) =>
         new DirectoryInfo(Path.GetDirectoryName(Path.GetFullPath(path))!) is { Exists: true } folder
             ? folder.EnumerateFileSystemInfos().Select(entry => (DateTimeOffset?)entry.LastWriteTimeUtc).Max()

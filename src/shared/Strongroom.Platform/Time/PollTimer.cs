@@ -4,7 +4,6 @@ namespace Strongroom.Files;
 /// The time limit and the pauses of a loop that waits for another process. The pauses grow with the time that has passed, so a short wait ends
 /// quickly and a long one needs little work.
 /// </summary>
-/// <param name="limit">How long to wait.</param>
 /// <param name="time">The clock. Null for the system's.</param>
 public readonly struct PollTimer(TimeSpan limit, TimeProvider? time = null)
 {
@@ -14,7 +13,6 @@ public readonly struct PollTimer(TimeSpan limit, TimeProvider? time = null)
     private readonly long _began = (time ?? TimeProvider.System).GetTimestamp();
     private readonly TimeProvider? _time = time;
 
-    /// <summary>Whether the time limit has passed.</summary>
     public bool IsOver => Waited > limit;
 
     /// <summary>A fixed pause, for attempts that are costly. Null for growing pauses.</summary>

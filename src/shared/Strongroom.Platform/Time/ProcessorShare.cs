@@ -7,7 +7,7 @@ internal static class ProcessorShare
 {
     private const string Running = "procs_running ";
 
-    /// <summary>Returns 1 on a system that has no /proc/stat, or hides it.</summary>
+    /// <summary>Returns the share of a processor that a thread gets, from 0 to 1. Without /proc/stat, 1.</summary>
     public static double Read()
     {
         try
@@ -20,7 +20,7 @@ internal static class ProcessorShare
         }
     }
 
-    // Both numbers are those of the whole machine, also in a container. See proc_stat(5).
+    // Returns processors per runnable thread, at most 1. proc_stat(5) counts the whole machine, also in a container.
     internal static double Parse(IEnumerable<string> lines)
     {
         var processors = 0;

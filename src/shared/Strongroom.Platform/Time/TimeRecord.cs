@@ -6,7 +6,6 @@ namespace Strongroom.Files;
 /// The data that <see cref="PassedTime"/> stores. This class reads no clocks, so its rules can be tested. It measures time as a date, which
 /// starts with the first value of the wall clock and increases as time passes. In the following, this date is called the measure.
 /// </summary>
-/// <param name="Format">of the file</param>
 /// <param name="Boot">id of the machine's boot at the last call of Look</param>
 /// <param name="Uptime">time since that boot at the last call</param>
 /// <param name="Wall">value of the wall clock at the last call</param>
@@ -50,14 +49,13 @@ public sealed record TimeRecord(
     public DateTimeOffset Counted => Reached - Owed;
 
     /// <summary>Creates the record at the first call.</summary>
-    /// <param name="boot">the machine's boot</param>
-    /// <param name="uptime">time since that boot</param>
-    /// <param name="wall">value of the wall clock</param>
+    /// <param name="uptime">time since the machine's boot</param>
     /// <param name="last">when the deployment last wrote a file; the time since then is treated as time between boots</param>
     public static TimeRecord Begin(Guid boot, TimeSpan uptime, DateTimeOffset wall, DateTimeOffset last)
     {
-        var before = last < wall ? last : wall;
-        return new TimeRecord(CurrentFormat, boot, uptime, wall, before, wall, wall - before, [new ClockJump(before, TimeSpan.Zero)]);
+        var start = Min(last, wall);
+        ClockJump[] jumps = [new(start, TimeSpan.Zero)];
+        return new(CurrentFormat, boot, uptime, wall, Booted: start, Reached: wall, Owed: wall - start, jumps);
     }
 
     /// <summary>Returns the record with the present values of the clocks.</summary>
@@ -74,17 +72,18 @@ public sealed record TimeRecord(
         // Compare with the difference between the clocks before this boot, because the wall clock may have been wrong since.
         var lastJumpBeforeBoot = Array.FindLast(Jumps, jump => jump.At < booted) ?? Jumps[0];
         var uncounted = wall - reached - lastJumpBeforeBoot.Ahead;
-        var isTimeBetweenBoots = uncounted > TimeSpan.Zero ? !isSameBoot || uptime < ClockIsSetWithin : owed > TimeSpan.Zero;
-        if (isTimeBetweenBoots)
+        var mayBeDowntime = !isSameBoot || uptime < ClockIsSetWithin;
+        var changesOwed = uncounted > TimeSpan.Zero ? mayBeDowntime : owed > TimeSpan.Zero;
+        if (changesOwed)
         {
-            uncounted = Max(uncounted, -owed);
+            uncounted = Max(uncounted, -owed); // A clock that went back can take back only what is still owed.
             reached += uncounted;
             owed += uncounted;
         }
 
         var caughtUp = isSameBoot ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
         var newestUptime = isSameBoot ? Max(uptime, Uptime) : uptime;
-        var jumps = Follow(reached, wall - reached);
+        var jumps = RecordJump(reached, wall - reached);
         return new(CurrentFormat, boot, newestUptime, wall, Min(booted, reached), reached, owed - caughtUp, jumps);
     }
 
@@ -93,10 +92,7 @@ public sealed record TimeRecord(
     /// <param name="wait">the duration; if it is unknown, the longest possible one</param>
     public bool IsOver(DateTimeOffset end, TimeSpan wait) => Wall >= end && Since(end - wait) + Tolerance >= wait;
 
-    /// <summary>
-    /// Returns how much time has certainly passed since the wall clock showed a date. If it showed the date several times, the last time is
-    /// used.
-    /// </summary>
+    /// <summary>Returns the time that has certainly passed since the wall clock last showed a date.</summary>
     public TimeSpan Since(DateTimeOffset date)
     {
         var end = Reached + Tolerance;
@@ -112,6 +108,7 @@ public sealed record TimeRecord(
             end = Jumps[i].At;
         }
 
+        // If the clock has jumped over the date, the time counts from that jump.
         for (var i = Jumps.Length - 1; i > 0; i--)
         {
             var before = Jumps[i].At + Jumps[i - 1].Ahead;
@@ -129,7 +126,7 @@ public sealed record TimeRecord(
 
     // Adds a change of the wall clock, which happened at an unknown time since the last call. The earliest possible time is used, so that
     // no date is missing that the clock has shown since.
-    private ClockJump[] Follow(DateTimeOffset reached, TimeSpan ahead)
+    private ClockJump[] RecordJump(DateTimeOffset reached, TimeSpan ahead)
     {
         var pastJumps = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
         var isUnchanged = (ahead - pastJumps[^1].Ahead).Duration() < Tolerance;

@@ -77,7 +77,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     public Task MoveLeaderAsync(string leader, ulong successor, CancellationToken cancel) =>
         CallAsync(leader, (etcd, options) => etcd.Maintenance.MoveLeaderAsync(new() { Id = successor }, options), AnswerWithin, cancel);
 
-    /// <summary>The member answers no other request meanwhile.</summary>
+    /// <summary>Defragments a member's database. The member answers no other request meanwhile.</summary>
     public Task DefragmentAsync(string voter, CancellationToken cancel) =>
         CallAsync(voter, (etcd, options) => etcd.Maintenance.DefragmentAsync(new(), options), DefragmentWithin, cancel);
 
@@ -88,22 +88,16 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         return [.. answer.Alarms.Select(alarm => (alarm.MemberId, alarm.Alarm == NoSpace))];
     }
 
-    public Task EndAlarmAsync(string voter, ulong member, bool isOfQuota, CancellationToken cancel) =>
-        CallAsync(
-            voter,
-            (etcd, options) =>
-                etcd.Maintenance.AlarmAsync(
-                    new()
-                    {
-                        Action = Deactivate,
-                        MemberId = member,
-                        Alarm = isOfQuota ? NoSpace : Corrupt,
-                    },
-                    options
-                ),
-            ChangeWithin,
-            cancel
-        );
+    public Task EndAlarmAsync(string voter, ulong member, bool isOfQuota, CancellationToken cancel)
+    {
+        var request = new AlarmRequest
+        {
+            Action = Deactivate,
+            MemberId = member,
+            Alarm = isOfQuota ? NoSpace : Corrupt,
+        };
+        return CallAsync(voter, (etcd, options) => etcd.Maintenance.AlarmAsync(request, options), ChangeWithin, cancel);
+    }
 
     public void Dispose()
     {

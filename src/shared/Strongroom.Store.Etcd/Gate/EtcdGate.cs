@@ -32,7 +32,7 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
         try
         {
             var call = await GateFrames.ReadAsync(stream, GateRules.Parser, MaxCallLength, stop);
-            var callerLeft = stream.ReadAsync(new byte[1], leaving.Token).AsTask();
+            var callerLeft = stream.ReadAsync(new byte[1], leaving.Token).AsTask(); // completes at a disconnect
             var answering = AnswerAsync(call, stream, leaving.Token);
             await Task.WhenAny(answering, callerLeft);
             await leaving.CancelAsync();
@@ -118,7 +118,7 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
                 return connection;
             }
 
-            if (_members.Count == MaxMembers)
+            if (_members.Count == MaxMembers) // A caller must not fill the memory with connections.
             {
                 CloseMembers();
             }

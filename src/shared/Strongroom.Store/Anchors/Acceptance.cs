@@ -19,7 +19,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// <summary>Whether a TPM has shown that the state directory, and with it the anchor, is an older copy.</summary>
     public bool IsOfDisk => Anchor == AfterRollbackOfDisk(Anchor.Epoch);
 
-    /// <summary>Returns the position that an HSM remembers after such a rollback. No commit of that epoch can reach it.</summary>
+    /// <summary>Returns the anchor position that marks a rolled-back disk. No commit of the epoch reaches it.</summary>
     public static HeadPosition AfterRollbackOfDisk(ulong epoch) => new(epoch, ulong.MaxValue - 1);
 
     /// <summary>
@@ -28,7 +28,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// </summary>
     public bool IsFor(HeadPosition head) => head == Head || (IsOfDisk && head.Epoch == Head.Epoch && head > Head);
 
-    /// <summary>Whether the decision answers this question about the store's age.</summary>
+    /// <summary>Whether this decision covers the rollback in <paramref name="asked"/>, apart from damage.</summary>
     internal bool Answers(Acceptance asked) => asked == OfAge || (asked.Anchor == Anchor && asked.Head != Head && IsFor(asked.Head));
 
     /// <summary>
@@ -42,7 +42,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// <summary>The part of the decision that concerns only the store's age.</summary>
     internal Acceptance OfAge => this with { Damaged = "" };
 
-    /// <summary>The decision to serve a store with this head, although it lacks another one.</summary>
+    /// <summary>The decision to serve the store at its head, although its history lacks the missing head.</summary>
     internal static Acceptance Of(HeadId missing, HeadId store) => new(missing.Position, missing.Hash, store.Position, store.Hash);
 
     /// <summary>The decision to continue without the damaged records of a store that was not rolled back.</summary>

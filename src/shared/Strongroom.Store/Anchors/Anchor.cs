@@ -49,8 +49,8 @@ public sealed class Anchor : IDisposable
         try
         {
             LinuxFile.MakePrivate(anchor._file, path);
-            anchor._newest = new(1, default);
-            anchor.WriteSlot(new(0, default));
+            anchor._newest = new(Count: 1, Head: default);
+            anchor.WriteSlot(new(Count: 0, Head: default));
             anchor.WriteSlot(anchor._newest);
             DiskSync.DirectoryOf(path);
             return anchor;

@@ -46,7 +46,7 @@ public sealed class RollbackException : UnacceptedStoreException
             return $"The store was rolled back: {missing.Witness} {verb} a newer state, at {asked.Anchor}. The store is at {asked.Head}, and lacks that commit.";
         }
 
-        if (asked.Anchor.Sequence == 0)
+        if (asked.Anchor.Sequence == 0) // The anchor demands an epoch, and names no commit.
         {
             return $"The store was rolled back: another HSM has seen a newer state, and continues the cluster in epoch {asked.Anchor.Epoch}. The store is at {asked.Head}.";
         }

@@ -56,6 +56,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
             pending.Refuse(fault); // The caller's function failed or proposed too much; the store itself is fine.
             return;
         }
+        // Deleting a record that does not exist has no effect.
         var effective = pending.Changes.Where(change => change.Content is not null || state.Index.Find(change.Path) is not null).ToList();
         var bytes = effective.Sum(SealedBatch.Size);
         if (_writtenPaths.Overlaps(_readPaths) || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
@@ -63,7 +64,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
             PutOff.Add(pending);
             Closed = PutOff.Count >= MaxPutOff;
         }
-        else if (effective.Count == 0 && Position.Sequence >= state.MinSequence)
+        else if (effective.Count == 0 && Position.Sequence >= state.MinSequence) // and no new head is due
         {
             pending.Answer(pending.Changes.Count == 0 ? ChangeStatus.Refused : ChangeStatus.Committed, Position);
         }

@@ -197,7 +197,7 @@ public sealed class Committer : IAsyncDisposable
         }
     }
 
-    // Returns the batch if it must be tried again.
+    // Commits the next batch. Returns it after a conflict or without an answer, to be tried again. Otherwise null.
     private (BatchBuilder Batch, CommitStatus Status)? TryCommit(IWriteLock writeLock)
     {
         BatchBuilder? builder = null;
@@ -226,7 +226,7 @@ public sealed class Committer : IAsyncDisposable
                 }
             }
 
-            Finish(batch, builder.Members, outcome.Status == CommitStatus.Committed ? outcome.Revision : null);
+            AnchorAndAnswer(batch, builder.Members, outcome.Status == CommitStatus.Committed ? outcome.Revision : null);
         }
         catch (StoreFullException) when (builder?.Members.Count > 1)
         {
@@ -248,7 +248,7 @@ public sealed class Committer : IAsyncDisposable
         return null;
     }
 
-    private void Finish(SealedBatch batch, List<PendingChange> members, Revision? revision)
+    private void AnchorAndAnswer(SealedBatch batch, List<PendingChange> members, Revision? revision)
     {
         Fault.Point("committer.before-anchor");
         _anchor.Advance(new(batch.Head.Position, batch.HeadHash, batch.Head.Lineage.Term));
@@ -265,7 +265,7 @@ public sealed class Committer : IAsyncDisposable
     {
         if (_unanswered.See(id))
         {
-            _state.IsAccepting = false;
+            _state.IsAccepting = false; // Any own commit completes an acceptance, so the anchor can move.
             _state.AdvanceAnchor();
             _unanswered.Answer(id, position);
         }

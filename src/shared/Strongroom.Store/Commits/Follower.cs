@@ -1,8 +1,6 @@
 namespace Strongroom.Store.Commits;
 
-/// <summary>
-/// Reads and applies the commits of other HSMs. It has a thread of its own, so a read never waits for this HSM's commits or for its disk.
-/// </summary>
+/// <summary>Applies other HSMs' commits on its own thread, so reads never wait for own commits or the disk.</summary>
 /// <param name="applied">Called after a read has found new commits.</param>
 /// <param name="fail">Called with the cause for which the store must stop.</param>
 internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped, Action applied, Action<StoreException> fail, CancellationToken stop)
@@ -27,7 +25,7 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
     public Task ReadAsync() => _reads.AskAsync(_wake, stopped);
 
-    /// <summary>The token must be cancelled first.</summary>
+    /// <summary>Waits until both loops have ended. The caller must cancel the stop token first.</summary>
     public async ValueTask DisposeAsync()
     {
         await _running;
@@ -94,7 +92,7 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
                 }
             }
         }
-#pragma warning disable CA1031 // As in Run.
+#pragma warning disable CA1031 // If this loop ended without notice, the HSM would miss the commits of other HSMs.
         catch (Exception fault)
 #pragma warning restore CA1031
         {

@@ -44,7 +44,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     /// <exception cref="StoreDamagedException">A record or the sum of all records is wrong.</exception>
     public async Task<Result> RunAsync(RecordIndex given, Action<List<RecordChange>, HeadPosition> give, CancellationToken cancel)
     {
-        var index = given.Count == 0 ? given : new RecordIndex();
+        var index = given.Count == 0 ? given : new RecordIndex(); // At the first scan, one index serves as both.
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             if (await Task.Run(() => TryRunAsync(index, given, give, cancel), cancel) is { } result)
@@ -74,13 +74,13 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         var bufferLength = (int)Math.Min(head.Head.Records, BufferedRecords) * UsualRecordLength;
         byte[][] buffers = [new byte[bufferLength], new byte[bufferLength]];
         var pages = 0;
-        var reading = ReadAsync(null);
+        var reading = ReadAsync(after: null);
         while (true)
         {
             var page = await reading;
             if (page.Records is null)
             {
-                return null;
+                return null; // The revision was compacted during the scan.
             }
             if (page.Next is not null)
             {
@@ -118,14 +118,15 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             }
 
             var (change, tag) = _opened[i];
-            if (change.Content is null)
+            if (change.Content is null) // the record is damaged
             {
                 _damaged!.Add(record with { Value = record.Value.ToArray() });
                 continue;
             }
 
             var entry = new IndexEntry(record.Modified, change.Version, tag, change.Epoch);
-            if (given == index || given.Find(record.Path)?.Tag != tag)
+            var isNewToConsumer = given == index || given.Find(record.Path)?.Tag != tag;
+            if (isNewToConsumer)
             {
                 given.Put(record.Path, entry);
                 changes.Add(change);
@@ -180,7 +181,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
     }
 
-    // A change without content stands for a damaged record.
+    // Decrypts a record. Returns a change with null content if the record is damaged and its loss is acceptable.
     private (RecordChange Change, ContentSum Tag) Open(StoredRecord record, HeadPosition head, ReusedContexts contexts)
     {
         ReadOnlyMemory<byte> content;
@@ -192,7 +193,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
         catch (StoreDamagedException broken) when (_damaged is not null && IsDamage(broken.InnerException, head) && consumer.CanLose(record.Path))
         {
-            return (new(record.Path, 0, null, null), default);
+            return (new(record.Path, Version: 0, Content: null, Prepared: null), default);
         }
         content = consumer.NeedsContent ? content.ToArray() : content;
         var change = Preparation.Run(consumer, record.Path, opened.Epoch, opened.Version, content);
@@ -205,7 +206,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
     private static string Describe(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
 
-    // The damaged records' share of the head's sum is that sum minus the share of all other records.
+    // The tags of damaged records are unknown. So the first of them gets all that the index lacks of the head's sum.
     private static void AddDamagedToIndex(List<StoredRecord> damaged, Head head, RecordIndex index)
     {
         if (damaged.Count > MaxDamaged)
@@ -256,7 +257,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     {
         if (ReferenceEquals(index, given))
         {
-            return;
+            return; // The consumer had no records before this scan.
         }
         var deleted = given.Paths.Where(path => index.Find(path) is null).Select(path => new RecordChange(path, 0, null, null)).ToList();
         if (deleted.Count > 0)

@@ -35,7 +35,7 @@ internal static class HeadChain
                 }
                 catch (StoreDamagedException old) when (previous is null or { Position.Epoch: 1 } && vault.IsOfDroppedEpoch(old))
                 {
-                    // History whose key was destroyed counts as compacted. A KMS still has its first key after later ones were destroyed.
+                    // History with a destroyed key counts as compacted. It can follow epoch 1, whose key a KMS keeps.
                     previous = null;
                     continue;
                 }

@@ -8,14 +8,14 @@ internal sealed class HistoryCheck(HeadId anchor, IEnumerable<WitnessedHead> oth
 {
     private readonly WitnessedHead[] _witnessed = [new(WitnessedHead.Own, anchor), .. others];
 
-    /// <summary>The positions whose kept commits the check needs.</summary>
+    /// <summary>Returns the witnessed positions before this head. A new anchor has none (default).</summary>
     public HashSet<HeadPosition> PositionsBefore(VerifiedHead head) =>
         [.. _witnessed.Select(witnessed => witnessed.Head.Position).Where(position => position != default && position < head.Position)];
 
-    /// <summary>Whether the admins' decision is about this head.</summary>
+    /// <summary>Whether admins have accepted the store at this head in place of a witnessed one.</summary>
     public bool IsAccepted(VerifiedHead head) => _witnessed.Any(witnessed => accepted?.Answers(Acceptance.Of(witnessed.Head, head.Id)) == true);
 
-    /// <param name="kept">The hashes of the kept commits, as far as they were read.</param>
+    /// <param name="kept">The head hashes that were read from the store's history, by position.</param>
     /// <exception cref="RollbackException">The store lacks a head, and admins have not accepted that.</exception>
     public void Require(VerifiedHead head, IReadOnlyDictionary<HeadPosition, HeadHash>? kept = null)
     {

@@ -47,7 +47,7 @@ public sealed class Resealer
                 {
                     _state.MinSequence = Math.Max(_state.MinSequence, view.Position.Sequence + 1);
                 }
-                return Proposal.Refuse(true);
+                return Proposal.Refuse(true); // No record changes, but a raised MinSequence forces a new head.
             },
             cancel
         );
@@ -99,7 +99,7 @@ public sealed class Resealer
         return batch;
     }
 
-    // A record does not open if it is damaged, or belongs to an epoch that has just begun. A damaged one stays in the count.
+    // Returns null if the record is damaged (it still counts in Left), or is of an epoch that has just begun.
     private (RecordChange Record, ContentSum Tag)? TryOpen(StoredRecord stored)
     {
         try

@@ -39,7 +39,7 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
             {
                 count -= 1;
                 operations.Add(StoreOperation.Delete(change.Path));
-                records.Add(new(new(change.Path, 0, null, null), default));
+                records.Add(new(new(change.Path, Version: 0, Content: null, Prepared: null), Tag: default));
             }
         }
         var head = new Head(position, current.Hash, id, sum, count) { Lineage = state.NextLineage(position, id) };

@@ -10,7 +10,6 @@ internal sealed class SharedRequests
     private TaskCompletionSource? _next;
 
     /// <summary>Completes at the end of the next step, or fails with its error.</summary>
-    /// <param name="wake">Wakes the thread.</param>
     /// <exception cref="StoreStoppedException">The store has stopped.</exception>
     public async Task AskAsync(SemaphoreSlim wake, Task<StoreException> stopped)
     {

@@ -9,7 +9,7 @@ internal sealed class UnansweredCommits
 
     // The commit whose answer the committer awaits. The follower can find it first, or skip it in a full scan.
     private CommitId? _sent;
-    private bool _isSentSeen;
+    private bool _hasFollowerSeenSent;
     private bool _maySentBeSkipped;
 
     public bool IsEmpty => _commits.Count == 0;
@@ -17,14 +17,14 @@ internal sealed class UnansweredCommits
     public void Send(CommitId id)
     {
         _sent = id;
-        _isSentSeen = false;
+        _hasFollowerSeenSent = false;
         _maySentBeSkipped = false;
     }
 
     /// <summary>Takes the store's answer to the commit that was sent last. Returns whether that commit has succeeded.</summary>
     public bool Settle(CommitStatus status, List<PendingChange> members, HeadPosition position)
     {
-        if (status == CommitStatus.Committed || _isSentSeen)
+        if (status == CommitStatus.Committed || _hasFollowerSeenSent)
         {
             _commits.Clear(); // Earlier attempts compared a head that is now overwritten, so they can't succeed any more.
             return true;
@@ -33,7 +33,7 @@ internal sealed class UnansweredCommits
         if (status == CommitStatus.Unknown)
         {
             _commits[_sent!.Value] = members;
-            if (_maySentBeSkipped)
+            if (_maySentBeSkipped) // A full scan may have passed the commit, so its id may never be seen.
             {
                 GiveUp(position);
             }
@@ -45,11 +45,11 @@ internal sealed class UnansweredCommits
     /// <summary>Notes a commit that the follower has applied. Returns whether callers still wait for it.</summary>
     public bool See(CommitId id)
     {
-        _isSentSeen |= id == _sent;
+        _hasFollowerSeenSent |= id == _sent;
         return _commits.ContainsKey(id);
     }
 
-    /// <summary>Notes a full scan, after which commits can't be found by their id.</summary>
+    /// <summary>Gives up the waiting commits after a full scan, which hides the ids of commits.</summary>
     public void Skip(HeadPosition position)
     {
         _maySentBeSkipped = true;

@@ -18,22 +18,23 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
         }
 
         var term = Head.Lineage.TermAt(other.Position.Sequence);
-        var isComparable = term != 0 && other.Term != 0;
-        return isComparable && (term != other.Term || other.Position.Sequence > Position.Sequence);
+        var areTermsKnown = term != 0 && other.Term != 0;
+        return areTermsKnown && (term != other.Term || other.Position.Sequence > Position.Sequence);
     }
 
-    /// <summary>Whether a head may belong to a history that was given up. In doubt, a head from before an acceptance does.</summary>
+    /// <summary>Whether a head may be of an abandoned history. In doubt, one from before an acceptance is.</summary>
     public bool MayHaveAbandoned(HeadId other)
     {
-        var isComparable = other.Term != 0 && Head.Lineage.TermAt(other.Position.Sequence) != 0;
-        return Excludes(other) || (!isComparable && Head.Lineage.IsAccepted && Head.Lineage.Overrules(other.Position));
+        var areTermsKnown = other.Term != 0 && Head.Lineage.TermAt(other.Position.Sequence) != 0;
+        var predatesAcceptance = Head.Lineage.IsAccepted && Head.Lineage.Overrules(other.Position);
+        return Excludes(other) || (!areTermsKnown && predatesAcceptance);
     }
 
     /// <summary>Whether this history lacks a head, and admins have not given that head up. This is the only definition of a fork.</summary>
     /// <param name="keptHash">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
     public bool Lacks(WitnessedHead witnessed, HeadHash? keptHash)
     {
-        // An anchor only moves forward, so it could never follow this store.
+        // The own anchor is ahead of the store. It can't move back, so even an acceptance does not help.
         if (witnessed.IsOwn && witnessed.Head.Position > Position)
         {
             return true;

@@ -56,10 +56,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     public IStoreWatch Watch => _watch ?? throw new InvalidOperationException("The store has not been scanned yet.");
 
-    /// <summary>
-    /// Called with the head of each commit that the watch reports. These are commits of other HSMs, and own commits that the store did not
-    /// answer.
-    /// </summary>
+    /// <summary>Gets the head of each commit that the watch reports: other HSMs', or unanswered own ones.</summary>
     public Action<VerifiedHead> Seen { get; set; } = _ => { };
 
     /// <summary>Called when a full scan has skipped commits, so that they can't be found by their id any more.</summary>
@@ -89,10 +86,10 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         {
             check.Require(scan.Head, await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel));
         }
-        var asked = IsAccepting ? accepted! : Acceptance.Of(anchorHead, scan.Head.Id);
+        var neededAcceptance = IsAccepting ? accepted! : Acceptance.Of(anchorHead, scan.Head.Id);
         if (scan.Damaged.Length > 0 && scan.Damaged != accepted?.Damaged)
         {
-            throw new DamagedRecordsException(asked with { Damaged = scan.Damaged });
+            throw new DamagedRecordsException(neededAcceptance with { Damaged = scan.Damaged });
         }
         Damaged = [.. Acceptance.OfDamage(scan.Damaged).DamagedPaths];
         Abandoned = scan.Head.MayHaveAbandoned(anchorHead) ? anchorHead : null;
@@ -103,7 +100,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     }
 
     /// <summary>
-    /// Records the current head in the anchor. During an acceptance the anchor stays, because the store is also opened to check the admins' passwords.
+    /// Records the current head in the anchor, unless an acceptance of the store is pending.
+    /// The store may then be open only to check the admins' passwords.
     /// </summary>
     public void AdvanceAnchor()
     {
@@ -127,7 +125,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         while (true)
         {
             var news = Blocking.Wait(Watch.CatchUpAsync(cancel));
-            if (news.Changes is null)
+            if (news.Changes is null) // the history was compacted
             {
                 lock (Gate)
                 {
@@ -205,7 +203,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             else
             {
                 _index.Remove(change.Path);
-                applied.Add(new(change.Path, 0, null, null));
+                applied.Add(new(change.Path, Version: 0, Content: null, Prepared: null));
             }
         }
         if (head is null)
@@ -265,7 +263,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         Show(_differences, scan.Head.Position);
         _differences = [];
         SetCurrent(scan.Head);
-        Skipped();
+        Skipped(); // The commits in between were not seen one by one.
     }
 
     private async Task<FullScan.Result> FindDifferencesAsync(CancellationToken cancel)

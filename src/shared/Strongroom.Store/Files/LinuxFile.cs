@@ -41,7 +41,7 @@ internal static unsafe partial class LinuxFile
         }
     }
 
-    // struct statx (statx(2)); its layout is the same on every architecture.
+    // Reads device major and minor, inode, size and mtime from struct statx(2). All architectures have these offsets.
     private static FileStamp Read(byte* status) =>
         new(new(*(uint*)(status + 136), *(uint*)(status + 140), *(ulong*)(status + 32)), *(long*)(status + 40), *(long*)(status + 112), *(uint*)(status + 120));
 

@@ -31,6 +31,7 @@ internal static unsafe partial class RangeLock
 
     public static void Give(SafeFileHandle file, long offset) => Call(file, OfdSetLock, Unlock, offset);
 
+    // Returns false if another open file has the lock, or if a signal has interrupted the wait.
     private static bool Call(SafeFileHandle file, int command, short type, long offset)
     {
         var request = new LockRequest

@@ -57,7 +57,7 @@ public sealed class Lineage
     /// <summary>Returns the id of the term to which a sequence belongs; 0 if that term is forgotten.</summary>
     public uint TermAt(ulong sequence)
     {
-        for (var terms = Terms; !terms.IsEmpty; terms = terms[..^TermLength])
+        for (var terms = Terms; !terms.IsEmpty; terms = terms[..^TermLength]) // newest term first
         {
             if (BinaryPrimitives.ReadUInt64BigEndian(terms[^TermLength..]) < sequence)
             {
@@ -68,7 +68,7 @@ public sealed class Lineage
         return 0;
     }
 
-    /// <summary>Whether a head at this position can't descend from the last acceptance. The admins' decision then wins over that head.</summary>
+    /// <summary>Whether a position is from before the admins' last acceptance, which then overrules it.</summary>
     public bool Overrules(HeadPosition position) => position.Epoch < Accepted.Epoch || position.Sequence < Accepted.Sequence;
 
     /// <summary>Returns the lineage of a commit that begins a term.</summary>
@@ -79,14 +79,15 @@ public sealed class Lineage
         // Earlier releases don't record acceptances, so one may have begun the present epoch.
         var lastAccepted = this == Empty ? new HeadPosition(previous.Epoch, 0) : Accepted;
         var (epoch, sequence) = accepted ?? lastAccepted;
-        var keptTerms = _bytes.Length == MaxLength ? Terms[TermLength..] : Terms;
+        var keptTerms = _bytes.Length == MaxLength ? Terms[TermLength..] : Terms; // drops the oldest term
 
         var bytes = new byte[AcceptedLength + keptTerms.Length + TermLength];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, epoch);
         BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(sizeof(ulong)), sequence);
         keptTerms.CopyTo(bytes.AsSpan(AcceptedLength));
         BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(^TermLength), previous.Sequence);
-        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(^sizeof(uint)), Math.Max(1, unchecked((uint)commit.Value)));
+        var termId = Math.Max(1, unchecked((uint)commit.Value)); // 0 would mean an unknown term
+        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(^sizeof(uint)), termId);
         return new(bytes);
     }
 }

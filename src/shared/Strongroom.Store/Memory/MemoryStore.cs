@@ -20,7 +20,7 @@ public sealed class MemoryStore : IStore
             var at = request.At ?? _revision;
             if (at < _compacted || at > _revision)
             {
-                return ValueTask.FromResult(new ReadPage(null, at, null, _compacted));
+                return ValueTask.FromResult(new ReadPage(Records: null, at, Next: null, _compacted));
             }
             var recordsAtRevision = new SortedDictionary<string, StoredRecord>(_records, StringComparer.Ordinal);
             for (var i = _history.Count - 1; i >= 0 && _history[i].Change.Revision > at; i--)
@@ -107,7 +107,7 @@ public sealed class MemoryStore : IStore
         {
             if (after < _compacted)
             {
-                return new(null, after);
+                return new(Changes: null, after);
             }
 
             var later = _history.Select(entry => entry.Change).Where(change => change.Revision > after);

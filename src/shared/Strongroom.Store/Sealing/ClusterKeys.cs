@@ -100,7 +100,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         }
         Span<byte> salt = stackalloc byte[64];
         salt = salt[..Encoding.UTF8.GetBytes(Cluster.Value, salt)];
-        Span<byte> info = stackalloc byte[128];
+        Span<byte> info = stackalloc byte[128]; // prefix (14 bytes), purpose, 0, epoch (8 bytes), writer
         "strongroom v1\0"u8.CopyTo(info);
         var length = 14 + Encoding.ASCII.GetBytes(purpose, info[14..64]);
         info[length++] = 0;

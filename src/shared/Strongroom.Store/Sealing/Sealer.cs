@@ -45,7 +45,7 @@ public sealed class Sealer : IDisposable
     /// <exception cref="UnknownEpochException">This HSM does not have the key.</exception>
     public byte[] Seal(ulong epoch, string path, ulong version, ReadOnlySpan<byte> content)
     {
-        var writing = Writer(epoch);
+        var writing = CountSealAndGetWriter(epoch);
         var nonce = new byte[Aead.NonceSize];
         RandomSource.Fill(nonce);
         var ciphertext = new byte[content.Length + Aead.TagSize];
@@ -70,9 +70,7 @@ public sealed class Sealer : IDisposable
     public static ulong VersionOf(ReadOnlyMemory<byte> encoded) => SealedRecord.Parse(encoded).Version;
 
     /// <summary>Decrypts data from <see cref="Seal(string, ulong, ReadOnlySpan{byte})"/>.</summary>
-    /// <returns>The content, with the version and epoch of its encryption.</returns>
-    /// <exception cref="FormatException">The data was not encrypted for this path, or has an unknown format. The message says
-    /// which.</exception>
+    /// <exception cref="FormatException">Wrong path, or unknown format. The message says which.</exception>
     /// <exception cref="UnknownEpochException">This HSM does not have the key.</exception>
     public OpenedRecord Open(string path, ReadOnlyMemory<byte> encoded)
     {
@@ -171,7 +169,7 @@ public sealed class Sealer : IDisposable
         return 2 + length;
     }
 
-    private WritingKey Writer(ulong epoch)
+    private WritingKey CountSealAndGetWriter(ulong epoch)
     {
         var writing = _writing;
         if (writing is null || writing.Epoch != epoch || Interlocked.Increment(ref writing.Seals) > SealsPerWriter)
@@ -182,6 +180,7 @@ public sealed class Sealer : IDisposable
         return writing;
     }
 
+    // If the cache is full, the subkey is also returned in transient, and the caller must dispose it.
     private SecretBuffer Subkey(ulong epoch, WriterId writer, out SecretBuffer? transient)
     {
         transient = null;
@@ -195,7 +194,7 @@ public sealed class Sealer : IDisposable
             var cached = _subkeys.GetOrAdd((epoch, writer), subkey);
             if (!ReferenceEquals(cached, subkey))
             {
-                subkey.Dispose();
+                subkey.Dispose(); // Another thread has cached the same key first.
             }
             return cached;
         }

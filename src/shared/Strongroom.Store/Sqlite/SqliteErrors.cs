@@ -3,10 +3,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Store.Sqlite;
 
-/// <summary>
-/// Converts SQLite's result codes (sqlite.org/rescode.html) to exceptions of the store. Each names the cause and the
-/// file.
-/// </summary>
+/// <summary>Converts result codes (sqlite.org/rescode.html) to exceptions that name the cause and the file.</summary>
 internal static class SqliteErrors
 {
     private const int IoError = 10; // SQLITE_IOERR
@@ -42,6 +39,7 @@ internal static class SqliteErrors
                 $"{files.Database}: an fsync of the database or its WAL failed; changes since the last successful fsync may be lost",
                 error
             ),
+            // SQLITE_BUSY, SQLITE_LOCKED.
             (5 or 6, _) => new StoreBusyException($"{files.Database} is locked by a program that is not an HSM of this cluster ({error.Message})"),
             // SQLITE_READONLY_DBMOVED.
             (_, 1032) => new StoreDamagedException(files.Database, "the file was renamed or removed while this process had it open", error),

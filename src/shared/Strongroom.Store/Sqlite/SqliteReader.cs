@@ -25,7 +25,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             var at = request.At ?? revision;
             if (at < compacted || at > revision)
             {
-                return new ReadPage(null, at, null, compacted);
+                return new ReadPage(Records: null, at, Next: null, compacted);
             }
             var page = ReadCurrent(request, out var more);
             var next = more ? page[^1].Path : null;
@@ -46,7 +46,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             }
             if (after < compacted)
             {
-                return new WatchResult(null, after);
+                return new WatchResult(Changes: null, after);
             }
             using var command = Command(
                 "SELECT place >> 8, path, value FROM changes WHERE place >= $first ORDER BY place",
@@ -58,7 +58,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             for (var read = 0; reader.Read(); read++)
             {
                 var at = new Revision(reader.GetInt64(0));
-                if (at != upTo && read >= ChangesAtOnce)
+                if (at != upTo && read >= ChangesAtOnce) // stops only between two commits
                 {
                     return new WatchResult(changes, upTo);
                 }
@@ -178,6 +178,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
         }
     }
 
+    // Binds the values to the $names of the SQL text, in the order in which the names appear.
     private SqliteCommand Command(string sql, params ReadOnlySpan<object> values)
     {
         var command = _connection.CreateCommand();

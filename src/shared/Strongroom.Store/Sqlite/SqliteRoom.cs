@@ -60,8 +60,8 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     public long FreePages => SqliteDatabase.Number(connection, "PRAGMA freelist_count");
 
     /// <summary>
-    /// Copies the WAL into the database, so that the next commit starts at the beginning of the WAL. Gives up if another connection reads
-    /// from the WAL for unusually long.
+    /// Copies the WAL into the database, so that the next commit starts at the beginning of the WAL.
+    /// The pragma returns 1 while another connection reads from the WAL. After 50 tries, this gives up.
     /// </summary>
     public void EmptyWal()
     {

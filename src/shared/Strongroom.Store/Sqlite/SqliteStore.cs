@@ -145,10 +145,7 @@ public sealed class SqliteStore : IStore
         });
     }
 
-    /// <summary>
-    /// Closing needs the write lock too, because the last process that closes the database copies the WAL into it and deletes the
-    /// WAL.
-    /// </summary>
+    /// <summary>Closes under the write lock, as the last process checkpoints the WAL and deletes it.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 1)
@@ -178,7 +175,7 @@ public sealed class SqliteStore : IStore
         try
         {
             _lockFile.NoteBusy();
-            _lockFile.LookAfter(null);
+            _lockFile.LookAfter(index: null);
             _reader.Dispose();
             _writer.Dispose();
             _lockFile.NoteIdle();

@@ -8,10 +8,7 @@ internal sealed class SqliteWriteLock(SqliteFiles files, WriteLockFile lockFile,
         return ValueTask.FromResult(Write(() => writer.Commit(transaction)));
     }
 
-    /// <summary>
-    /// Writes, and then checks that the open files are still at their paths. Only after this is the commit reported as
-    /// durable.
-    /// </summary>
+    /// <summary>Writes. The commit counts as durable only if the open files are still at their paths then.</summary>
     internal CommitOutcome Write(Func<CommitOutcome> write)
     {
         CommitOutcome outcome;

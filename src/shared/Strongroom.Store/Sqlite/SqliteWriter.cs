@@ -65,7 +65,7 @@ internal sealed class SqliteWriter : IDisposable
             EmptyWal();
             return InTransaction(() =>
             {
-                ForgetForRoom();
+                DeleteHistoryForSpace();
                 return Write(transaction, out _);
             });
         }
@@ -78,7 +78,7 @@ internal sealed class SqliteWriter : IDisposable
             var target = Math.Min(upTo.Value, state.Revision.Value);
             if (target > state.Compacted.Value)
             {
-                Forget(ref state, new(target));
+                DeleteHistory(ref state, new(target));
                 WriteState(state);
             }
             return CommitOutcome.Committed(state.Revision);
@@ -140,7 +140,7 @@ internal sealed class SqliteWriter : IDisposable
             state.HistoryBytes += (value?.Length ?? 0) + (before.Value?.Length ?? 0);
         }
         state.Revision = revision;
-        ForgetOldest(ref state);
+        TrimHistory(ref state);
         WriteState(state);
         _room.Extend(grows);
         return CommitOutcome.Committed(revision);
@@ -154,7 +154,7 @@ internal sealed class SqliteWriter : IDisposable
         }
         catch (SqliteException failed) when (SqliteErrors.Translate(failed, _files, _room.SystemError) is { } cause)
         {
-            if (cause.Fatal)
+            if (cause.Fatal) // After other errors, the caller still tries its write.
             {
                 throw cause;
             }
@@ -162,13 +162,12 @@ internal sealed class SqliteWriter : IDisposable
     }
 
     // Deletes history to make space for the present write. HSMs that have not read it yet must read all records again.
-    private void ForgetForRoom()
+    private void DeleteHistoryForSpace()
     {
         var state = ReadState();
-        while (state.Revision.Value - state.Compacted.Value > 1 && _room.FreePages < SqliteRoom.SparePages)
+        while (state.KeptCommits > 1 && _room.FreePages < SqliteRoom.SparePages)
         {
-            var keptCommits = state.Revision.Value - state.Compacted.Value;
-            Forget(ref state, new(state.Compacted.Value + Math.Min(keptCommits - 1, 16)));
+            DeleteHistory(ref state, upTo: new(state.Compacted.Value + Math.Min(state.KeptCommits - 1, 16)));
         }
         WriteState(state);
     }
@@ -211,20 +210,20 @@ internal sealed class SqliteWriter : IDisposable
     }
 
     // One commit is added at a time, and at most four are deleted, so that no single commit must delete a long history.
-    private void ForgetOldest(ref State state)
+    private void TrimHistory(ref State state)
     {
         for (var i = 0; i < 4; i++)
         {
-            var keptCommits = state.Revision.Value - state.Compacted.Value;
-            if (keptCommits <= 1 || (keptCommits <= _options.HistoryCommits && state.HistoryBytes <= _options.HistoryBytes))
+            var fits = state.KeptCommits <= _options.HistoryCommits && state.HistoryBytes <= _options.HistoryBytes;
+            if (fits || state.KeptCommits <= 1)
             {
                 return;
             }
-            Forget(ref state, new(state.Compacted.Value + 1));
+            DeleteHistory(ref state, new(state.Compacted.Value + 1));
         }
     }
 
-    private void Forget(ref State state, Revision upTo)
+    private void DeleteHistory(ref State state, Revision upTo)
     {
         long first = Place(new(state.Compacted.Value + 1));
         long last = Place(new(upTo.Value + 1)) - 1;
@@ -278,5 +277,8 @@ internal sealed class SqliteWriter : IDisposable
         return command;
     }
 
-    private record struct State(Revision Revision, Revision Compacted, long HistoryBytes);
+    private record struct State(Revision Revision, Revision Compacted, long HistoryBytes)
+    {
+        public readonly long KeptCommits => Revision.Value - Compacted.Value;
+    }
 }

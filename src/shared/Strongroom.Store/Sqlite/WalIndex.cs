@@ -19,7 +19,7 @@ internal sealed unsafe partial class WalIndex
     private const int AfterReadMarks = 128;
 
     private readonly nint _file;
-    private readonly delegate* unmanaged<nint, int, int, int, byte**, int> _map;
+    private readonly delegate* unmanaged<nint, int, int, int, byte**, int> _mapRegion;
 
     /// <param name="connection">Must stay open as long as this object is used.</param>
     /// <exception cref="StoreException">SQLite does not return the address of its file.</exception>
@@ -29,7 +29,7 @@ internal sealed unsafe partial class WalIndex
         {
             throw new StoreException("SQLite does not return its file (sqlite3_file_control)");
         }
-        _map = (delegate* unmanaged<nint, int, int, int, byte**, int>)(*(nint**)_file)[ShmMap];
+        _mapRegion = (delegate* unmanaged<nint, int, int, int, byte**, int>)(*(nint**)_file)[ShmMap];
     }
 
     /// <summary>Returns the CRC-32C of the index without the marks of readers. Call it under the write lock.</summary>
@@ -37,10 +37,10 @@ internal sealed unsafe partial class WalIndex
     {
         var sum = uint.MaxValue;
         byte* region;
-        for (var number = 0; _map(_file, number, RegionSize, 0, &region) == 0 && region != null; number++)
+        for (var number = 0; _mapRegion(_file, number, RegionSize, 0, &region) == 0 && region != null; number++)
         {
             var start = 0;
-            if (number == 0)
+            if (number == 0) // Only the first region has the marks of readers.
             {
                 sum = Add(sum, region, ReadMarks);
                 start = AfterReadMarks;

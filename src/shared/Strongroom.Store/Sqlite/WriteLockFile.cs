@@ -18,8 +18,8 @@ internal sealed class WriteLockFile : IDisposable
     private const long HolderByte = 1;
     private const long PresenceByte = 2; // shared lock of all processes that have the database open
     private const int NoteLength = TurnHolder.Offset;
-    private const int WalNote = 33;
-    private const int IndexNote = 60; // zero if the last writer had closed the database
+    private const int WalOffset = 33;
+    private const int IndexOffset = 60; // zero if the last writer had closed the database
 
     private readonly SqliteFiles _files;
     private readonly SqliteStoreOptions _options;
@@ -63,7 +63,7 @@ internal sealed class WriteLockFile : IDisposable
         }
         try
         {
-            _lockedFile = TryTakeBoth() ? _file : await WaitInKernelAsync(cancel);
+            _lockedFile = TryTakeWithoutWaiting() ? _file : await WaitInKernelAsync(cancel);
         }
         catch
         {
@@ -82,7 +82,7 @@ internal sealed class WriteLockFile : IDisposable
         var taken = false;
         try
         {
-            taken = TryTakeBoth();
+            taken = TryTakeWithoutWaiting();
         }
         finally
         {
@@ -103,7 +103,7 @@ internal sealed class WriteLockFile : IDisposable
     {
         try
         {
-            TurnHolder.Write(_file, default);
+            TurnHolder.Write(_file, default); // Zeros mean that no process has the lock.
         }
         finally
         {
@@ -136,24 +136,24 @@ internal sealed class WriteLockFile : IDisposable
         {
             return; // The last writer died with the lock, or there was none yet. So there is nothing to compare.
         }
-        Describe(actual);
-        if (!noted[1..WalNote].SequenceEqual(actual[1..WalNote]))
+        WriteFileStates(actual);
+        if (!noted[1..WalOffset].SequenceEqual(actual[1..WalOffset]))
         {
             throw WrittenByOtherProgram(_files.Database);
         }
-        if (!noted[WalNote..IndexNote].SequenceEqual(actual[WalNote..IndexNote]))
+        if (!noted[WalOffset..IndexOffset].SequenceEqual(actual[WalOffset..IndexOffset]))
         {
             throw WrittenByOtherProgram(_files.Wal);
         }
-        var hasIndexNote = noted[IndexNote..].ContainsAnyExcept((byte)0);
-        if (_index is not null && hasIndexNote && !noted[IndexNote..].SequenceEqual(actual[IndexNote..]))
+        var hasIndexNote = noted[IndexOffset..].ContainsAnyExcept((byte)0);
+        if (_index is not null && hasIndexNote && !noted[IndexOffset..].SequenceEqual(actual[IndexOffset..]))
         {
             throw WrittenByOtherProgram(_files.Shm);
         }
     }
 
     /// <summary>Includes the WAL's index in the note from now on. Call it under the write lock.</summary>
-    /// <param name="index">Null before its connection is closed.</param>
+    /// <param name="index">Pass null before closing the connection, to leave the index out again.</param>
     public void LookAfter(WalIndex? index) => _index = index;
 
     /// <summary>Notes that the files are about to be written. Call it under the write lock.</summary>
@@ -163,7 +163,7 @@ internal sealed class WriteLockFile : IDisposable
     public void NoteIdle()
     {
         Span<byte> note = stackalloc byte[NoteLength];
-        Describe(note);
+        WriteFileStates(note);
         RandomAccess.Write(_file, note, 0);
     }
 
@@ -179,19 +179,19 @@ internal sealed class WriteLockFile : IDisposable
     private static StoreDamagedException WrittenByOtherProgram(string path) =>
         new(path, "since the last commit, a program that is not an HSM of this cluster has written to the file");
 
-    private void Describe(Span<byte> note)
+    private void WriteFileStates(Span<byte> note)
     {
         note.Clear();
         note[0] = Idle;
-        Describe(_files.Database, note[1..]);
-        Describe(_files.Wal, note[WalNote..]);
+        WriteSizeAndTime(_files.Database, note[1..]);
+        WriteSizeAndTime(_files.Wal, note[WalOffset..]);
         if (_index is not null)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(note[IndexNote..], _index.Checksum());
+            BinaryPrimitives.WriteUInt32LittleEndian(note[IndexOffset..], _index.Checksum());
         }
     }
 
-    private static void Describe(string path, Span<byte> note)
+    private static void WriteSizeAndTime(string path, Span<byte> note)
     {
         if (LinuxFile.Stat(path) is { } stamp)
         {
@@ -228,9 +228,9 @@ internal sealed class WriteLockFile : IDisposable
         _processLock.Release();
     }
 
-    private bool TryTakeBoth()
+    private bool TryTakeWithoutWaiting()
     {
-        if (!RangeLock.TryTake(_file, NextWriterByte))
+        if (!RangeLock.TryTake(_file, NextWriterByte)) // Another writer is waiting, and comes first.
         {
             return false;
         }
