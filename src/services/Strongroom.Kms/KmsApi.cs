@@ -39,10 +39,7 @@ internal sealed class KmsApi(
     /// <summary>Advice for the operator; null if there is nothing to do.</summary>
     public string? Advice => LoggedSecrets.Advise(store.State.Stores);
 
-    /// <summary>
-    /// Answers a call. The call is logged before its caller gets the answer. If it can't be logged, it fails. A call that changes
-    /// something does not even begin then.
-    /// </summary>
+    /// <summary>Logs a call, then answers. A call that can't be logged fails, and a change does not begin.</summary>
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
         AnswerAsync(call, store.IsShared ? RunWithRetryAsync : operations[call.Operation], cancel);
 
@@ -102,7 +99,7 @@ internal sealed class KmsApi(
         NamedKeys.Note(call, State);
         try
         {
-            var written = TrailEvent.Write(call with { Input = [] }, time.GetUtcNow(), null, refusal);
+            var written = TrailEvent.Write(call with { Input = [] }, time.GetUtcNow(), answer: null, refusal);
             await _queue.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
             refusal.IsLogged = true;
         }
@@ -112,8 +109,7 @@ internal sealed class KmsApi(
         }
     }
 
-    // If something is not found or not ready, another server may have created it or made it ready a moment ago. So this reads the newest
-    // records and tries again.
+    // Retries once with the newest records, because another server may just have created or enabled what is missing.
     private async Task<JsonObject> RunWithRetryAsync(AwsCall call, CancellationToken cancel)
     {
         try
@@ -136,7 +132,8 @@ internal sealed class KmsApi(
     {
         try
         {
-            return trail.Promise(TrailEvent.Write(call, time.GetUtcNow(), null, null).Length + Aws.Logging.CallLog.MaxOutcomeLength);
+            var withoutOutcome = TrailEvent.Write(call, time.GetUtcNow(), answer: null, refusal: null);
+            return trail.Promise(withoutOutcome.Length + Aws.Logging.CallLog.MaxOutcomeLength);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -148,7 +145,7 @@ internal sealed class KmsApi(
     {
         if (trail.IsClosed)
         {
-            return KmsErrors.Internal(failed.Message); // The health checks know this cause, and its end.
+            return KmsErrors.Internal(failed.Message); // Not kept in _trouble: the health checks see a closed trail.
         }
 
         _wasDiskFull = trail.IsDiskFull;

@@ -83,7 +83,7 @@ internal sealed class KmsAvailability : IDisposable
         var serving = _serving.Task;
         if (!serving.IsCompleted)
         {
-            // If another server may work, only the first calls of an outage wait long.
+            // Once a call has waited in vain, later ones fail sooner if clients can try another server.
             Wake();
             var isKnownOutage = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
             await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : CallsWait, cancel));

@@ -38,7 +38,6 @@ internal static class KmsErrors
 
     public static AwsException Unsupported(string message) => new("UnsupportedOperationException", message);
 
-    /// <summary>The operation does not support keys of this origin.</summary>
     public static AwsException Origin(string arn, string origin) => Unsupported($"{arn} origin is {origin} which is not valid for this operation.");
 
     /// <summary>The key belongs to a service and has the alias alias/aws/SERVICE.</summary>

@@ -47,7 +47,7 @@ public static class KmsKeyTrial
         && KeyStates.Of(key) == KeyState.Enabled
         && (key.Spec == KmsKeySpec.Symmetric || key.Usage is KmsKeySpec.SignVerify or KmsKeySpec.GenerateVerifyMac);
 
-    // The HSM refuses the second request if the ciphertext or the signature is not valid.
+    // Encrypts and decrypts, or signs and verifies. The HSM refuses an invalid ciphertext or signature.
     private static async Task UseAsync(HsmClient hsm, KeyRecord key, CancellationToken cancel)
     {
         var request = Guid.NewGuid().ToString();

@@ -89,8 +89,8 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
 
     public static async Task<RecordStore> OpenRecordsAsync(KmsSetup settings, KeyFleet fleet, MetadataKeys keys, TimeProvider time, CancellationToken stop)
     {
-        var orders = await fleet.FollowRotationAsync(0, stop);
-        await keys.FetchAsync(orders.Epoch, stop);
+        var rotation = await fleet.FollowRotationAsync(reached: 0, stop);
+        await keys.FetchAsync(rotation.Epoch, stop);
         using var anchorKey = RecordOpening.DeriveAnchorKey((settings.FirstInstanceKey ?? settings.Hsms.InstanceKey!.Value).Span);
         try
         {
@@ -98,7 +98,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
                 Path.Combine(settings.Folder, "records"),
                 settings.Shared,
                 keys.Keys,
-                orders.Reached,
+                rotation.Reached,
                 anchorKey,
                 settings.AnchorCopy,
                 time,
@@ -108,8 +108,8 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         }
         catch (StoreException unread) when (unread.Fatal)
         {
-            // These records may need every epoch, whatever this server has reported before.
-            await ((Task)fleet.KeepFromAsync(1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // The HSMs must keep all domain keys, because the unreadable records may need any of them.
+            await ((Task)fleet.KeepFromAsync(epoch: 1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (unread.GetBaseException() is UnknownEpochException)
             {
                 throw new KmsObstacleException(KmsObstacle.KeyMissing, KmsServer.KeyMissing, unread);
@@ -135,7 +135,6 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         }
 
         using var keys = new MetadataKeys(fleet, settings.Hsms.ClusterId!, metadataKey, stop);
-
         var provider = new ProviderWatch(Crypto.SelfTests.FipsProvider, new ClusterFips(fleet).RequiresProviderAsync);
         await provider.RequireAsync(stop);
         availability.Outage = KmsOutage.Reading;

@@ -31,7 +31,6 @@ public sealed class KmsServer : IKmipService, IDisposable
     private readonly KmsRunner _runner;
 
     /// <param name="setup">Returns what the KMS needs; null as long as the deployment has no KMS.</param>
-    /// <param name="log">Logs what the KMS does in the background.</param>
     public KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) =>
         _runner = new KmsRunner(setup, _availability, log, time);
 

@@ -8,9 +8,7 @@ namespace Strongroom.Kms;
 /// </summary>
 internal static class Paging
 {
-    /// <param name="call">The call, with Limit and Marker.</param>
-    /// <param name="member">The list's name in the answer.</param>
-    /// <param name="defaultLimit">The number of items on a page if the request does not set it.</param>
+    /// <summary>Returns an answer with one page of a list, as the call's Limit and Marker select it.</summary>
     /// <param name="next">Returns the names after a given name, up to a given number of them. An empty name returns the first names.</param>
     /// <param name="show">Returns the item with a name; null omits it.</param>
     /// <exception cref="AwsException">The marker does not belong to this list, or the limit is too high.</exception>

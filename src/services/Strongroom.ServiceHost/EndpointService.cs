@@ -91,9 +91,8 @@ internal sealed class EndpointService(
             catch (Exception error)
 #pragma warning restore CA1031
             {
-                _report = new ChildReport(ChildReport.EndpointName, ChildState.Waiting, 0, starts++, error.Message);
+                _report = new(ChildReport.EndpointName, ChildState.Waiting, Pid: 0, starts++, error.Message);
                 _log.EndpointFailed(error.Message, RetryAfter.TotalSeconds);
-
                 await ((Task)_reloaded.WaitAsync(RetryAfter, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -116,11 +115,12 @@ internal sealed class EndpointService(
             ? null
             : ApiServer.Start(endpoint.Listens, certificate, identities, all, loggers, time, calls, ReadOrigins, Calls, Issuers, readers);
         Uses = handler?.Uses ?? server!.Uses;
-        _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
+        _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, Pid: 0, starts, Cause: "");
         _log.EndpointServes(endpoint.Url);
         _clusters = clusters;
         await WaitForChangeAsync(() => HasChanged(IsOutdated), stop);
 
+        // Changes of Origins, Names and AwaitsCertificate need no restart.
         bool IsOutdated() =>
             _files.Read() is not { } current
             || current with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
@@ -148,7 +148,7 @@ internal sealed class EndpointService(
         }
     }
 
-    // Read for each request of a page, so that a change is in effect when its command returns. The file is small.
+    // The CORS origins are read for each request, so that a change applies when its command returns. The file is small.
     private IReadOnlyList<string> ReadOrigins()
     {
         try

@@ -105,7 +105,7 @@ internal sealed class NetworkServers : IDisposable
         ];
     }
 
-    /// <summary>The sockets listen when this returns its task.</summary>
+    /// <summary>Runs the servers. The sockets already listen when this method returns its task.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         // Open the sockets before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
@@ -195,7 +195,7 @@ internal sealed class NetworkServers : IDisposable
     private Trouble? FindOutage(Calls calls) =>
         _trail.IsClosed ? new("the machine is being removed") : DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
 
-    // The change may affect the access key that DIR/env exports.
+    // Changes the identities, and then updates DIR/env, because the change may affect the access key that it exports.
     private Dictionary<string, string> RunOperation(IdentityOperation operation)
     {
         var output = new EndpointFiles(_layout).Identities.Run(operation, _time.GetUtcNow());
@@ -212,7 +212,7 @@ internal sealed class NetworkServers : IDisposable
         return output;
     }
 
-    // A deployment may have an external key store proxy but no endpoint. Without both, the metrics of its backups are served beside those of its first HSM.
+    // Returns the address for the metrics: that of the endpoint, or else of the XKS proxy, or else of the first HSM.
     private IPAddress? AddressOf(XksServer xks)
     {
         if (new EndpointFiles(_layout).Read() is { } endpoint)

@@ -29,7 +29,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     // What this process has applied.
     private static ServersFips Present { get; set; } = new(false, null);
 
-    /// <summary>Applies what DIR's owner has passed on. Call this before any cryptography.</summary>
+    /// <summary>Applies the FIPS settings from the control plane. Call this before any cryptography.</summary>
     /// <exception cref="RefusalException">The module does not load.</exception>
     public static void ApplyPassed()
     {
@@ -71,7 +71,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 
     private static bool NeedsRestart(ServersFips choice, bool hasKms)
     {
-        // The first cluster of the CloudHSM API must not interrupt the calls that create it.
+        // Without a KMS, a new mode causes no restart, which would interrupt the calls that create the first cluster.
         var compared = hasKms ? choice : choice with { IsFipsMode = Present.IsFipsMode };
 
         // In FIPS mode, running servers never give up their module, because the cluster may require one.

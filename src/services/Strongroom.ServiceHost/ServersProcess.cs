@@ -17,7 +17,7 @@ namespace Strongroom.ServiceHost;
 /// </summary>
 public static class ServersProcess
 {
-    /// <summary>Runs both in this process.</summary>
+    /// <summary>Runs the control plane and the servers in this process.</summary>
     public static Task RunAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop) =>
         RunServersAsync(layout, new ControlAnswers(), loggers, time, stop);
 
@@ -37,7 +37,7 @@ public static class ServersProcess
 
     /// <summary>Runs only the servers. This is the second process.</summary>
     public static Task RunLaunchedAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop) =>
-        RunServersAsync(layout, null, loggers, time, stop);
+        RunServersAsync(layout, answers: null, loggers, time, stop);
 
     private static async Task RunServersAsync(Layout layout, ControlAnswers? answers, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
     {
@@ -46,11 +46,11 @@ public static class ServersProcess
         {
             Records = new EndpointFiles(layout).Records,
         };
-        using var servers = new NetworkServers(layout, kms, control, null, loggers, time);
+        using var servers = new NetworkServers(layout, kms, control, development: null, loggers, time);
         await (answers is null ? servers.RunAsync(stop) : RunBothAsync(layout, answers, servers, loggers, time, stop));
     }
 
-    /// <param name="answers">Empty. The servers' client must use them.</param>
+    /// <param name="answers">Empty, for the control plane to fill. The servers' client must use them.</param>
     internal static async Task RunBothAsync(
         Layout layout,
         ControlAnswers answers,

@@ -26,7 +26,7 @@ internal static class EventCut
                 logged[name] = Cut(logged[name], step, depth: 0);
             }
 
-            // The text has only ASCII characters.
+            // The JSON has only ASCII characters, so its length is its size in bytes.
             if (logged.ToJsonString().Length <= maxBytes)
             {
                 return;
@@ -71,7 +71,7 @@ internal static class EventCut
         }
     }
 
-    // Searches find a call by such parameters.
+    // Whether a text looks like a name, id or ARN. Such parameters stay whole, because searches find calls by them.
     private static bool IsName(string text) =>
         text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-' or '.' or '@' or '=' or ',');
 

@@ -33,7 +33,7 @@ public sealed class EventLimits(TimeProvider time)
 
     private long Second => time.GetTimestamp() / time.TimestampFrequency;
 
-    /// <summary>Returns an event as it must be logged. For a counted refusal, the result is empty, or an earlier refusal whose turn has come.</summary>
+    /// <summary>Cuts a long event. A refusal may only be counted: then returns nothing, or an earlier one.</summary>
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> json)
     {
         if (json.Length <= MaxBytes && json.IndexOf("\"errorCode\":"u8) < 0)
@@ -107,7 +107,7 @@ public sealed class EventLimits(TimeProvider time)
         };
     }
 
-    // A caller can choose the name of a session, the subject of a token, and the principal that it states to the XKS proxy. So those don't count.
+    // Returns the name for the rate limit. It omits what callers choose: session names, token subjects, XKS principals.
     private static string? CallerOf(JsonNode? identity)
     {
         if ((string?)identity?["type"] == "AWSAccount")
@@ -158,7 +158,7 @@ public sealed class EventLimits(TimeProvider time)
         public byte[] Take(long now)
         {
             var bytes = BytesOf(_counted.Take());
-            _restedAt = Math.Max(_restedAt, now) + Math.Max(1, bytes.Length / 1024);
+            _restedAt = Math.Max(_restedAt, now) + Math.Max(1, bytes.Length / 1024); // One second for each KiB.
             return bytes;
         }
     }

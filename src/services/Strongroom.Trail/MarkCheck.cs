@@ -8,13 +8,13 @@ namespace Strongroom.Trail;
 internal sealed class MarkCheck(string folder, TrailTrust trust)
 {
     private bool _hasAnchor;
-    private TrailMark? _waiting;
+    private TrailMark? _unsigned;
 
     public SignedMark? Newest { get; private set; }
 
     public HashSet<string> Servers { get; } = [];
 
-    /// <summary>Takes the marks of the next part.</summary>
+    /// <summary>Verifies that the next part's marks continue the signed chain.</summary>
     public void Take(TrailPart part, List<SignedMark> marks)
     {
         foreach (var (index, signed) in marks.Index())
@@ -22,7 +22,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             var number = index + 1;
             var mark = signed.Mark;
             var previousHead = Newest?.Signature!.Head;
-            if (_waiting is not null || mark.Part != part.Name || mark.Log != (Newest?.Mark.Log ?? mark.Log))
+            if (_unsigned is not null || mark.Part != part.Name || mark.Log != (Newest?.Mark.Log ?? mark.Log))
             {
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it does not belong here, or the signature before it is missing");
             }
@@ -30,7 +30,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             Servers.Add(mark.Server);
             if (signed.Signature is null)
             {
-                _waiting = mark;
+                _unsigned = mark;
                 _hasAnchor |= TrailLink.Next(previousHead?.Chain ?? default, mark.Hash()) == trust.Anchor?.Chain;
                 continue;
             }
@@ -65,6 +65,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
         }
     }
 
+    /// <summary>Verifies that the marks include the newest one that the cluster knows.</summary>
     public void End()
     {
         if (trust.Anchor is { } anchor && !_hasAnchor && !trust.EarlierEnds.Contains(anchor.Chain))

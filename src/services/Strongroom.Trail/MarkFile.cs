@@ -13,7 +13,6 @@ public static class MarkFile
 {
     public static List<SignedMark> Read(TrailPart part) => Read(part, TrailLines.Of);
 
-    /// <summary>Returns the part's newest mark, or null.</summary>
     public static SignedMark? ReadLast(TrailPart part) => Read(part, content => NewestPair(TrailLines.FromEnd(content))).LastOrDefault();
 
     /// <summary>Also returns null for a damaged mark, which the verification reports.</summary>
@@ -32,17 +31,15 @@ public static class MarkFile
     /// <summary>Returns the newest signed mark in a log's folder, or null.</summary>
     public static SignedMark? FindSigned(string folder) => TrailPart.In(folder).Reverse().Select(ReadLastSigned).FirstOrDefault(mark => mark is not null);
 
-    /// <summary>Returns the length of the complete lines, which never change.</summary>
+    /// <summary>Returns the length of the complete lines in the part's file of marks. These never change.</summary>
     public static long FinalLength(TrailPart part)
     {
         using var file = (part with { Form = PartForm.Gone }).OpenFile();
         return EndOfLines(file);
     }
 
-    /// <summary>Returns the part's oldest mark, or null.</summary>
     internal static SignedMark? ReadFirst(TrailPart part) => Read(part, content => TrailLines.Of(content).Take(2)).FirstOrDefault();
 
-    /// <summary>Returns the part's newest mark that has a signature, or null.</summary>
     internal static SignedMark? ReadLastSigned(TrailPart part)
     {
         var last = ReadLast(part);
@@ -62,7 +59,6 @@ public static class MarkFile
         };
         using var file = new FileStream(part.Marks, options);
         var end = EndOfLines(file);
-
         file.SetLength(end);
         file.Position = end;
         file.Write(Encoding.UTF8.GetBytes(line + "\n"));
@@ -75,19 +71,16 @@ public static class MarkFile
 
     private static long EndOfLines(FileStream file)
     {
-        var end = file.Length;
-        while (end > 0)
+        for (var end = file.Length; end > 0; end--)
         {
             file.Position = end - 1;
             if (file.ReadByte() == '\n')
             {
-                break;
+                return end;
             }
-
-            end--;
         }
 
-        return end;
+        return 0;
     }
 
     private static bool IsSignature(ReadOnlyMemory<byte> line) => line.Span.StartsWith("{\"previous\":"u8);
@@ -95,12 +88,7 @@ public static class MarkFile
     private static ReadOnlyMemory<byte>[] NewestPair(IEnumerable<ReadOnlyMemory<byte>> fromEnd)
     {
         var lines = fromEnd.Take(2).ToArray();
-        if (lines is not [var last, var before])
-        {
-            return lines;
-        }
-
-        return IsSignature(last) ? [before, last] : [last];
+        return lines is [var last, var mark] && IsSignature(last) ? [mark, last] : [.. lines.Take(1)];
     }
 
     private static List<SignedMark> Read(TrailPart part, Func<Stream, IEnumerable<ReadOnlyMemory<byte>>> lines)

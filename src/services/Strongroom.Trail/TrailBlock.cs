@@ -14,7 +14,9 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     private const int BitsPerTerm = 16;
     private const int Probes = 8;
     private const byte Format = 1;
+    private const int LengthToSeconds = 19; // yyyy-MM-ddTHH:mm:ss
 
+    /// <summary>Builds the index entry for these lines. Without valid times, it covers all times.</summary>
     public static TrailBlock Of(long offset, int length, MemoryStream lines)
     {
         var terms = new List<ulong>();
@@ -38,9 +40,9 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             }
 
             (terms, previousTerms) = (previousTerms, terms);
-            if (time.Length >= 19 && !time[..19].SequenceEqual(previousSecond))
+            if (time.Length >= LengthToSeconds && !time[..LengthToSeconds].SequenceEqual(previousSecond))
             {
-                previousSecond = time[..19].ToArray();
+                previousSecond = time[..LengthToSeconds].ToArray();
                 var isTime = DateTimeOffset.TryParse(TrailLines.Text(time), CultureInfo.InvariantCulture, out var parsed);
                 first = isTime ? Math.Min(first, parsed.ToUnixTimeSeconds()) : long.MinValue;
                 last = isTime ? Math.Max(last, parsed.ToUnixTimeSeconds()) : long.MaxValue;
@@ -136,6 +138,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
         return lines;
     }
 
+    // Mixes the term with SplitMix64's constants, and scales the result to a bit of the Bloom filter.
     private static int BitOf(ulong term, int probe, byte[] filter)
     {
         var mixed = (term + ((ulong)probe * 0x9E3779B97F4A7C15)) * 0xBF58476D1CE4E5B9;

@@ -29,10 +29,10 @@ internal sealed class TrailChain
     /// <summary>How many bytes a line has in addition to its event.</summary>
     public static int AddedLength => Separator.Length + (2 * HashSize) + 2;
 
-    /// <summary>Continues after a line whose value is known.</summary>
+    /// <summary>Continues the chain from an earlier line's hash, given in hexadecimal digits.</summary>
     public void Continue(ReadOnlySpan<byte> value) => Convert.FromHexString(value, Value, out _, out _);
 
-    /// <summary>Takes the next line, and returns whether it has the right value.</summary>
+    /// <summary>Advances the chain by a line, and returns whether the line ends with the right hash.</summary>
     public bool Follows(ReadOnlySpan<byte> line)
     {
         var text = TrailLines.TextOf(line);

@@ -22,13 +22,12 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
             return false;
         }
 
-        // An erased HSM leaves the attempt to reopen the log unsigned.
+        // Start at the signed event. An attempt to reopen can follow it, which stays unsigned if the HSM was erased.
         var fromSigned = TrailSearch.All.ReadNewest(log, 2, CancellationToken.None).SkipWhile(line => !line.EndsWith(chain + "\"}", StringComparison.Ordinal));
         return fromSigned.Select(BoundaryOf).ToArray() is [Closed] or [Closed, Reopened];
     }
 
-    /// <summary>Takes the next step, and signs the log. Repeat it in place of the marker's while the log is closed.</summary>
-    /// <param name="closes">Whether to close the log, or to open it again.</param>
+    /// <summary>Takes a step to close or reopen the log, and signs it. Replaces the marker while closed.</summary>
     public async Task RunAsync(bool closes, CancellationToken cancel)
     {
         if (closes && !log.IsClosed)

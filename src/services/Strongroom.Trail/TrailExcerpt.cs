@@ -26,7 +26,7 @@ public static class TrailExcerpt
         }
     }
 
-    // The servers can write the source, so it could be a link to any file.
+    // Copies only certificates, because the servers could replace the source with a link to any file.
     private static void CopyCertificates(string source, string target)
     {
         var certificates = new X509Certificate2Collection();
@@ -45,17 +45,17 @@ public static class TrailExcerpt
 
         using var source = part.Open();
         using var target = new GZipStream(File.Create(path), CompressionLevel.Fastest);
-        var previous = new byte[64];
+        var previousHash = new byte[64];
         foreach (var line in TrailLines.Of(source))
         {
             if (TrailLines.IsChange(line.Span))
             {
-                target.Write(TrailLines.Continuing(previous));
+                target.Write(TrailLines.Continuing(previousHash));
                 target.Write(line.Span);
                 target.WriteByte((byte)'\n');
             }
 
-            TrailLines.ValueOf(line.Span).CopyTo(previous);
+            TrailLines.ValueOf(line.Span).CopyTo(previousHash);
         }
 
         return true;

@@ -38,7 +38,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             _ => GapCause.Unreachable,
         };
 
-    // A signature can be hours late, while the HSMs are sealed. A part's day can be late, if the clock was set back.
+    // Takes the earlier of two hints: a signature is late while the HSMs are sealed, and a day if the clock went back.
     private static DateTimeOffset StartOf(PartCopies part)
     {
         var midnight = new DateTimeOffset(part.Local.Day, TimeOnly.MinValue, TimeSpan.Zero);
@@ -46,7 +46,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         return signed < midnight ? signed.Value : midnight;
     }
 
-    // Calls are still added to the newest part.
+    // Returns the time of the last signature. The newest part still grows, so it lasts at least until its day ends.
     private DateTimeOffset EndOf(PartCopies part)
     {
         var signed = part.Last?.Signature?.Head.Time ?? part.Local.EndOfDay;
@@ -59,7 +59,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         var next = _parts[at];
         if (at == 0 && CauseOfGap(next) == GapCause.Deleted)
         {
-            return null; // The gap of this part has no beginning.
+            return null; // This part's own gap already covers all earlier times.
         }
 
         if (log.HasHoleBefore(at))
@@ -73,7 +73,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, null, oldest) : null;
     }
 
-    // A log that lost its oldest parts before its first signature shows that only in its first line. Returns the time of its oldest event then.
+    // Returns the oldest event's time if the first line's hash is not zero, which means that earlier parts are lost.
     private static DateTimeOffset? FindLateStart(TrailPart part)
     {
         if (part.Archive is not null || part.Form > PartForm.Compressed)

@@ -36,7 +36,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
 
         // Delete expired parts first. That may free enough space to keep the younger ones whole.
         Expire();
-        Thin(maxBytes, cancel);
+        DeleteUsesAbove(maxBytes, cancel);
     }
 
     /// <summary>Deletes the parts whose retention has ended. The marks of the newest one stay: their signed time shows that the log was not cut off early.</summary>
@@ -71,17 +71,17 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         using (var target = PrivateFiles.Open(draft, new() { Mode = FileMode.Create, Access = FileAccess.Write }, OwnerOnly))
         {
             var lines = new MemoryStream();
-            var previous = new byte[64];
+            var previousHash = new byte[64];
             foreach (var line in TrailLines.Of(source))
             {
                 if (form == PartForm.Compressed || TrailLines.IsChange(line.Span))
                 {
-                    lines.Write(form == PartForm.Changes ? TrailLines.Continuing(previous) : []);
+                    lines.Write(form == PartForm.Changes ? TrailLines.Continuing(previousHash) : []);
                     lines.Write(line.Span);
                     lines.WriteByte((byte)'\n');
                 }
 
-                TrailLines.ValueOf(line.Span).CopyTo(previous);
+                TrailLines.ValueOf(line.Span).CopyTo(previousHash);
                 if (lines.Length >= TrailBlock.PlainBytes)
                 {
                     cancel.ThrowIfCancellationRequested();
@@ -113,14 +113,14 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         return block;
     }
 
-    // Only a part whose successor is marked certainly has all its marks.
+    // Returns the parts before the newest one with marks. Only these certainly have all their marks.
     private TrailPart[] Closed()
     {
         var parts = TrailPart.In(folder);
         return parts[..Math.Max(0, Array.FindLastIndex(parts, part => File.Exists(part.Marks)))];
     }
 
-    private void Thin(long maxBytes, CancellationToken cancel)
+    private void DeleteUsesAbove(long maxBytes, CancellationToken cancel)
     {
         var size = TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
         if (size <= maxBytes)

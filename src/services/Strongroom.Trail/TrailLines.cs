@@ -87,14 +87,14 @@ public static class TrailLines
         }
     }
 
-    /// <summary>Returns the value that a line ends with, in hexadecimal digits. Empty if it has none.</summary>
+    /// <summary>Returns the chain's hash that a line ends with, in hexadecimal digits. Empty if it has none.</summary>
     internal static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line)
     {
         var value = line.Length >= HexLength + 2 && line.EndsWith("\"}"u8) ? line[^(HexLength + 2)..^2] : [];
         return value.ContainsAnyExcept(HexDigits) ? [] : value;
     }
 
-    /// <summary>Returns an event's text before its value. Empty if it has no value.</summary>
+    /// <summary>Returns the part of a line that is hashed: all before its chain member. Empty if it has none.</summary>
     internal static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> line)
     {
         var front = ValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
@@ -106,7 +106,7 @@ public static class TrailLines
 
     internal static string Text(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
 
-    // The APIs write their error before the caller's members, which can have any name. After an internal error, the change may be stored.
+    // The front ends before the caller's own members, which could fake an error. An internal error is not a refusal.
     private static bool IsRefusal(ReadOnlySpan<byte> front)
     {
         var member = "\"errorCode\":\""u8;
@@ -117,6 +117,7 @@ public static class TrailLines
         }
 
         var rest = front[(at + member.Length)..];
-        return rest[..Math.Max(0, rest.IndexOf((byte)'"'))].IndexOf("Internal"u8) < 0;
+        var errorCode = rest[..Math.Max(0, rest.IndexOf((byte)'"'))];
+        return errorCode.IndexOf("Internal"u8) < 0; // After an internal error, the change may be stored.
     }
 }

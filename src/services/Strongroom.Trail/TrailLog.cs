@@ -182,7 +182,6 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    /// <summary>Makes the events in the present part durable.</summary>
     public void Sync()
     {
         string? path;
@@ -252,13 +251,13 @@ public sealed class TrailLog : IDisposable
 
     private void Write(ReadOnlySpan<byte> json, ReadOnlySpan<int> lengths)
     {
-        Span<byte> before = stackalloc byte[_chain.Value.Length];
-        _chain.Value.CopyTo(before);
+        Span<byte> hashBefore = stackalloc byte[_chain.Value.Length];
+        _chain.Value.CopyTo(hashBefore);
         var end = _file!.Position;
         _lines.ResetWrittenCount();
         foreach (var length in lengths)
         {
-            // The value is inserted before the closing brace.
+            // The chain's hash is inserted before the closing brace.
             _chain.WriteNext(json[..(length - 1)], _lines);
             json = json[length..];
         }
@@ -270,7 +269,7 @@ public sealed class TrailLog : IDisposable
         catch
         {
             // Some of the lines may be in the file. Removing them also releases the space that is reserved after them.
-            before.CopyTo(_chain.Value);
+            hashBefore.CopyTo(_chain.Value);
             _file.SetLength(end);
             _reservedUntil = 0;
             throw;
@@ -293,7 +292,7 @@ public sealed class TrailLog : IDisposable
         }
         catch (IOException)
         {
-            DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end);
+            DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end); // No room for a whole step: take the minimum.
             _reservedUntil = end;
         }
     }
@@ -307,7 +306,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    // If the clock goes back, the day in the names does not, because the order of the parts is the order of their names.
+    // Begins the next part. Its day never goes back with the clock, because parts are ordered by name.
     private void Begin(DateOnly today)
     {
         var (day, part) = today > _day ? (today, 1) : (_day, _part + 1);

@@ -28,7 +28,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     /// <summary>Called when somebody has deleted or shortened the newest part.</summary>
     public Action NoteCut { get; init; } = () => { };
 
-    /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
+    /// <summary>Marks and signs new lines. With <paramref name="isLast"/>, nothing is postponed.</summary>
     public async Task RunAsync(bool isLast, CancellationToken cancel)
     {
         if (log.IsDeleted)
@@ -54,13 +54,9 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
             {
                 var (machine, server) = Writer();
                 Mark(read with { Machine = machine, Server = server });
-                if (!await SignAsync(cancel))
-                {
-                    return;
-                }
             }
 
-            if (next is null)
+            if (!await SignAsync(cancel) || next is null)
             {
                 return;
             }
@@ -89,7 +85,8 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     private bool Resume()
     {
         var parts = TrailPart.In(log.Folder);
-        if (parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part))).FirstOrDefault(entry => entry.Last is not null) is ({ } marked, { } last))
+        var newestFirst = parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part)));
+        if (newestFirst.FirstOrDefault(entry => entry.Last is not null) is ({ } marked, { } last))
         {
             _part = marked;
             _read = last.Mark;
@@ -108,11 +105,11 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     {
         _part = part;
         _isSigned = true;
-        _marked = new(id, "", "", part.Name, 0, 0, "", "");
+        _marked = new(id, Machine: "", Server: "", part.Name, Bytes: 0, Calls: 0, Chain: "", Changes: "");
         _read = _marked;
     }
 
-    // The verification reports a damaged part. Later calls must still be signed.
+    // Skips a damaged part, because later calls must still be signed. The verification reports the damage.
     private TrailMark TryScan()
     {
         try
@@ -163,6 +160,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         _markedAt = time.GetTimestamp();
     }
 
+    // Returns whether the newest mark is signed now.
     private async Task<bool> SignAsync(CancellationToken cancel)
     {
         if (!_isSigned && await sign(_marked!, cancel) is { } signature)

@@ -38,7 +38,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
 
     public string Index => Path.ChangeExtension(File, ".index");
 
-    /// <summary>Returns the parts in a folder, oldest first. While a part gets its next form, both files exist, and this returns the later form.</summary>
+    /// <summary>Returns a folder's parts, oldest first, each in its latest form with lines, or else as Gone.</summary>
     public static TrailPart[] In(string folder) =>
         [
             .. (Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : [])
@@ -71,7 +71,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
         }
     }
 
-    /// <summary>Opens the lines, and skips their first bytes.</summary>
+    /// <summary>Opens the decompressed lines at a byte offset.</summary>
     public Stream Open(long offset = 0)
     {
         if (Form is PartForm.Gone or PartForm.Plain)
@@ -97,7 +97,6 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
         return lines;
     }
 
-    /// <summary>Makes its lines durable.</summary>
     public void Sync() =>
         Use(part =>
         {

@@ -18,12 +18,6 @@ public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
 
     public void Dispose() => log.GiveUp(this);
 
-    /// <summary>Ends the reservation. Only called under the log's lock.</summary>
-    /// <returns>The number of bytes that were still reserved.</returns>
-    internal long Take()
-    {
-        var left = _bytes;
-        _bytes = 0;
-        return left;
-    }
+    /// <summary>Ends the reservation, and returns the bytes that were still reserved. Needs the log's lock.</summary>
+    internal long Take() => Interlocked.Exchange(ref _bytes, 0);
 }

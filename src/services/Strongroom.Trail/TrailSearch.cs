@@ -18,7 +18,6 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
 
-    /// <summary>Returns the oldest event that a log still has, or null.</summary>
     public static string? ReadOldest(TrailSource log) => log.Parts.Select(part => part.Read(OldestIn)).FirstOrDefault(line => line is not null);
 
     /// <summary>Returns the same search, which also collects the periods in which matching refusals may only have been counted.</summary>
@@ -78,7 +77,7 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     private IEnumerable<PartCopies> PartsOf(TrailSource log) => log.Parts.Where(part => CanHaveCalls(part.Local, Since));
 
-    // A part that was thinned during an outage still has its earlier uses in the repository.
+    // Also searches the repository: if a part's uses were deleted during an outage, it still has the earlier ones.
     private List<string> NewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
     {
         var found = NewestInForm(copies, part, count, cancel);

@@ -21,7 +21,6 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
     /// <summary>The time of the oldest signature that the log still has, or null.</summary>
     public DateTimeOffset? Start => Parts.Select(part => part.First?.Signature?.Head.Time).FirstOrDefault(time => time is not null);
 
-    /// <summary>The newest signed mark, or null.</summary>
     public SignedMark? Newest => Enumerable.Reverse(Parts).Select(part => part.LastSigned).FirstOrDefault(mark => mark is not null);
 
     /// <summary>The last signed values of the <see cref="EarlierBranches"/>.</summary>
@@ -60,8 +59,8 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
         return start.Head.Sequence > end.Head.Sequence + 1 && !EarlierEnds.Contains(start.Previous);
     }
 
-    // Names don't show whether a day had more parts. Marks do, but those of a busy day have megabytes. So they are downloaded only if a search has
-    // come this far, and has seen that the calls end before midnight.
+    // Whether the day may have had more parts. Only marks show that, and those of a busy day have megabytes. So they
+    // are downloaded only if a search has seen that the part's calls end before midnight.
     private bool MayEndEarly(PartCopies part) =>
         archive is null || part.Marked.Archive is null || part.LastSecond < (part.Local.EndOfDay - MaxSigningDelay).ToUnixTimeSeconds();
 

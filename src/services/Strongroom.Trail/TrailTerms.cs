@@ -15,7 +15,7 @@ public static class TrailTerms
     /// <summary>Longer pieces are cut, so that the beginning of a key's id finds the key.</summary>
     public const int Length = 12;
 
-    /// <summary>Returns a term that each event has in which one of the values ends like this name, id or ARN.</summary>
+    /// <summary>Returns the search term for a name, id or ARN: the hash of its piece after the last : or /.</summary>
     public static ulong Of(string text) => Hash(System.Text.Encoding.UTF8.GetBytes(text[(text.AsSpan().LastIndexOfAny(':', '/') + 1)..]));
 
     /// <summary>Adds the terms of a line, and returns its eventTime.</summary>
@@ -71,7 +71,7 @@ public static class TrailTerms
         }
     }
 
-    // FNV-1a. It ends before the first character that JSON may escape.
+    // FNV-1a of the piece's beginning, ignoring case. It ends before the first character that JSON may escape.
     private static ulong Hash(ReadOnlySpan<byte> piece)
     {
         var hash = 14695981039346656037;

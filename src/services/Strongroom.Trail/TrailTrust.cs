@@ -21,7 +21,7 @@ public sealed record TrailTrust(X509Certificate2Collection Certificates)
 
     internal DateOnly FirstDay => DateOnly.FromDateTime(Since.UtcDateTime);
 
-    /// <summary>Whether no part of the period can be before this one.</summary>
+    /// <summary>Whether this part begins at or before the period's start, so that no earlier part is needed.</summary>
     internal bool BeginsBy(TrailPart part) => part.Day < FirstDay || (part.Day == FirstDay && part.Number == 1);
 
     // A log outlives the certificates of its signers, so dates don't count.

@@ -11,7 +11,7 @@ public sealed class TrailVerifier
     private readonly MarkCheck _marks;
     private TrailVerdict _verdict = new();
     private long _calls;
-    private long _signed;
+    private long _signedCalls;
 
     // Whether the chain's value before the next part is known.
     private bool _isChained;
@@ -39,12 +39,12 @@ public sealed class TrailVerifier
         {
             while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].Marked, parts[at].Marked))
             {
-                at--;
+                at--; // Step back until the chain has a known start.
             }
 
             for (; at < parts.Length; at++)
             {
-                verifier.Take(parts[at], isFirst: at == 0 && start is null, isLast: at == parts.Length - 1);
+                verifier.Verify(parts[at], isFirst: at == 0 && start is null, isLast: at == parts.Length - 1);
             }
 
             verifier._marks.End();
@@ -58,7 +58,7 @@ public sealed class TrailVerifier
         return verifier._verdict with
         {
             Calls = verifier._calls,
-            Unsigned = verifier._calls - verifier._signed,
+            Unsigned = verifier._calls - verifier._signedCalls,
             Break = fault,
             Newest = verifier._marks.Newest,
             Servers = verifier._marks.Servers,
@@ -84,7 +84,7 @@ public sealed class TrailVerifier
         }
     }
 
-    // Returns the part after the last hole that is not a break: the repository may have the missing parts, or their retention has ended.
+    // Returns the index after the last excusable hole: the repository is away, or the retention has ended. Else null.
     private static int? FindStart(TrailSource log, TrailTrust trust)
     {
         for (var at = log.Parts.Length - 1; at >= 0; at--)
@@ -108,7 +108,7 @@ public sealed class TrailVerifier
         bool IsGoneEarly(PartCopies copies) => ChooseForm(copies).Form == PartForm.Gone && !IsExpired(copies);
     }
 
-    // A cut in the file that is being written is a break, even if the repository has the marked lines.
+    // Returns the fullest form. But the file that is being written wins over the repository, so that a cut is noticed.
     private static TrailPart ChooseForm(PartCopies copies)
     {
         var fullest = copies.ListForms().First().Part;
@@ -138,7 +138,7 @@ public sealed class TrailVerifier
         }
     }
 
-    // Takes only the end of a part before the period, so that parts that are missing after it are noticed.
+    // Continues the chain from the last signed mark of a part before the period, so that missing parts are noticed.
     private bool TryContinue(TrailPart before, TrailPart next)
     {
         if (!next.Has(next.Marks) || MarkFile.Read(before) is not [.., { Signature: not null } last] marks)
@@ -152,13 +152,13 @@ public sealed class TrailVerifier
         return true;
     }
 
-    private void Take(PartCopies copies, bool isFirst, bool isLast)
+    private void Verify(PartCopies copies, bool isFirst, bool isLast)
     {
         var listed = copies.Marked;
 
         // The marks are read first, because their lines were written before them.
         var marks = MarkFile.Read(listed);
-        var hasUnsignedCalls = _calls > _signed;
+        var hasUnsignedCalls = _calls > _signedCalls;
         _marks.Take(listed, marks);
         var signed = marks.FindLast(mark => mark.Signature is not null)?.Signature!.Head;
         if (marks is [_, ..] && hasUnsignedCalls)
@@ -239,11 +239,11 @@ public sealed class TrailVerifier
             {
                 if (marks[nextMark].Mark.Chain != _chain.Last || marks[nextMark].Mark.Changes != changes)
                 {
-                    _calls = _signed;
+                    _calls = _signedCalls;
                     throw Broken("the lines up to this one are not those that were signed");
                 }
 
-                _signed = marks[nextMark].Signature is null ? _signed : _calls;
+                _signedCalls = marks[nextMark].Signature is null ? _signedCalls : _calls;
             }
         }
 
@@ -257,7 +257,7 @@ public sealed class TrailVerifier
             throw Broken("management events were removed or added");
         }
 
-        _signed = hasAllLines ? _signed : _calls;
+        _signedCalls = hasAllLines ? _signedCalls : _calls;
 
         InvalidDataException Broken(string cause) => new(string.Create(CultureInfo.InvariantCulture, $"{part.File}, line {lineNumber}: {cause}"));
     }

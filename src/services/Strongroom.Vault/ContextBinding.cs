@@ -17,7 +17,7 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
     private const string Context = "context";
     private const string AssociatedData = "associated_data";
 
-    /// <exception cref="VaultRefusal">A member is not valid base64.</exception>
+    /// <summary>Computes a request's encryption context, and the one that an earlier release used for it.</summary>
     public static ContextBinding Of(JsonObject item)
     {
         var current = new JsonObject();

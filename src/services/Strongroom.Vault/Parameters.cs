@@ -6,18 +6,14 @@ namespace Strongroom.Vault;
 /// <summary>Reads the members of a request as Vault does. Its own command line sends numbers and booleans as texts.</summary>
 internal static class Parameters
 {
-    /// <exception cref="VaultRefusal">The member is not a text.</exception>
-    public static string? Text(this JsonObject request, string name)
-    {
-        if (request[name] is not { } member)
+    public static string? Text(this JsonObject request, string name) =>
+        request[name] switch
         {
-            return null;
-        }
+            null => null,
+            JsonValue value when value.TryGetValue<string>(out var text) => text,
+            _ => throw Invalid($"{name} is not a text"),
+        };
 
-        return member is JsonValue value && value.TryGetValue<string>(out var text) ? text : throw Invalid($"{name} is not a text");
-    }
-
-    /// <exception cref="VaultRefusal">The member is not a whole number.</exception>
     public static int? Number(this JsonObject request, string name)
     {
         if (request[name]?.ToString() is not { Length: > 0 } text)
@@ -28,7 +24,6 @@ internal static class Parameters
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw Invalid($"{name} is not a whole number");
     }
 
-    /// <exception cref="VaultRefusal">The member is neither true nor false.</exception>
     public static bool Flag(this JsonObject request, string name) =>
         request[name]?.ToString() switch
         {
@@ -38,7 +33,6 @@ internal static class Parameters
         };
 
     /// <summary>Returns the bytes of a member; null if it is absent or empty.</summary>
-    /// <exception cref="VaultRefusal">The member is not valid base64.</exception>
     public static byte[]? Base64(this JsonObject request, string name)
     {
         try

@@ -14,7 +14,6 @@ internal static partial class RotationPeriod
     private const int MaxDays = 2560;
 
     /// <returns>the days; 0 turns rotation off; null if the request has no such parameter</returns>
-    /// <exception cref="VaultRefusal">The KMS can't rotate keys with this period.</exception>
     public static int? DaysOf(JsonObject request)
     {
         if (request[Name]?.ToString() is not { Length: > 0 } text)

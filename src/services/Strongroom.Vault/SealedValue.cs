@@ -20,7 +20,6 @@ internal sealed record SealedValue(byte[] Key, byte[] Content)
     private const int NonceSize = 12;
     private const int TagSize = 16;
 
-    /// <param name="key">the encrypted data key</param>
     /// <param name="plaintextKey">the data key, which must be new; it is cleared</param>
     public static SealedValue Seal(byte[] key, byte[] plaintextKey, ReadOnlySpan<byte> value)
     {

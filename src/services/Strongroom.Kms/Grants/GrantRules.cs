@@ -7,7 +7,6 @@ namespace Strongroom.Kms.Grants;
 internal static class GrantRules
 {
     /// <summary>Whether a grant allows the caller an operation.</summary>
-    /// <param name="operation">The operation's name in grants.</param>
     /// <param name="context">The encryption context of the data. Null if the operation has none; then constraints have no effect.</param>
     /// <param name="own">The decision of the caller's own policies. A grant to a whole account takes effect only if they allow the operation too.</param>
     public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision own) =>
@@ -54,8 +53,7 @@ internal static class GrantRules
     /// <summary>Whether the grant is for this caller, and not for an earlier user with the same name.</summary>
     public static bool IsFor(GrantRecord grant, Caller caller) => grant.GranteeId is null || caller.Is(grant.GranteeId);
 
-    // Whether the caller itself can use the operation. A grant to a whole account allows only what the users' own policies allow too. A
-    // denial takes precedence over any grant.
+    // Whether the caller may use the operation. Denials beat grants. An account's grant needs the user's own policy.
     private static bool MayUse(AwsCall call, string operation, KnownKey key, bool needsOwnPolicy)
     {
         var (byCaller, byKey) = KeyAccess.Decide(call, $"kms:{operation}", key);

@@ -2,10 +2,7 @@ using System.Text;
 
 namespace Strongroom.Kms.Grants;
 
-/// <summary>
-/// A grant token identifies a grant. It is not secret. Callers do not need it, because a grant takes effect as soon as
-/// its creation is acknowledged.
-/// </summary>
+/// <summary>Identifies a grant. Not secret, and not needed: a grant is in effect once it is acknowledged.</summary>
 internal static class GrantTokens
 {
     public static string Of(GrantRecord grant) => Convert.ToBase64String(Encoding.UTF8.GetBytes(grant.Path));
@@ -17,10 +14,7 @@ internal static class GrantTokens
         return key.Region == call.Region && state.GrantsOf(key).ById.TryGetValue(id, out var grant) ? grant : throw Invalid();
     }
 
-    /// <summary>
-    /// Checks only the form of a request's tokens. A keyring sends the tokens of all its keys with each call, also those
-    /// of other regions and of revoked grants.
-    /// </summary>
+    /// <summary>Checks only the tokens' form: a keyring also sends those of other regions and revoked grants.</summary>
     public static void Check(AwsCall call)
     {
         foreach (var token in call.Input.Texts("GrantTokens"))

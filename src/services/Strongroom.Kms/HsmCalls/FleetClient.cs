@@ -26,25 +26,25 @@ internal sealed class FleetClient(HsmClient first) : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn && client != _current)
         {
-            return await _current.CallAsync<TRequest, TReply>(request, cancel);
+            return await _current.CallAsync<TRequest, TReply>(request, cancel); // The identity was switched meanwhile.
         }
     }
 
     public async Task SwitchAsync(HsmClientOptions options, CancellationToken cancel)
     {
         var next = new HsmClient(options);
-        var unused = next;
+        var toDispose = next;
         try
         {
-            // After this answer, no HSM answers the new client from a state that lacks its enrolment.
-            await next.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
-            unused = _replaced;
+            // This call changes nothing. Once it succeeds, every HSM that answers knows the new identity's enrolment.
+            await next.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(Epoch: 0), cancel);
+            toDispose = _replaced;
             _replaced = _current;
             _current = next;
         }
         finally
         {
-            await (unused?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await (toDispose?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
     }
 

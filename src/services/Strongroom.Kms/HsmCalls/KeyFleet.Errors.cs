@@ -42,6 +42,25 @@ internal sealed partial class KeyFleet
         }
     }
 
+    // Like AskAsync, but returns null if the HSMs are of a release that does not have the function.
+    private async Task<TReply?> AskIfSupportedAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply>
+    {
+        try
+        {
+            return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return null;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
     private AwsException? ErrorOf(Exception failed) =>
         failed switch
         {
@@ -59,11 +78,11 @@ internal sealed partial class KeyFleet
 
     private AwsException OnUnreachable(HsmUnreachableException unreachable)
     {
-        BeginSearch(areOthers is null ? null : IsCutOffAsync);
+        _ = RestartKmsIfAsync(areOthers is null ? null : IsCutOffAsync);
         return KmsErrors.Unavailable(unreachable.Message);
     }
 
-    // One lost answer is no reason to start again. The client follows the cluster's list by itself while any HSM answers.
+    // Whether the cluster has other HSMs now, and no known one answers. While one does, the client follows by itself.
     private async Task<bool> IsCutOffAsync()
     {
         if (!await areOthers!())
@@ -83,19 +102,17 @@ internal sealed partial class KeyFleet
         }
     }
 
-    private void BeginSearch(Func<Task<bool>>? find)
+    // Completing Unknown makes the KMS start again with the current HSMs. Only one check runs at a time.
+    private async Task RestartKmsIfAsync(Func<Task<bool>>? hasLostHsms)
     {
-        if (find is not null && Interlocked.Exchange(ref _searching, 1) == 0)
+        if (hasLostHsms is null || Interlocked.Exchange(ref _searching, 1) == 1)
         {
-            _ = SearchAsync(find);
+            return;
         }
-    }
 
-    private async Task SearchAsync(Func<Task<bool>> find)
-    {
         try
         {
-            if (await find())
+            if (await hasLostHsms())
             {
                 _unknown.TrySetResult();
             }
@@ -112,7 +129,7 @@ internal sealed partial class KeyFleet
 
     private AwsException OnNotTrusted(HsmNotTrustedException foreign)
     {
-        _unknown.TrySetResult();
+        _unknown.TrySetResult(); // The KMS starts again, because the cluster may have a new TLS key.
         return KmsErrors.Unavailable(foreign.Message);
     }
 

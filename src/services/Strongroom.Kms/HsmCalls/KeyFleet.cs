@@ -10,10 +10,8 @@ namespace Strongroom.Kms.HsmCalls;
 
 /// <summary>The HSMs that create and use the KMS's keys. Only sealed keys, and data that a client is allowed to see, pass through this class.</summary>
 /// <param name="hsms">The client of the HSMs. It is disposed together with this object.</param>
-/// <param name="areOthers">Returns whether the cluster now has other HSMs than those that the client was given. Called when no HSM
-/// can be reached. Null: never called.</param>
-/// <param name="areGone">Returns whether the cluster has none of the addresses that the client was given any more. Called when a
-/// health check gets no answer in time. Null: never called.</param>
+/// <param name="areOthers">Whether the cluster's HSMs differ from the client's. Asked when none is reachable.</param>
+/// <param name="areGone">Whether the cluster has none of the client's HSMs. Asked if a health check times out.</param>
 internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null, Func<Task<bool>>? areGone = null) : IAsyncDisposable
 {
     /// <summary>Follows the name of a PSS algorithm, to verify signatures with a salt of any length.</summary>
@@ -42,7 +40,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await KeepFromAsync(0, cancel);
+            await KeepFromAsync(epoch: 0, cancel); // Changes nothing, but fails unless this server is enrolled.
             if (await Hsms.CallAsync<ProbeRequest, ProbeReply>(new(), cancel) is { Failure: "" })
             {
                 return null;
@@ -64,7 +62,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         catch (OperationCanceledException)
         {
             // The client tries old addresses for much longer than a health check waits.
-            BeginSearch(areGone);
+            _ = RestartKmsIfAsync(areGone);
             throw;
         }
     }
@@ -74,12 +72,12 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await Hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
+            await Hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(Epoch: 0), cancel); // Changes nothing.
             return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
         {
-            // HSMs of a release without epochs can't be asked.
+            // HSMs of a release without epochs can't be asked, so the server counts as enrolled.
             return refusal.Rv == Ckr.FunctionNotSupported;
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
@@ -102,22 +100,12 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
     }
 
-    /// <summary>Reports the epoch of the records' head, and returns what this server must replace.</summary>
-    /// <param name="reached">The epoch; 0 only asks.</param>
+    /// <summary>Reports the records' metadata key epoch to the HSMs, and returns which keys must be rotated.</summary>
+    /// <param name="reached">The epoch of the records' head; 0 only asks.</param>
     public async Task<FollowKmsRotationReply> FollowRotationAsync(ulong reached, CancellationToken cancel)
     {
-        try
-        {
-            return await Hsms.CallAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            return new(Epoch: 1, Reached: 0, Oldest: 0, NextKey: default, IsDue: false);
-        }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
-        {
-            throw error;
-        }
+        var reply = await AskIfSupportedAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
+        return reply ?? new FollowKmsRotationReply(Epoch: 1, Reached: 0, Oldest: 0, NextKey: default, IsDue: false);
     }
 
     /// <summary>Lets all further calls use another identity, once the HSMs accept it.</summary>
@@ -144,7 +132,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         // This is the most frequent call, so it does without the additional task of AskAsync.
         try
         {
-            var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false);
+            var token = key.Material.Token;
+            SealDataRequest request = new(key.Call.RequestId, key.Key.Id, token, context, data, Draw: 0, Reveal: false);
             return (await Hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)

@@ -3,7 +3,6 @@ using Strongroom.Files;
 namespace Strongroom.Kms.HsmCalls;
 
 /// <summary>Applies the cluster's setting require-fips-provider to this server, because plaintexts and data keys pass through it.</summary>
-/// <param name="hasProvider">Whether this process has loaded a FIPS provider.</param>
 /// <param name="isRequired">Reads the setting.</param>
 internal sealed class ProviderWatch(bool hasProvider, Func<CancellationToken, Task<bool>> isRequired)
 {

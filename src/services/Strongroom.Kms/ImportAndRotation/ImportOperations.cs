@@ -4,9 +4,7 @@ using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.ImportAndRotation;
 
-/// <summary>
-/// Key material that customers import: GetParametersForImport, ImportKeyMaterial and DeleteImportedKeyMaterial. The HSM unwraps the material.
-/// </summary>
+/// <summary>GetParametersForImport, ImportKeyMaterial and DeleteImportedKeyMaterial. The HSM unwraps keys.</summary>
 internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
 {
     /// <summary>The maximum time until imported key material expires. Material can also be imported without an expiry date.</summary>
@@ -115,10 +113,8 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             );
         }
 
-        return key with
-        {
-            Materials = [.. key.Materials, material with { IsPending = true }],
-        };
+        var awaitingRotation = material with { IsPending = true };
+        return key with { Materials = [.. key.Materials, awaitingRotation] };
     }
 
     private DateTimeOffset? ReadValidTo(AwsCall call)
@@ -129,7 +125,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             return expires ? throw KmsErrors.Invalid("A validTo date must be set if the ExpirationModel is KEY_MATERIAL_EXPIRES") : null;
         }
 
-        passed.Look();
+        passed.Look(); // The validity period starts now, so record the clocks.
         var now = time.GetUtcNow();
         if (!expires)
         {

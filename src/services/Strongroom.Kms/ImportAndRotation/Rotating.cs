@@ -6,9 +6,7 @@ namespace Strongroom.Kms.ImportAndRotation;
 /// <summary>Gives a key new material, on request or by schedule.</summary>
 internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents events, TimeProvider time)
 {
-    /// <summary>
-    /// Rotates a key. The HSMs create the new material. If the key's material is imported, the imported material that waits for the rotation is used.
-    /// </summary>
+    /// <summary>Rotates a key to new material from the HSMs, or an imported key to its pending material.</summary>
     public async Task RotateAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
         try
@@ -32,7 +30,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
 
         KeyRecord Rotate(KeyRecord old)
         {
-            details = null;
+            details = null; // This function can run several times.
 
             // Another server may already have done this scheduled rotation.
             if (!isOnDemand && old.NextRotation != key.NextRotation)

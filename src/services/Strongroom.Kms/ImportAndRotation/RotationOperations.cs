@@ -84,8 +84,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             .OfType<KnownKey>()
             .All(copy => Array.Exists(copy.Record.Materials, other => other.Id == material.Id && other.IsThere));
 
-    // Whether the key can rotate at all is checked before whether it is enabled. For example, an imported key without material can never
-    // rotate automatically, so the error is about its origin and not about the missing material.
+    // The origin is checked before the state. So an imported key without material gets the error about its origin.
     private async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
         await changes.ChangeAsync(RequireRotatable(call, allowsImported: false).Name, KeyNeed.Usable, change, cancel);

@@ -7,7 +7,6 @@ namespace Strongroom.Kms.Keys;
 internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKeys needed)
 {
     /// <summary>Changes the key that the request names, if the caller has permission.</summary>
-    /// <returns>The empty answer of operations that return nothing.</returns>
     public async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
@@ -45,10 +44,8 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
         return regions.Select(region => set.Key(key.Name with { Region = region })).OfType<KeyRecord>();
     }
 
-    /// <summary>
-    /// Returns the primary's materials for another region. Imported material must be imported into each region, and can be deleted from each.
-    /// </summary>
-    /// <param name="regional">The materials that the other region has had until now.</param>
+    /// <summary>Adapts the primary's materials for another region, which imports and deletes them by itself.</summary>
+    /// <param name="regional">The other region's materials until now. They keep their tokens and expiry dates.</param>
     public static Material[] WithOwnTokens(Material[] primary, Material[] regional) =>
         [
             .. from material in primary

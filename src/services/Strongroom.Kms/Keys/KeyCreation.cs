@@ -48,8 +48,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
         return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
 
-        // Another request may have been faster. Key and alias are written together, because nobody could delete a service's key that has no
-        // alias.
+        // Another request may have been faster. One commit has both: nobody could delete such a key without its alias.
         void PutUnlessAliasExists(ChangeSet set, KeyRecord key, DateTimeOffset now)
         {
             if (set.Alias(key.Region, key.Account, alias) is null)
@@ -62,7 +61,8 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
     public static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is in use in this deployment.");
 
-    // The HSMs know keys only by their id. So deleting a second key with the same id, in any account or region, would also end the first one.
+    // Returns the key with a chosen id, which must be unused in all accounts and regions. The HSMs know keys only by
+    // their id, so deleting a second key with the same id would also end the first one.
     public async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel)
     {
         if (!KmsKeyReference.IsId(id, key.IsMultiRegion))

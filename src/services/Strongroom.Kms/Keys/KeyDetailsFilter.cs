@@ -49,7 +49,7 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
         return matches.Length <= MaxMatches ? matches : null;
     }
 
-    // Names and values can contain = too.
+    // Whether the text is NAME=VALUE or NAME= of this tag. It is not split at =, which names and values can contain.
     private bool IsPair(Tag tag) =>
         text.StartsWith(tag.Key, StringComparison.Ordinal)
         && text.AsSpan(tag.Key.Length) is ['=', .. var value]

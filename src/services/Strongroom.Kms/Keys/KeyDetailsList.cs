@@ -18,7 +18,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        // People in the console may find the keys that they can use. A program's stolen access key must not be enough for that.
+        // People in the console may list their usable keys unless ListKeys is denied. A stolen access key must not.
         var visible = new VisibleKeyDetails(call, state, access, uses);
         var findsUsableInConsole = visible.OnlyUsable && call.Rights.Origin is { IsConsole: true };
         if (!findsUsableInConsole || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)
@@ -81,6 +81,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
             .Where(entry => string.CompareOrdinal(entry.Marker, after) > 0)
             .OrderBy(entry => entry.Marker, StringComparer.Ordinal);
 
+    // Lists each key once: first those with an alias, by their first alias, and then the others by id.
     private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
     {
         var region = call.Region;

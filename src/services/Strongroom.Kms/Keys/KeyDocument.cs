@@ -3,7 +3,6 @@ namespace Strongroom.Kms.Keys;
 /// <summary>A key in the format of DescribeKey's answer.</summary>
 internal static class KeyDocument
 {
-    /// <param name="state">The records, which include the key's custom key store if it has one.</param>
     public static JsonObject Of(KeyRecord key, KmsState state)
     {
         var keyState = KeyStates.Of(key, state.IsAvailable(key));

@@ -8,6 +8,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
 {
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
+        // As in AWS, describing alias/aws/SERVICE creates that key if it does not exist yet.
         var service = ManagedKeys.ServiceOf(call.Input.Text("KeyId"));
         if (service is not null && state.Alias(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)) is null)
         {

@@ -6,7 +6,6 @@ using Strongroom.Kms.Tags;
 namespace Strongroom.Kms.Keys;
 
 /// <summary>SeedKey, which AWS does not have: creates one key of a seed file in the caller's account. An existing key gets the seed's aliases, policy and tags.</summary>
-/// <param name="takesSeeds">See <see cref="KmsSetup.TakesSeeds"/>.</param>
 internal sealed class KeySeeding(
     RecordStore records,
     KeyAccess access,
@@ -47,10 +46,10 @@ internal sealed class KeySeeding(
         Array.ForEach(regions, region => CheckLimitAndConflicts(key with { Region = region }, isNew));
         foreach (var region in isNew ? [] : regions)
         {
-            Update(call, State.Written(new KeyName(region, key.Id))!, key);
+            WithSeed(call, State.Written(new KeyName(region, key.Id))!, key); // Throws if the update is not allowed.
         }
 
-        // The check omits the policy's principals, because its roles may not exist yet.
+        // CheckOnly ends before the policy's principals are checked, because their roles may not exist yet.
         if (call.Input.Flag("CheckOnly"))
         {
             return [];
@@ -82,7 +81,7 @@ internal sealed class KeySeeding(
                 throw KmsErrors.Invalid("This key has just been deleted.");
             }
 
-            var updated = Update(call, old, key);
+            var updated = WithSeed(call, old, key);
             if (updated != old)
             {
                 set.Put(updated);
@@ -92,8 +91,8 @@ internal sealed class KeySeeding(
         Array.ForEach(aliases, set.Put);
     }
 
-    // Returns the key with the seed's policy and tags, if the caller may change them. It writes nothing, so the check calls it too.
-    private KeyRecord Update(AwsCall call, KeyRecord old, KeyRecord seeded)
+    // Returns the existing key with the seed's policy and tags. Throws if the caller may not change them.
+    private KeyRecord WithSeed(AwsCall call, KeyRecord old, KeyRecord seeded)
     {
         var updated = old with { IsSeeded = old.IsSeeded || seeded.IsSeeded };
         var hasNewPrincipal = seeded.PrincipalIds?.Except(old.PrincipalIds ?? []).Any() == true; // such as a role that was created again
@@ -134,7 +133,9 @@ internal sealed class KeySeeding(
             var operation = old is null ? "CreateAlias" : "UpdateAlias";
             call.Rights.Context["aws:RequestedRegion"] = [alias.Region];
             call.Rights.Require($"kms:{operation}", alias.Arn);
-            foreach (var target in new[] { alias, old ?? alias }.Select(entry => State.Key(new KeyName(entry.Region, entry.Key))).OfType<KnownKey>())
+            AliasRecord[] newAndOld = [alias, old ?? alias];
+            var targets = newAndOld.Select(entry => State.Key(new KeyName(entry.Region, entry.Key)));
+            foreach (var target in targets.OfType<KnownKey>())
             {
                 AuthoriseChange(call, operation, target);
             }
@@ -160,7 +161,7 @@ internal sealed class KeySeeding(
             throw KmsErrors.Limit($"An account has at most {KeyCreation.MaxKeys} keys in a region.");
         }
 
-        // The order decides which material encrypts. Rotations add materials at the end.
+        // The seed's materials must be the key's first ones, in the same order. Rotations add materials at the end.
         var old = isNew ? key : State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
         var oldIds = old.Materials.Take(key.Materials.Length).Select(material => material.Id);
         var hasSameMaterials = key.Materials.Select(material => material.Id).SequenceEqual(oldIds);
@@ -176,7 +177,7 @@ internal sealed class KeySeeding(
         foreach (var given in seed.Read())
         {
             var material = await fleet.SeedAsync(call.RequestId, key, given, cancel);
-            materials.RemoveAll(earlier => earlier.Id == material.Id);
+            materials.RemoveAll(earlier => earlier.Id == material.Id); // A repeated material keeps its last place.
             materials.Add(material);
         }
 

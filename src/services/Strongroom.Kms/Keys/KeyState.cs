@@ -63,7 +63,6 @@ internal static class KeyStates
         return key.IsDisabled ? KeyState.Disabled : KeyState.Enabled;
     }
 
-    /// <exception cref="AwsException">The key does not have the required state.</exception>
     public static void Require(KeyRecord key, KeyNeed need, bool isAvailable = true)
     {
         var state = Of(key, isAvailable);

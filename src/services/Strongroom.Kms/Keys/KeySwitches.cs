@@ -4,10 +4,10 @@ namespace Strongroom.Kms.Keys;
 internal sealed class KeySwitches(KeyChange changes)
 {
     public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel) =>
-        changes.ChangeAsync(call, key => key.IsDisabled ? key with { IsDisabled = false } : key, cancel);
+        changes.ChangeAsync(call, key => key with { IsDisabled = false }, cancel);
 
     public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) =>
-        changes.ChangeAsync(call, key => key.IsDisabled ? key : key with { IsDisabled = true }, cancel);
+        changes.ChangeAsync(call, key => key with { IsDisabled = true }, cancel);
 
     public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {

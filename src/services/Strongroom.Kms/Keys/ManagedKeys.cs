@@ -1,9 +1,6 @@
 namespace Strongroom.Kms.Keys;
 
-/// <summary>
-/// The keys that AWS's services have, under their own aliases. Clients can look these keys up. Only the services could use them, and the
-/// services do not exist here.
-/// </summary>
+/// <summary>The keys of AWS's services, which do not exist here. Clients can find them, but not use them.</summary>
 internal static class ManagedKeys
 {
     public const string Prefix = "alias/aws/";

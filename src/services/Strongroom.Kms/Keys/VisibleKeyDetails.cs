@@ -75,7 +75,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
 
     private KeyState StateOf(KnownKey key) => KeyStates.Of(key.Record, state.IsAvailable(key.Record));
 
-    // The caller's programs may run at another address than the browser.
+    // Returns the operations that the caller may use, from any address: its programs may not run beside the browser.
     private IEnumerable<string> UsesOf(KnownKey key) =>
         UsesByUsage[key.Record.Usage]
             .Where(operation => operation != "GenerateDataKey" || key.Record.Spec == KeyKinds.Symmetric)

@@ -140,7 +140,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        KmipAccess.RequireOperator(call, null);
+        KmipAccess.RequireOperator(call, scope: null);
         var clients = records
             .State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region))
             .OrderBy(client => client.Name, StringComparer.Ordinal);
@@ -155,7 +155,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         return client ?? throw KmsErrors.NotFound($"There is no KMIP client {call.Input.Text("ClientName")} in {call.Region}.");
     }
 
-    // A certificate acts as the user, like an access key. Otherwise kms:* would be enough to read all objects.
+    // A certificate acts as the user, so it needs the right to create access keys. Else kms:* could read all objects.
     private static void RequireCredential(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
 
     private static KmipClient AddCertificate(ChangeSet set, KmipClient client, KmipCertificate certificate)
@@ -192,8 +192,9 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     private string ChooseKey(AwsCall call, KmipScope scope)
     {
         var requested = call.Input.Text("KeyId");
-        var keyOfScope = call.Input.Flag("PreferKeyOfScope") ? records.State.Kmip.KeysOf(scope).FirstOrDefault() : null;
-        return keyOfScope is not null && access.Find(call, requested)?.Record.Id != keyOfScope ? keyOfScope : requested;
+        var preferred = call.Input.Flag("PreferKeyOfScope") ? records.State.Kmip.KeysOf(scope).FirstOrDefault() : null;
+        var prefersOtherKey = preferred is not null && access.Find(call, requested)?.Record.Id != preferred;
+        return prefersOtherKey ? preferred! : requested;
     }
 
     private void RequireKeyOf(KmipScope scope, string key)
@@ -228,6 +229,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
     }
 
+    // Whether all objects of the scope are older than the user, who has no client there yet.
     private bool IsOfEarlierUser(KmipClient wanted, DateTimeOffset userCreated) =>
         records.State.Kmip.After(wanted.Account, wanted.Region, wanted.Scope + "/").FirstOrDefault() is { } newest
         && newest.Scope == wanted.Place

@@ -29,7 +29,7 @@ internal static class KmipAccess
         }
 
         request.Check();
-        var authorised = new KmipCall(call, request, client!, null, now);
+        var authorised = new KmipCall(call, request, client!, Target: null, now);
         switch (request.Operation)
         {
             case Operation.Query or Operation.DiscoverVersions:
@@ -53,7 +53,7 @@ internal static class KmipAccess
 
                 authorised = authorised with { Target = Require(authorised, request.Operation, id, found) };
 
-                // A client can choose a wrapping key that it knows.
+                // Even a wrapped sensitive key needs its own permission, because the client may know the wrapping key.
                 if (request.Payload.All(KmipTag.KeyWrappingSpecification) is not [] && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
                 {
                     Action<string, string> require =
@@ -65,7 +65,6 @@ internal static class KmipAccess
         }
     }
 
-    /// <summary>Authorises an operator's call.</summary>
     /// <param name="scope">Null if the call is about all scopes, or about something that does not exist.</param>
     public static void RequireOperator(AwsCall call, KmipScope? scope, string? operation = null) =>
         call.Rights.ForOtherResource().Require($"kms:{operation ?? call.Operation}", scope?.Arn ?? "*");
@@ -96,7 +95,7 @@ internal static class KmipAccess
         );
     }
 
-    /// <summary>Checks again in a transaction. Returns the newest version of the request's object.</summary>
+    /// <summary>Repeats the authorisation inside a transaction. Returns the request's newest object, if any.</summary>
     public static KmipObject? Confirm(KmipCall call, ChangeSet set)
     {
         var client = set.KmipClient(call.Client.Path);

@@ -36,10 +36,10 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
             // If Locate missed a key that another server has just stored, the client would create a second one.
             await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
             var current = index.ClientWith(peer.Fingerprint);
-            var newest = (current?.Path, current?.UserId) == (client?.Path, client?.UserId) ? current : null;
+            var sameClient = (current?.Path, current?.UserId) == (client?.Path, client?.UserId) ? current : null;
             payload = await Refusals.GuardAsync(async () =>
             {
-                var authorised = KmipAccess.Authorise(call, request, newest, index, missing, time.GetUtcNow());
+                var authorised = KmipAccess.Authorise(call, request, sameClient, index, missing, time.GetUtcNow());
                 var response = await operations.RunAsync(authorised, cancel);
                 await _uses.NoteAsync(authorised);
                 return response;

@@ -35,7 +35,7 @@ internal sealed class KmipIndex
     public IEnumerable<KmipScope> Scopes =>
         Clients.Select(client => client.Place).Union(_counts.Where(entry => !entry.Value.IsEmpty).Select(entry => entry.Key));
 
-    /// <summary>Only such names are in the index.</summary>
+    /// <summary>False for PyKMIP's default names, which many objects share and which are not indexed.</summary>
     public static bool IsUnique(string name) => !CommonNames.Contains(name);
 
     public KmipClient? Client(string path) => _clients.GetValueOrDefault(path);
@@ -52,7 +52,7 @@ internal sealed class KmipIndex
         return isDirectMatch ? found : Object(scope.SubstituteFor(identifier));
     }
 
-    /// <summary>Counts the objects of a scope under each KMS key. No count is 0.</summary>
+    /// <summary>Counts the objects of a scope under each KMS key. Entries with 0 are left out.</summary>
     public ImmutableDictionary<(string Key, bool IsDestroyed), int> CountsIn(KmipScope scope) => _counts.GetValueOrDefault(scope, []);
 
     public IEnumerable<KmipClient> ClientsOf(KmipScope scope) =>
@@ -62,7 +62,7 @@ internal sealed class KmipIndex
     public string[] KeysOf(KmipScope scope) =>
         [.. ClientsOf(scope).Select(client => client.Key).Union(CountsIn(scope).Keys.Select(kind => kind.Key).Order(StringComparer.Ordinal))];
 
-    /// <summary>Returns at least the objects of a scope that have all these texts, the newest first.</summary>
+    /// <summary>Returns a superset of the scope's objects that have all these texts, the newest first.</summary>
     public IEnumerable<KmipObject> Candidates(KmipScope scope, IEnumerable<string> texts)
     {
         lock (Applying)
@@ -85,11 +85,11 @@ internal sealed class KmipIndex
         }
     }
 
-    /// <summary>Returns the other objects that keep an object from having a name.</summary>
+    /// <summary>Returns the other objects that have this name, so that this object can't get it.</summary>
     public IEnumerable<KmipObject> RivalsOf(KmipObject stored, string name) =>
         Named(stored.Scope, name).Where(other => other.Deletion is null && other.Id != stored.Id && !stored.IsOtherHalfOf(other));
 
-    /// <summary>Returns the names of a returning object that others have now.</summary>
+    /// <summary>Returns those names of an object to be restored that other objects have taken meanwhile.</summary>
     /// <param name="mayLose">If false, such a name is refused, because clients would get another key for it.</param>
     public string[] TakenNames(KmipObject old, bool mayLose)
     {
@@ -138,7 +138,7 @@ internal sealed class KmipIndex
     /// <param name="client">Null removes the client.</param>
     public void Put(string path, KmipClient? client)
     {
-        // Another client may have taken a certificate in the same commit.
+        // Remove the certificates that the client has lost, unless another client has taken them in the same commit.
         foreach (var (fingerprint, _, _) in Client(path)?.Certificates ?? [])
         {
             if (client?.Certificate(fingerprint) is null && ClientWith(fingerprint)?.Path == path)
@@ -170,7 +170,7 @@ internal sealed class KmipIndex
         }
 
         _objects[added.Id] = added;
-        Interlocked.Add(ref _additions, old?.Scope == added.Scope ? 0 : 1);
+        Interlocked.Add(ref _additions, old?.Scope == added.Scope ? 0 : 1); // An update is not an addition.
         _texts.Add(added);
         _positions.GetOrAdd((added.Scope.Account, added.Scope.Region), _ => new OrderedNames()).Add(added.Position);
         foreach (var name in added.Names.Where(IsUnique))

@@ -40,7 +40,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
 
     public static string PathOf(string id) => $"kmip-objects/{id}";
 
-    /// <summary>The halves of a pair can share a name.</summary>
+    /// <summary>Whether the two objects are the public and the private key of one pair.</summary>
     public bool IsOtherHalfOf(KmipObject other)
     {
         var attributes = AttributeSet.Read(Attributes);

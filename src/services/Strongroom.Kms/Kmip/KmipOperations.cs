@@ -12,7 +12,6 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
 
     private readonly ObjectCreation _creation = new(index, encryption, writes, missing, fips);
 
-    /// <returns>The payload of the response.</returns>
     public async Task<Ttlv> RunAsync(KmipCall call, CancellationToken cancel)
     {
         var version = call.Request.Version;
@@ -64,12 +63,12 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             .Where(stored => call.Request.Batch.CountSearched(cancel) && filter.Matches(stored.Attributes, stored.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
-            .Take((call.Request.Room / MinSizeOfId) + 1)
+            .Take((call.Request.Room / MinSizeOfId) + 1) // One more than fits, so that Respond refuses.
             .Select(stored => Ttlv.Of(KmipTag.UniqueIdentifier, stored.Identifier))
             .ToArray();
         if (named is null || ids is [])
         {
-            missing.RequireNone(scope);
+            missing.RequireNone(scope); // An object that is set aside as damaged might match.
         }
 
         call.Call.Input["matches"] = $"{ids.Length}";
@@ -141,7 +140,8 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         {
             var changed = attributes.Change(call.Request, call.Now);
             call.Call.Input["attributeName"] = changed.Name;
-            fields = Respond(call, [call.Id, call.Request.Version < 20 ? changed.Write(call.Request.Version) : null]).Items;
+            var isKmip1 = call.Request.Version < 20; // Only its responses repeat the attribute.
+            fields = Respond(call, [call.Id, isKmip1 ? changed.Write(call.Request.Version) : null]).Items;
         }
     }
 

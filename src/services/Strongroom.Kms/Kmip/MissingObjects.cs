@@ -22,7 +22,7 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
     /// <summary>Says which object of a scope is missing, and what to do. Null if none is.</summary>
     public string? CauseIn(KmipScope scope) => IdsIn(scope).Select(Describe).FirstOrDefault();
 
-    /// <summary>Like <see cref="Cause"/>, for the objects that may need a KMS key. Only the damaged record names the key, so each possible one counts.</summary>
+    /// <summary>Like <see cref="Cause"/>, for missing objects that may need this key. Their key is unknown.</summary>
     public string? CauseFor(KeyRecord key)
     {
         if (key.Spec != KeyKinds.Symmetric || key.Origin == KeyRecord.Imported)

@@ -46,7 +46,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         call.Call.IsAbout(call.Client.Place.ArnOf(id));
         if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))
         {
-            payload.Require(KeyWrapType, null);
+            payload.Require(KeyWrapType, type: null); // The request must say that the key is to be unwrapped.
             var wrapping = new KeyWrapping(content.Require(KeyBlock, null).Require(KeyWrappingData, null));
             var key = await encryption.OpenWrappingKeyAsync(call, index, wrapping.KeyId, cancel);
             content = wrapping.Unwrap(content, key.Attributes, key.Content, call.Request.Batch);
@@ -54,7 +54,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
         content = ObjectContent.Read(content, attributes);
         attributes.Begin(identifier, isGenerated: false, call.Now);
-        attributes.Continue(given);
+        attributes.Continue(given); // Keeps the state and dates from the former server.
         var created = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
         await writes.WriteAsync(call, _ => [created], cancel);
         return [Ttlv.Of(UniqueIdentifier, identifier)];
@@ -145,7 +145,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         return SymmetricKeys.ContentOf((await encryption.GenerateAsync(call, id, size, cancel)).Span, attributes, call.Request.Batch);
     }
 
-    // Returns lists of attributes, of which later ones take precedence. In the first field, that of KMIP 1.x, a Name is that of a template.
+    // Returns the attributes of each named template, and then the request's own. Later lists take precedence.
+    // fields[0] is the structure of KMIP 1.x, in which a Name selects a template. fields[1] is that of KMIP 2.x.
     private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag[] fields, CancellationToken cancel)
     {
         List<KmipAttribute[]> lists = [];

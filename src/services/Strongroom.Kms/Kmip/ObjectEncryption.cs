@@ -68,7 +68,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     public Task<KmipObject> MoveAsync(AwsCall call, KmipObject stored, string key, CancellationToken cancel) =>
         ResealAsync(call, stored, stored with { Key = key }, cancel);
 
-    /// <summary>Returns the object as the record <see cref="KmipScope.SubstituteFor"/>. Its clients keep their identifier.</summary>
+    /// <summary>Encrypts the object again under a substitute record id. Its clients keep their identifier.</summary>
     public Task<KmipObject> SubstituteAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
     {
         var substitute = stored with { Id = stored.Scope.SubstituteFor(stored.Identifier), Format = KmipObject.NewerFormat };
@@ -85,7 +85,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         return moved;
     }
 
-    /// <summary>Encrypts and decrypts an object that is never stored.</summary>
+    /// <summary>Checks that a KMS key works, by encrypting and decrypting an object that is never stored.</summary>
     public async Task TryKeyAsync(AwsCall call, KmipScope scope, string key, string id, CancellationToken cancel)
     {
         using var secrets = new KmipBatch();
@@ -101,7 +101,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         var output = new byte[TtlvCodec.SizeOf(content) + Aead.TagSize];
         Aead.Seal(secrets.Own(dataKey).Span, Nonce, context, secrets.Own(TtlvCodec.WriteSecret(content)).Span, output);
 
-        // Earlier releases would return a wrapped key as if it were plain.
+        // A wrapped key gets the newer format, because earlier releases would return it as if it were plain.
         return stored with
         {
             DataKey = encrypted.ToArray(),

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>The operations of the KMS API with which operators manage KMIP's objects. None of them returns an object's content.</summary>
 internal sealed class ObjectManagement(KmipIndex index, KmipOperations operations, ObjectWrites writes, RightsApproval rights, TimeProvider time)
 {
-    /// <summary>For clients that only fetch keys, such as Ceph's gateway.</summary>
+    /// <summary>Creates a named AES-256 key, unless it exists. For clients like Ceph, which only fetch keys.</summary>
     public async Task<JsonObject> CreateKeyAsync(AwsCall call, CancellationToken cancel)
     {
         var client = ClientManagement.Find(call, index.Client);
@@ -28,15 +28,15 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         var usage = Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey);
         var attributes = Ttlv.Of(KmipTag.Attributes, [.. kind, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameOf(name)]);
         using var batch = new KmipBatch();
-        using var peer = new KmipPeer(client.Certificates[^1].Fingerprint, "");
+        using var peer = new KmipPeer(client.Certificates[^1].Fingerprint, Address: "");
         var request = new KmipRequest(Operation.Create, Versions.All[0], Ttlv.Of(KmipTag.RequestPayload, kind[0], attributes), peer, batch, int.MaxValue);
         try
         {
-            await operations.RunAsync(new KmipCall(call, request, client, null, now), cancel);
+            await operations.RunAsync(new KmipCall(call, request, client, Target: null, now), cancel);
         }
         catch (AwsException refusal) when (Enum.TryParse<Reason>(refusal.Code, out var reason))
         {
-            if (reason != Reason.NonUniqueNameAttribute)
+            if (reason != Reason.NonUniqueNameAttribute) // An existing key with the name is checked below.
             {
                 throw KmsErrors.Invalid(refusal.Message);
             }
@@ -56,16 +56,18 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         var scope = call.Input.OptionalText("Scope");
         var onlyDestroyed = call.Input.Flag("OnlyDestroyed");
         KmipAccess.RequireOperator(call, scope is null ? null : KmipScope.Of(call, scope));
-        string[] Next(string after, int count) =>
-            [
-                .. index
-                    .After(call.Caller.AccountId, call.Region, after.Length == 0 && scope is not null ? scope + "/" : after)
-                    .TakeWhile(stored => scope is null || stored.Scope.Name == scope)
-                    .Where(stored => !onlyDestroyed || stored.Deletion is not null)
-                    .Take(count)
-                    .Select(stored => stored.Position),
-            ];
-        return Task.FromResult(Paging.Of(call, "Objects", 100, Next, position => index.At(position) is { } stored ? Show(stored) : null));
+        return Task.FromResult(Paging.Of(call, "Objects", 100, NextPositions, ShowAt));
+
+        string[] NextPositions(string after, int count)
+        {
+            var start = after.Length == 0 && scope is not null ? scope + "/" : after;
+            var following = index.After(call.Caller.AccountId, call.Region, start);
+            var inScope = following.TakeWhile(stored => scope is null || stored.Scope.Name == scope);
+            var listed = inScope.Where(stored => !onlyDestroyed || stored.Deletion is not null);
+            return [.. listed.Take(count).Select(stored => stored.Position)];
+        }
+
+        JsonObject? ShowAt(string position) => index.At(position) is { } stored ? Show(stored) : null;
     }
 
     public async Task<JsonObject> RenameAsync(AwsCall call, CancellationToken cancel)

@@ -9,7 +9,6 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 {
     private const int MaxObjectsOfScope = 1_000_000;
 
-    /// <summary>Changes the attributes of the request's object.</summary>
     public Task ChangeAsync(KmipCall call, Action<AttributeSet> change, CancellationToken cancel) =>
         WriteAsync(call, target => [Change(target!, change, call.Now)], cancel);
 
@@ -35,8 +34,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 
     public async Task<KmipObject[]> WriteAsync(KmipScope scope, Func<ChangeSet, KmipObject[]> write, CancellationToken cancel)
     {
-        // A waiting period may begin.
-        passed.Look();
+        passed.Look(); // Records the clocks, because Destroy starts a waiting period.
         return await records.ChangeUnderLockAsync(scope.Arn, CheckAndPut, cancel);
 
         KmipObject[] CheckAndPut(ChangeSet set)
@@ -82,7 +80,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         }
     }
 
-    // Objects that are written together can share a name, like the halves of a pair.
+    // Checks an object's format, key, limit and names. Objects written together, like a pair, can share a name.
     private void Check(ChangeSet set, KmipObject changed, KmipObject[] written)
     {
         var index = set.State.Kmip;

@@ -28,6 +28,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
     /// <summary>Returns null if the file does not list the object, or can't be read.</summary>
     public KmipScope? ScopeOf(string id) => _found.GetOrAdd(id, Find);
 
+    /// <summary>Writes the file after objects were added, and a last time at the stop.</summary>
     /// <param name="missing">Returns the objects that are set aside. They stay in the file.</param>
     public async Task RunAsync(Func<IEnumerable<string>> missing, ILogger log, CancellationToken stop)
     {

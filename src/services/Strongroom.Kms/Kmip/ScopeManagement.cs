@@ -24,7 +24,7 @@ internal sealed class ScopeManagement(
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        KmipAccess.RequireOperator(call, null);
+        KmipAccess.RequireOperator(call, scope: null);
         var scopes = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name)).OrderBy(scope => scope.Name, StringComparer.Ordinal);
         return Task.FromResult(Paging.Of(call, "Scopes", 100, scopes, scope => scope.Name, Show));
     }
@@ -35,7 +35,7 @@ internal sealed class ScopeManagement(
         var scope = KmipScope.Of(call, call.Input.Text("Scope"));
         KmipAccess.RequireOperator(call, scope);
         await records.LookAsync();
-        var key = RequireKeys(call, scope);
+        var key = RequireNewKey(call, scope);
         var after = ReadMarker(call.Input.OptionalText("After"), scope, key);
         if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
         {
@@ -45,7 +45,7 @@ internal sealed class ScopeManagement(
             RequireAccess(call, scope, key, "GenerateDataKeyPair", [(newId, null)]);
             await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
 
-            // The old key's policy no longer restricts the clients afterwards.
+            // The move may need approval, because the old key's policy no longer restricts the clients afterwards.
             await rights.RequireAsync(KmipOperationTexts.MoveScope(scope.Name, key.Arn), cancel);
             while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel)) { }
         }
@@ -73,7 +73,7 @@ internal sealed class ScopeManagement(
 
         KmipObject[] ConfirmMove(ChangeSet set, List<KmipObject> moved)
         {
-            if (RequireKeys(call, scope).Id != key.Id || ClientsToMove(scope, key).Any())
+            if (RequireNewKey(call, scope).Id != key.Id || ClientsToMove(scope, key).Any())
             {
                 throw Changed(scope);
             }
@@ -89,7 +89,7 @@ internal sealed class ScopeManagement(
         [
             .. from resealed in moved
             let newest = set.KmipObject(resealed.Id)
-            where newest?.Created == resealed.Created
+            where newest?.Created == resealed.Created // Skips objects that were deleted or replaced meanwhile.
             select newest with
             {
                 Key = resealed.Key,
@@ -98,11 +98,11 @@ internal sealed class ScopeManagement(
             },
         ];
 
-    // The marker shows that the move has passed its checks and its approval. It is valid only while its object has the new key.
+    // Returns the position with a MAC, which proves that the move has passed its checks and its approval.
     private string MarkerOf(string position, KmipScope scope, KeyRecord key) =>
         $"{position} {Convert.ToHexStringLower(records.ProofOfStart($"move {scope.Arn} to {key.Id} after {position}"), 0, 16)}";
 
-    // With any other text, the move begins again.
+    // Returns a marker's position. Null if it is forged or its object lacks the new key: then the move begins again.
     private string? ReadMarker(string? marker, KmipScope scope, KeyRecord key)
     {
         if (marker?.Split(' ') is not [var position, _])
@@ -114,7 +114,7 @@ internal sealed class ScopeManagement(
         return isAuthentic && Index.At(position)?.Key == key.Id ? position : null;
     }
 
-    private KeyRecord RequireKeys(AwsCall call, KmipScope scope)
+    private KeyRecord RequireNewKey(AwsCall call, KmipScope scope)
     {
         if (Index.KeysOf(scope) is [])
         {
@@ -129,7 +129,7 @@ internal sealed class ScopeManagement(
         return access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
     }
 
-    // No client may risk losing an operation that it has under an object's present key. An object without a key stands for the client's next one.
+    // Refuses the move if the new key denies a client what it may do now. A null Key stands for a future object.
     private void RequireAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)
     {
         foreach (var client in Index.ClientsOf(scope))
@@ -169,7 +169,7 @@ internal sealed class ScopeManagement(
     // Returns whether more clients may be left.
     private bool MoveClients(AwsCall call, ChangeSet set, KmipScope scope, KeyRecord key)
     {
-        if (set.Key(key.Name)?.Id != RequireKeys(call, scope).Id)
+        if (set.Key(key.Name)?.Id != RequireNewKey(call, scope).Id)
         {
             throw Changed(scope);
         }

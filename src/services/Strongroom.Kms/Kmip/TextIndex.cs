@@ -19,7 +19,7 @@ internal sealed class TextIndex
 
     public void Remove(KmipObject stored) => EntriesOf(stored).ForEach(entry => _entries.Remove(entry));
 
-    /// <summary>Returns the ids for the rarest text. Null if no text is rare enough.</summary>
+    /// <summary>Returns the ids of the objects with the rarest of the texts. Null if every text has too many.</summary>
     public string[]? Find(KmipScope scope, IEnumerable<string> texts)
     {
         string[]? rarest = null;

@@ -22,7 +22,7 @@ internal sealed class CopyReconciler(
 {
     private readonly DeploymentWriter _writer = new(store);
 
-    /// <summary>Returns the copy if it is up to date. Each other step changes the store or the copy, and can be repeated after a crash.</summary>
+    /// <summary>Takes one crash-safe step. Returns the copy once it is up to date, else null.</summary>
     public async Task<LocalRecords?> TakeStepAsync(StoredDeployment stored, RecordHome home, CancellationToken cancel)
     {
         var local = records.TryReadLocal() ?? SetAsideDamagedCopy(stored);
@@ -88,14 +88,14 @@ internal sealed class CopyReconciler(
         return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;
     }
 
-    // The machine may have belonged to another KMS before. Records of the same deployment have an import in common.
+    // The machine may have had another KMS. True if both have an import in common, or if the first has none yet.
     private static bool IsSameDeployment(RecordSet first, RecordSet second) =>
         !first.All(Receipt.Imports).Any() || first.All(Receipt.Imports).Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
 
     private static bool IsEqual(LocalRecords local, StoredDeployment stored) =>
         local.Revision == stored.Head!.Revision && local.Committed.WritesTo(stored.Records) is [];
 
-    // Returns equal content if nothing has changed, so that a start needs no room on the disk.
+    // Returns the copy with the store's records. Unchanged parts are reused, so that a start needs no disk write.
     private static LocalRecords CopyOf(StoredDeployment stored, LocalRecords local, RecordHome home) =>
         local with
         {
@@ -127,6 +127,7 @@ internal sealed class CopyReconciler(
         }
     }
 
+    // Commits a queued change, or only its receipt if it is refused. False if another commit came first.
     private async Task<bool> ApplyAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel)
     {
         var fits = change.Fits(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
@@ -151,7 +152,7 @@ internal sealed class CopyReconciler(
         return true;
     }
 
-    // Before the import, the damaged file is the only copy. So it stays, and its error is reported.
+    // Before the import, the damaged file is the only copy. So it stays, and Update throws its error.
     private LocalRecords SetAsideDamagedCopy(StoredDeployment stored)
     {
         if (stored.Records.Find(Receipt.Imports, records.Machine) is not null)

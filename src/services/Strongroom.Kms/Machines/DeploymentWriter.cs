@@ -29,7 +29,7 @@ internal sealed class DeploymentWriter(RecordStore store)
 
     /// <summary>Like <see cref="WriteAsync"/>, for a change of complete records. It has a time limit.</summary>
     public Task<bool> CommitAsync(StoredDeployment basis, RecordWrite[] writes, CancellationToken cancel) =>
-        WithLimitAsync(limit => WriteAsync(basis, writes, DeploymentStage.Complete, 0, limit), cancel);
+        WithLimitAsync(limit => WriteAsync(basis, writes, DeploymentStage.Complete, copied: 0, limit), cancel);
 
     /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
@@ -43,8 +43,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         var portions = Portions(writes);
         foreach (var portion in portions)
         {
-            var isLast = portion == portions[^1];
-            var getsLastHead = isLast || IsUnasked(expected, writes, meanwhile);
+            var getsLastHead = portion == portions[^1] || IsUnasked(expected, writes, meanwhile);
             var head = getsLastHead ? LastHead(expected, writes, meanwhile, copied) : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
             try
             {
@@ -75,13 +74,14 @@ internal sealed class DeploymentWriter(RecordStore store)
         return IsUnasked(before, writes, meanwhile) ? DeploymentHead.New(revision, before!.Stage) : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
     }
 
-    // Nobody has asked for such a write. It must not make restored records look as new as a returning machine's copy.
+    // Servers' own notes, such as last uses, keep the revision. Else restored records could look as new as a copy.
     private static bool IsUnasked(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile) =>
         meanwhile != DeploymentStage.WentBack
         && before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
         && writes is not []
         && writes.All(write => ObservedRecords.Contains(write.Path));
 
+    // Returns false if another commit came first.
     private static bool Put(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
     {
         var current = set.Deployment();
@@ -93,7 +93,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         set.Put(head, writes);
         if (current.Identities is not null && head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered)
         {
-            set.Delete(IdentitiesRecord.Path);
+            set.Delete(IdentitiesRecord.Path); // The record of release 0.1 is fully imported.
         }
 
         return true;

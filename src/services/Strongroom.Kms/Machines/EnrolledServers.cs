@@ -35,8 +35,7 @@ internal sealed class EnrolledServers(RecordStore store, DeploymentRecords recor
             return;
         }
 
-        // Without a list, the copy's last state applies.
-        var servers = await machine.ListServersAsync(cancel);
+        var servers = await machine.ListServersAsync(cancel); // Null if no HSM answers. Then the last state applies.
         _servers = servers ?? _servers;
         var isAlone = !machine.HasOtherMachines && (servers is null ? records.TryReadLocal()?.Home == RecordHome.OwnKms : servers.Length <= 1);
         _home = isAlone ? RecordHome.OwnKms : RecordHome.SharedKms;

@@ -18,7 +18,7 @@ internal sealed class ForkWatch(RecordStore records, IMachine? machine, bool was
 
     private async Task CheckAsync(CancellationToken cancel)
     {
-        // Access keys are checked without an HSM. So the KMS starts again, which needs an HSM that serves.
+        // Access keys would still work after a fork has stopped the HSM. So restart the KMS, which then needs an HSM.
         var isForked = machine is not null && await machine.HasForkedHsmAsync(cancel);
         if (isForked && !_wasForked)
         {
@@ -38,7 +38,7 @@ internal sealed class ForkWatch(RecordStore records, IMachine? machine, bool was
         }
         catch (AwsException)
         {
-            return; // This server may only lag.
+            return; // The records may only lag behind, so this proves no fork.
         }
 
         if (heads.Any(records.Lacks))

@@ -26,7 +26,7 @@ internal static class RecordImport
             }
         }
 
-        // The machine's key stays valid until its sessions have expired. Every machine has a copy of the current key, so that one is new.
+        // The machine's key stays valid until its sessions expire. All machines get the current key, so it is new.
         var current = stored.Find(SessionKey.Kind, SessionKey.Current);
         var ownKey = own.Find(SessionKey.Kind, SessionKey.Current);
         var storeHasEndedSessions = current is { EndedOthers: true };

@@ -87,7 +87,7 @@ internal sealed class RecordSync(
         var (stored, local, _) = await UpdateAsync(cancel);
         if (writes is [] || local.Version != version)
         {
-            return writes is [];
+            return writes is []; // Nothing to write counts as committed.
         }
 
         var before = stored.Head is null ? local.WithQueue() : stored.Records;
@@ -135,7 +135,7 @@ internal sealed class RecordSync(
         return _synced!;
     }
 
-    // The import writes the head. Only a store that is opened again can lack it afterwards, and that store gets new loops.
+    // Ends for good once the import has written the head. A store that is opened again gets new loops.
     private async Task PrepareUntilImportedAsync(CancellationToken stop)
     {
         while (store.State.Deployment.Head is null)
@@ -152,12 +152,12 @@ internal sealed class RecordSync(
         if (store.State.Deployment.Head is null)
         {
             await earlier.PrepareAsync(cancel);
-            _synced = null;
+            _synced = null; // The import may be free to begin now, so the next update must not be skipped.
             await SendUnsharedAsync(cancel);
         }
     }
 
-    // Release 0.1 has acknowledged changes before the other servers had them.
+    // Sends the changes that release 0.1 has acknowledged, but not yet shared with the other servers.
     private async Task SendUnsharedAsync(CancellationToken cancel)
     {
         await _lock.WaitAsync(cancel);
@@ -172,7 +172,7 @@ internal sealed class RecordSync(
     private Task<bool> SendToEarlierAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
         DeploymentWriter.WithLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
 
-    // Calls get the same failure, so it is only logged here, once.
+    // Runs a background step, and logs each new failure once. Calls run into the same failure by themselves.
     private async Task RunStepAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
     {
         try

@@ -37,7 +37,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         var length = Encoding.UTF8.GetByteCount(operation);
         if (length > MaxReleasedLength && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
         {
-            return null;
+            return null; // The setting is off, but older HSMs would still refuse such a long operation.
         }
 
         if (length > OperationTexts.MaxLength)
@@ -91,10 +91,11 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
     }
 
-    /// <summary>Returns the writes that make the records repeat the cluster's setting.</summary>
+    /// <summary>Returns the writes that copy the cluster's setting into the records.</summary>
     public static RecordWrite[] Follow(RecordSet records, bool isRequired) =>
         records.WritesTo(Setting.Write(records, RightsGain.SettingName, isRequired ? "on" : null));
 
+    // An empty operation only asks for the setting. IsRequired is null if no HSM gives an answer.
     private async Task<(bool? IsRequired, string? Refusal)> AskAsync(string operation, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);

@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Machines;
 /// <param name="events">Null if the KMS runs without the other servers.</param>
 internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEvents? events)
 {
-    /// <summary>The approval is kept if the trail refuses the change, or if the commit conflicts with another change.</summary>
+    /// <summary>Gets approval, and writes. If certainly nothing was stored, the approval is kept for a retry.</summary>
     /// <param name="operation">Null if the change gives no right.</param>
     public async Task<bool> WriteApprovedAsync(string? operation, Func<Task<bool>> write, CancellationToken cancel)
     {
@@ -18,7 +18,7 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
         {
             return await WriteLoggedAsync(operation, async () =>
             {
-                mayBeStored = true;
+                mayBeStored = true; // Stays true if the write throws.
                 mayBeStored = await write();
                 return mayBeStored;
             });
@@ -40,7 +40,7 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
         }
     }
 
-    /// <summary>The command that queued the change may not have known yet that the setting is on.</summary>
+    /// <summary>Whether a queued change needs approval. Its command may not have known the setting.</summary>
     public async Task<bool> LacksApprovalAsync(RecordSet stored, QueuedChange change, CancellationToken cancel) =>
         RightsGain.Describe(stored, change.Writes) is not null && (await rights.IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(stored));
 

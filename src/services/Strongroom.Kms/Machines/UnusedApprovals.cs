@@ -15,7 +15,6 @@ internal sealed class UnusedApprovals(TimeProvider time)
 
     public void Keep(Approval approval) => _byOperation[approval.OperationText] = approval;
 
-    /// <returns>Null if no approval of this operation is kept.</returns>
     public Approval? Take(string operation)
     {
         foreach (var expired in _byOperation.Where(kept => time.GetElapsedTime(kept.Value.Timestamp) > KeptFor))

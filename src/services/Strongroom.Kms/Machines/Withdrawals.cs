@@ -59,7 +59,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         }
     }
 
-    /// <summary>Returns the writes that repeat the deletions which the store's history lacks.</summary>
+    /// <summary>Returns the writes that delete revoked rights again, after the store has gone back.</summary>
     public RecordWrite[] Repeat(RecordSet records)
     {
         if (Undone.Count == 0)
@@ -74,7 +74,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             var revoked = PartsOf(stored.Path, record).Where(part => Undone.Contains(part.Right)).Select(part => part.Node).ToList();
             if (revoked.Contains(record))
             {
-                writes.Add(new(stored.Path, null));
+                writes.Add(new(stored.Path, null)); // Deletes the whole record.
             }
             else if (revoked.Count > 0)
             {
@@ -93,7 +93,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     internal static IEnumerable<string> RightsIn(string path, byte[]? content) =>
         content is null ? [] : PartsOf(path, Parse(content)).Select(part => part.Right);
 
-    // The unique id tells a user from a later one with the same name.
+    // Returns the record's rights: itself and each list entry. Its unique id tells a user from a later namesake.
     private static IEnumerable<(string Right, JsonNode Node)> PartsOf(string path, JsonObject record)
     {
         var owner = $"{path}\n{record["Id"]}";

@@ -17,11 +17,12 @@ public static class MaintenanceSocket
         TimeSpan.FromSeconds(30)
     );
 
+    private static MaintenanceReport EmptyReport => new(Older: null, Damaged: null, [], IsChecking: false, [], new());
+
     /// <summary>Returns null if the servers do not answer. Every request can be repeated.</summary>
     public static async Task<MaintenanceReport?> AskAsync(string path, MaintenanceRequest request, CancellationToken cancel) =>
         (await Calls.AskAsync(path, request, cancel)).Answer;
 
-    /// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
     public static Task AnswerAsync(KmsServer kms, string folder, Socket connection, CancellationToken stop) =>
         Calls.AnswerAsync(
             connection,
@@ -31,21 +32,20 @@ public static class MaintenanceSocket
 
     private static async Task<MaintenanceReport> AnswerAsync(KmsServer kms, UserRequest request, CancellationToken cancel)
     {
-        var empty = new MaintenanceReport(null, null, [], false, [], new());
         if (kms is not { Users: { } users, Records: { } records })
         {
-            return empty with { Failure = kms.Status.Text };
+            return EmptyReport with { Failure = kms.Status.Text };
         }
 
         try
         {
             var calls = new UserCalls(new IdentityStore(records), kms, TimeProvider.System);
             await calls.FollowAsync(cancel);
-            return empty with { User = await users.AnswerAsync(request, calls, cancel) };
+            return EmptyReport with { User = await users.AnswerAsync(request, calls, cancel) };
         }
         catch (Exception failed) when (failed is AwsException or IdentityException or StoreException)
         {
-            return empty with { Failure = failed.Message };
+            return EmptyReport with { Failure = failed.Message };
         }
     }
 
@@ -87,8 +87,8 @@ public static class MaintenanceSocket
                 setAside.Forget(paths);
             }
 
-            var withoutQuestions = request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null };
-            if (withoutQuestions != new MaintenanceRequest())
+            var onlyActions = request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null };
+            if (onlyActions != new MaintenanceRequest())
             {
                 kms.Wake();
             }
@@ -113,7 +113,7 @@ public static class MaintenanceSocket
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)
         {
-            return new(null, null, [], false, [], new()) { Failure = failed.Message };
+            return EmptyReport with { Failure = failed.Message };
         }
     }
 }

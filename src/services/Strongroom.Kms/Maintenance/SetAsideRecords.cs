@@ -10,7 +10,6 @@ namespace Strongroom.Kms.Maintenance;
 /// The list of the damaged records without which the KMS has continued. Each entry is one of the deployment's records, so all servers keep the domain keys
 /// that a restore needs. The server that removes a record can't commit at that moment, so it first writes the entry into a file.
 /// </summary>
-/// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
 /// <param name="records">Null if the server keeps no records of the deployment.</param>
 public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
 {
@@ -41,7 +40,6 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     // Until the import, servers of release 0.1 may use the store, and each machine keeps its file.
     private bool IsShared => records?.Local.Revision > 0;
 
-    /// <summary>Returns the paths of the records.</summary>
     public string[] Read()
     {
         var pending = Pending; // An entry is committed before it leaves the file, so the file is read first.
@@ -66,7 +64,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         }
     }
 
-    /// <param name="stored">Returns the deployment's records in the store. It is called after the file was read, so no entry is missed on its way.</param>
+    /// <param name="stored">Reads the store. Called after the file is read, so no entry in transit is missed.</param>
     internal IEnumerable<string> Read(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored()));
 
     internal bool HasKey(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));

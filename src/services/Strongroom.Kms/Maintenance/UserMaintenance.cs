@@ -31,6 +31,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         return await KeyAccessReport.RunUnderLockAsync(() => ListKeys(request, caller, clients, users, cancel), cancel);
     }
 
+    // Returns an empty call with the console user's rights. Null if the deployment's owner asks, who sees everything.
     private static AwsCall? ViewerIn(string? region, UserRequest request, UserCalls users) =>
         request.Viewer is { } viewer ? users.Begin(viewer.Caller, "", [], viewer.Origin with { Region = region! }) : null;
 
@@ -82,9 +83,9 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
                     continue;
                 }
 
-                var searches = request.FindsOtherUsers && usable.Count < MaxSearchedKeys;
+                var findsOthers = request.FindsOtherUsers && usable.Count < MaxSearchedKeys;
                 var shown = Show(seesAliases ? view : view with { Aliases = [] }, granted);
-                usable.Add(shown with { HasOtherUsers = searches ? HasOtherUsers(call, view, permissions) : null });
+                usable.Add(shown with { HasOtherUsers = findsOthers ? HasOtherUsers(call, view, permissions) : null });
             }
         }
 
@@ -104,6 +105,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             string.Join("; ", permissions.Select(entry => entry.Conditions).Where(words => words.Length > 0).Distinct())
         );
 
+    // Whether another KMIP client, account or principal can use the key. The key's administrators don't count.
     private bool HasOtherUsers(AwsCall call, KeyView view, KeyPermissions permissions)
     {
         var userArn = Partitions.Shown(call.Caller.Arn, call.Region);

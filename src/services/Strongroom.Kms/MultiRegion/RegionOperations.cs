@@ -41,14 +41,13 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
         return answer;
     }
 
-    /// <summary>
-    /// Makes another region the primary. This also works for a replica whose primary is in another deployment, because that deployment may be lost.
-    /// </summary>
+    /// <summary>Moves the primary, even away from another deployment, because that deployment may be lost.</summary>
     public async Task<JsonObject> UpdatePrimaryAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
         var region = call.Input.Text("PrimaryRegion");
-        if (region == key.PrimaryRegion && key.PrimaryAccount is null)
+        var isPrimaryInThisDeployment = key.PrimaryAccount is null;
+        if (region == key.PrimaryRegion && isPrimaryInThisDeployment)
         {
             throw key.IsPrimary ? KmsErrors.Unsupported($"{key.Arn} is already the multi-region primary key.") : KmsErrors.NotPrimary(key.Arn);
         }

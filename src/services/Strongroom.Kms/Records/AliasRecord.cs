@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Kms.Records;
 
-/// <summary>An alias of a key.</summary>
 /// <param name="Name">The alias: alias/…</param>
 /// <param name="Key">The id of the key, which is in the same region.</param>
 internal sealed record AliasRecord(string Account, string Region, string Name, string Key, DateTimeOffset Created, DateTimeOffset Updated)

@@ -18,10 +18,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     /// <summary>The newest state. If a change depends on a record, read the record with the methods of this class.</summary>
     public KmsState State => state;
 
-    /// <summary>
-    /// Returns a key as it is stored; null if it was deleted. Imported material that has expired is included, so that no change removes
-    /// it because of a wrong clock.
-    /// </summary>
+    /// <summary>Returns the stored key, or null. It keeps expired material, so a wrong clock can't delete it.</summary>
     public KeyRecord? Key(KeyName name) => Has(name.Path) ? state.Written(name) : null;
 
     /// <summary>Returns the newest version of a key, if it still exists and has the needed state.</summary>

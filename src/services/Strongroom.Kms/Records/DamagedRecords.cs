@@ -59,7 +59,7 @@ public sealed class DamagedRecords(string folder)
             return null;
         }
 
-        // Commands of release 0.9.0 ask for the short statement. The KMS has made the list, so a requester can't hide a record in it.
+        // The short statement of release 0.9.0 is safe too: the KMS made the list, so nobody can hide a record in it.
         var approval = File.ReadAllBytes(_approval);
         var isApproved =
             RepairApproval.IsRight(keys, StatementOf(damaged), approval) || RepairApproval.IsRight(keys, StatementOf(damaged, isShort: true), approval);
@@ -67,13 +67,12 @@ public sealed class DamagedRecords(string folder)
     }
 
     /// <summary>Lists records as set aside before they are removed from the store.</summary>
-    internal void Begin(IReadOnlyList<string> paths) => new SetAsideRecords(folder, null).Add(paths);
+    internal void Begin(IReadOnlyList<string> paths) => new SetAsideRecords(folder, records: null).Add(paths);
 
     /// <summary>Ends a repair: the damaged records were removed from the store, or no record is damaged.</summary>
     internal void End(IReadOnlyList<string> removed)
     {
-        new SetAsideRecords(folder, null).Add(removed);
-
+        new SetAsideRecords(folder, records: null).Add(removed);
         File.Delete(_approval);
         File.Delete(_found);
     }

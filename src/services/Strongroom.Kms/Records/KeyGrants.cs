@@ -4,9 +4,7 @@ namespace Strongroom.Kms.Records;
 
 /// <summary>The grants of one key. This object does not change: each change returns a new one.</summary>
 /// <param name="ById">All grants, in the order of their ids.</param>
-/// <param name="ByGrantee">All grants, by grantee.</param>
-/// <param name="ByContext">All grants, by grantee and encryption context. Each use of the key looks for grants here. This must be
-/// fast even if a service has created thousands of grants for one grantee, each for another encryption context.</param>
+/// <param name="ByContext">For key uses. Stays fast if a grantee has thousands of grants, one per context.</param>
 internal sealed record KeyGrants(
     ImmutableSortedDictionary<string, GrantRecord> ById,
     ImmutableDictionary<string, ImmutableList<GrantRecord>> ByGrantee,
@@ -62,6 +60,7 @@ internal sealed record KeyGrants(
         public Subject(string grantee, KeyValuePair<string, string> entry)
             : this(grantee, entry.Key.ToUpperInvariant(), entry.Value) { }
 
+        // A grant is indexed under only one of its required entries: the one that sorts first.
         public static Subject Of(GrantRecord grant) =>
             (grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted
                 ? wanted.Select(entry => new Subject(grant.Grantee, entry)).MinBy(subject => (subject.Name, subject.Value), ByNameAndValue)

@@ -63,9 +63,7 @@ internal sealed record KeyRecord
     /// </summary>
     public int? DeletionWait { get; init; }
 
-    /// <summary>
-    /// How many times the key's deletion was requested or cancelled, in any region. The HSMs use this number to put messages about the deletion in order.
-    /// </summary>
+    /// <summary>Counts requested and cancelled deletions in all regions. The HSMs order these messages by it.</summary>
     public int Decisions { get; init; }
 
     public Tag[] Tags { get; init; } = [];
@@ -84,9 +82,7 @@ internal sealed record KeyRecord
     /// <summary>The account of the primary, if the key came from another deployment.</summary>
     public string? PrimaryAccount { get; init; }
 
-    /// <summary>
-    /// The account in another deployment that can receive the key. Only set in parcels for other deployments. Null if the sender named no account.
-    /// </summary>
+    /// <summary>Only in a parcel for another deployment: the account that can receive it, if one is named.</summary>
     public string? Recipient { get; init; }
 
     /// <summary>The regions of the replicas, for a multi-Region key.</summary>
@@ -118,7 +114,7 @@ internal sealed record KeyRecord
     /// <summary>Returns the key without one of its materials. The id of the material remains, so only the same material can be imported again.</summary>
     public KeyRecord Without(string? material)
     {
-        var isReplica = IsMultiRegion && !IsPrimary;
+        var isReplica = IsMultiRegion && !IsPrimary; // Pending material is removed entirely, except in a replica.
         var remaining = Materials.Where(other => other.Id != material || !other.IsPending || isReplica);
         return this with { Materials = [.. remaining.Select(other => other.Id == material ? other with { Token = [], ValidTo = null } : other)] };
     }

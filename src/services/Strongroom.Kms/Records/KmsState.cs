@@ -65,7 +65,6 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public IEnumerable<KeyStoreRecord> Stores => _stores.Values;
 
-    /// <param name="name">The region and id of the store.</param>
     public KeyStoreRecord? Store(KeyName name) => _stores.GetValueOrDefault(name);
 
     /// <summary>Whether the key store that has the key is connected. The KMS's own HSMs always count as connected.</summary>
@@ -81,10 +80,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public IEnumerable<string> RegionsOf(string account) => _regions.Keys.Where(region => KeysOf(region, account).Next("", 1).Length > 0);
 
-    /// <summary>Returns the ids of an account's keys in a region.</summary>
     public OrderedNames KeysOf(string region, string account) => IndexOf(region, account).KeyIds;
 
-    /// <summary>Returns the names of an account's aliases in a region.</summary>
     public OrderedNames AliasesOf(string region, string account) => IndexOf(region, account).AliasNames;
 
     /// <summary>Returns the grants that a principal can retire, each in the form KEY/GRANT.</summary>
@@ -96,7 +93,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public bool NeedsContent => false;
 
-    // A dictionary that grows copies all of its entries. Usually about half of the records are keys.
+    // Sizes the dictionaries in advance, because growing copies all entries. About half of the records are keys.
     public void Expect(int records)
     {
         _keys = new(concurrencyLevel: 1, records / 2);
@@ -106,7 +103,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public object? Prepare(string path, ReadOnlyMemory<byte> content) => RecordJson.Read(path, content);
 
-    // Without the identities of release 0.1, a server with older ones could bring back deleted users. The machines' copies repair the deployment's records.
+    // Whether the KMS may continue without a damaged record. The machines' copies repair the deployment's records.
+    // But without the identities of release 0.1, a server with older ones could bring back deleted users.
     public bool CanLose(string path) => path != IdentitiesRecord.Path;
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)

@@ -21,9 +21,7 @@ internal sealed class KnownKey(KeyRecord record)
 
     public ResourcePolicy Policy => _policy ??= ReadPolicy();
 
-    /// <summary>
-    /// Returns the key without imported material that has expired. The background work deletes that material from the record up to a minute later.
-    /// </summary>
+    /// <summary>Returns the key without expired imported material, which stays in the record up to a minute.</summary>
     public KnownKey Now(TimeProvider time)
     {
         if (_firstExpiry is not { } first)

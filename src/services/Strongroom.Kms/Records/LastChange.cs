@@ -19,7 +19,8 @@ internal sealed class LastChange
     {
         foreach (var change in changes)
         {
-            var isOnlyUse = change.Prepared is LastUse || IsObserved(change) || (change.Path == DeploymentHead.Path && changes.Any(IsObserved));
+            var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsObserved);
+            var isOnlyUse = change.Prepared is LastUse || IsObserved(change) || isHeadOfObserved;
             _clients.Remove(change.Path, out var before);
             if (change.Prepared is KmipClient client)
             {

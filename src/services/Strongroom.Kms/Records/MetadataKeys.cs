@@ -59,6 +59,7 @@ internal sealed class MetadataKeys : IDisposable
 
     public void Dispose() => Keys.Dispose();
 
+    // Each entry is an epoch and its key. Nothing is added unless the last entry has the newest epoch.
     private void Add(ulong newest, ReadOnlySpan<byte> entries)
     {
         if (entries.Length < EntrySize || BinaryPrimitives.ReadUInt64BigEndian(entries[^EntrySize..]) != newest)

@@ -36,14 +36,8 @@ internal sealed class OrderedNames
     {
         lock (_lock)
         {
-            if (_collected is { Count: < MaxCollected })
-            {
-                _collected.Add(name);
-            }
-            else
-            {
-                Names.Add(name);
-            }
+            ICollection<string> unsortedOrSorted = _collected is { Count: < MaxCollected } ? _collected : Names;
+            unsortedOrSorted.Add(name);
         }
     }
 

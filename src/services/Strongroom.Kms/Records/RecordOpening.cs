@@ -26,7 +26,6 @@ internal sealed class RecordOpening(
 
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
     private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);
-
     private readonly ForkFiles _fork = new(folder);
 
     // If this file exists and the records do not, the records were lost. KmsSource in the HSM checks for the same file name.
@@ -48,17 +47,17 @@ internal sealed class RecordOpening(
             {
                 var (position, hash) = opened.Newest;
 
-                // An open question stays the same, because an admin with a second factor may be signing it.
+                // Keep a request that is not approved yet, because an admin with a second factor may be signing it.
                 var asked = (accepted is null ? _older.Found : null) ?? new(position, hash, position, hash);
                 _older.Note(asked);
                 throw new StoreException($"{OlderRecords.Describe(asked)}. Repeat: strongroom store accept");
             }
 
-            // After a crash, the names of these objects must not count as free.
+            // List damaged KMIP objects before they are removed, so that their names are not free after a crash.
             _damaged.Begin([.. opened.Damaged.Where(MissingObjects.Covers)]);
 
             // Other servers may have continued undecided records since the approval.
-            if (accepted is not null && (isUndecided || IsDue(accepted, opened)))
+            if (accepted is not null && (isUndecided || IsStillToApply(accepted, opened)))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
                 await CommitAsync(opened, state, set => ContinueWithout(set, opened.Damaged, isOlder: true), cancel);
@@ -118,7 +117,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    private bool IsDue(Acceptance accepted, SealedStore opened) =>
+    private bool IsStillToApply(Acceptance accepted, SealedStore opened) =>
         (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash);
 
     private void RequireNoEarlierRecords(string place)
@@ -146,8 +145,8 @@ internal sealed class RecordOpening(
         }
     }
 
-    // The machines' copies have newer users and secrets than the accepted records. Without them, a deleted access key would work again.
-    // Records that have lost a part count as one revision older, so that a copy replaces them.
+    // Deletes the damaged records. WentBack makes the machines' newer copies repair the store, or a deleted access key
+    // would work again. Records that have lost a part count as one revision older, so that a copy replaces them.
     private static void ContinueWithout(ChangeSet set, IReadOnlyList<string> damaged, bool isOlder)
     {
         var hasLost = damaged.Any(DeploymentHead.Covers);
@@ -173,7 +172,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    // The deletion may have been cancelled in the records that are lost. The HSMs restart their period only for a new decision.
+    // Lost records may have cancelled the deletion. The HSMs restart their own period only if Decisions grows.
     private void WaitAgain(ChangeSet set, KeyName name)
     {
         if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
@@ -190,8 +189,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    // The anchor is opened before the store. If opening the anchor failed after the store was opened, the store would have to be closed.
-    // Otherwise the garbage collector would close its database while it is in use.
+    // The anchor is opened first, so that its failure leaves no open database for the garbage collector to close.
     private async Task<SealedStore> VerifyAsync(KmsState state, Acceptance? older, CancellationToken cancel)
     {
         var damage = _damaged.Accepted(keys);
@@ -240,7 +238,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    // An acceptance is not advised while a machine or a backup may have the newer records.
+    // Explains a rollback. It advises `store accept` only if no machine or backup may have the newer records.
     private string Explain(IReadOnlyList<WitnessedHead> missing, Acceptance asked)
     {
         const string SeeStatus = "For the next step, run: strongroom status";

@@ -263,7 +263,7 @@ internal ref struct RecordReader
 
     private bool NextElement() => _json.Read() && _json.TokenType != JsonTokenType.EndArray;
 
-    // Moves to the next value of an object, and copies its name. The name of a null is empty, so it is skipped.
+    // Moves to an object's next value, and copies its name. For a null value, length is 0, so that no case matches.
     private bool NextField(scoped Span<char> name, out int length)
     {
         if (!_json.Read() || _json.TokenType != JsonTokenType.PropertyName)

@@ -167,8 +167,7 @@ internal sealed class RecordStore : IAsyncDisposable
     }
 
     /// <summary>Writes the records that a change puts into its set. They are durable when this method completes.</summary>
-    /// <param name="change">The change. It can read, but must have no other effects than on its set. It can run several times, each time
-    /// with a newer state.</param>
+    /// <param name="change">Must affect only its set. It can run several times, each time with a newer state.</param>
     /// <param name="cancel">Cancels the change if it is not written yet.</param>
     /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
     public async Task<T> ChangeAsync<T>(Func<ChangeSet, T> change, CancellationToken cancel)

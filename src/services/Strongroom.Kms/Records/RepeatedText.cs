@@ -3,10 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Kms.Records;
 
-/// <summary>
-/// Reads a text that many records have in common, such as the default policy, as one shared string object.
-/// Otherwise a million keys would need twice the memory.
-/// </summary>
+/// <summary>Reads equal texts, such as the default policy, as one string. That halves the keys' memory.</summary>
 internal sealed class RepeatedText : JsonConverter<string>
 {
     private const int MaxLength = 4096;

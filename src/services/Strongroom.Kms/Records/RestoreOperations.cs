@@ -67,15 +67,13 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         }
     }
 
-    private async Task<object> PrepareAsync(AwsCall call, object record, CancellationToken cancel)
-    {
-        if (record is KeyRecord key)
+    private async Task<object> PrepareAsync(AwsCall call, object record, CancellationToken cancel) =>
+        record switch
         {
-            return await RenewAsync(key, cancel);
-        }
-
-        return record is KmipObject stored ? await PrepareObjectAsync(call, stored, cancel) : record;
-    }
+            KeyRecord key => await RenewAsync(key, cancel),
+            KmipObject stored => await PrepareObjectAsync(call, stored, cancel),
+            _ => record,
+        };
 
     private async Task<KmipObject> PrepareObjectAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
     {
@@ -90,7 +88,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         return stored.Deletion is null ? stored : stored with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod };
     }
 
-    // Like all key material, it must be sealed with the newest domain key. This step also shows whether the HSMs can open it, and whether they are allowed to.
+    // Seals the key's material with the newest domain key. This also shows whether the HSMs can and may open it.
     private async Task<KeyRecord> RenewAsync(KeyRecord key, CancellationToken cancel)
     {
         if (key.Origin == KeyRecord.InCluster || !Array.Exists(key.Materials, material => material.IsThere))
@@ -108,10 +106,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             }
         }
 
-        return key with
-        {
-            Materials = Array.ConvertAll(key.Materials, WithNewToken),
-        };
+        var materials = Array.ConvertAll(key.Materials, WithNewToken);
+        return key with { Materials = materials };
 
         Material WithNewToken(Material material)
         {

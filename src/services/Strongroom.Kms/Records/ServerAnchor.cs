@@ -6,7 +6,7 @@ namespace Strongroom.Kms.Records;
 /// <summary>The file in which a KMS server remembers the newest head of its records.</summary>
 public static class ServerAnchor
 {
-    /// <summary>Creates it for a new server whose records come from a backup. The admins accept these records together with the restored cluster.</summary>
+    /// <summary>Creates an empty anchor for restored records, which admins accept with the restored cluster.</summary>
     public static void Create(string path, ReadOnlySpan<byte> instanceKey, string cluster)
     {
         using var key = RecordOpening.DeriveAnchorKey(instanceKey);

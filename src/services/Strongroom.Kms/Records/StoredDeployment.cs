@@ -9,24 +9,13 @@ internal sealed record StoredDeployment(DeploymentHead? Head, RecordSet Records,
 {
     public static StoredDeployment Empty { get; } = new(null, RecordSet.Empty, null);
 
-    /// <summary>Returns this object itself if the change is of another kind of record.</summary>
-    public StoredDeployment With(string path, object? record)
-    {
-        if (path == DeploymentHead.Path)
+    /// <summary>Applies a change; null deletes. Returns this object itself for a path of another kind.</summary>
+    public StoredDeployment With(string path, object? record) =>
+        path switch
         {
-            return this with { Head = (DeploymentHead?)record };
-        }
-
-        if (path == IdentitiesRecord.Path)
-        {
-            return this with { Identities = (IdentitiesRecord?)record };
-        }
-
-        if (path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal))
-        {
-            return this with { Records = Records.Apply([new(path[DeploymentHead.Prefix.Length..], (byte[]?)record)]) };
-        }
-
-        return this;
-    }
+            DeploymentHead.Path => this with { Head = (DeploymentHead?)record },
+            IdentitiesRecord.Path => this with { Identities = (IdentitiesRecord?)record },
+            _ when !path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal) => this,
+            _ => this with { Records = Records.Apply([new(path[DeploymentHead.Prefix.Length..], (byte[]?)record)]) },
+        };
 }

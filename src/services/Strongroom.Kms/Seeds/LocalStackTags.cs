@@ -10,7 +10,6 @@ internal static class LocalStackTags
     public const string Id = "_custom_id_";
     public const string Material = "_custom_key_material_";
 
-    /// <summary>Returns the chosen id, or null.</summary>
     public static string? IdOf(KeyRecord key)
     {
         if (ValueOf(key, Id)?.Trim() is not { } name)
@@ -31,7 +30,6 @@ internal static class LocalStackTags
         return KmsKeyReference.IdOfName(name);
     }
 
-    /// <summary>Returns the chosen material, or null.</summary>
     public static byte[]? MaterialOf(KeyRecord key)
     {
         if (ValueOf(key, Material) is not { } text)

@@ -53,7 +53,7 @@ public sealed record SeedFile(SeedKey[] Keys)
                 }
 
                 _ = key.Principals(); // Throws if the policy is not valid.
-                foreach (var material in key.Read())
+                foreach (var material in key.Read()) // Throws if a material is not valid.
                 {
                     CryptographicOperations.ZeroMemory(material);
                 }
@@ -69,7 +69,8 @@ public sealed record SeedFile(SeedKey[] Keys)
             from region in (key.ReplicaRegions ?? []).Append(key.Region).Distinct()
             from name in (key.Aliases ?? []).Distinct()
             select (key.Account, region, Name: name);
-        if (aliases.CountBy(alias => alias).FirstOrDefault(alias => alias.Value > 1).Key.Name is { } twice)
+        var repeated = aliases.CountBy(alias => alias).Where(counted => counted.Value > 1);
+        if (repeated.Select(counted => counted.Key.Name).FirstOrDefault() is { } twice)
         {
             throw new FormatException($"Two keys have the alias {twice}.");
         }

@@ -26,7 +26,7 @@ public static class SeedMaterial
 
         try
         {
-            if (spec.ParameterSet is null)
+            if (spec.ParameterSet is null) // not a post-quantum key
             {
                 var rsaOrEc = spec.Curve is null ? Ckk.Rsa : Ckk.Ec;
                 using var key = FileKey.FromText(privateKey, spec.IsEd25519 ? Ckk.EcEdwards : rsaOrEc);
@@ -44,7 +44,6 @@ public static class SeedMaterial
         }
     }
 
-    /// <exception cref="FormatException">The material is not a secret key of this length in bytes.</exception>
     public static byte[] ReadSecret(int length, string? material, string? privateKey)
     {
         if (privateKey is not null)

@@ -5,7 +5,6 @@ internal static class TagRules
 {
     public const int MaxTags = 50;
 
-    /// <exception cref="AwsException">The request's tags break a rule.</exception>
     public static Tag[] Read(JsonObject input)
     {
         Tag[] tags = [.. (input["Tags"]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("TagKey"), tag.AsObject().Text("TagValue")))];

@@ -6,8 +6,7 @@ namespace Strongroom.Kms.Throttling;
 /// Limits how many calls per second an account can make, by operation. Each account and operation has a bucket that fills at the
 /// operation's rate and holds the calls of one second.
 /// </summary>
-/// <param name="perSecond">The number of calls per second, by operation. * applies to every other operation, each with its own limit.
-/// An operation without an entry has no limit.</param>
+/// <param name="perSecond">By operation. * gives each other operation its own limit. No entry means no limit.</param>
 internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, TimeProvider time)
 {
     private readonly ConcurrentDictionary<(string Account, string Operation), Bucket> _buckets = new();

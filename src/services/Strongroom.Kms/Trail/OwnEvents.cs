@@ -30,7 +30,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         var logged = Aws.Logging.CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
         logged["eventSource"] = "iam.amazonaws.com";
         using var place = Promise(JsonText.Bytes(logged).Length + MaxEventLength);
-        bool? isStored = null;
+        bool? isStored = null; // Stays null if storing throws. Then the outcome is unknown.
         try
         {
             isStored = await store();

@@ -91,7 +91,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
     public async Task<bool> SendAsync(StoredDeployment basis, LocalRecords local, RecordWrite[] writes, CancellationToken cancel)
     {
         var own = local.Committed.Apply(writes);
-        if (store.IsShared && basis.Identities is { } shared && HasNews(own, shared))
+        if (store.IsShared && basis.Identities is { } shared && HasUnsharedChanges(own, shared))
         {
             var next = shared with { Content = EarlierIdentities.Write(own.Identities()!), Authority = Setting.Read(own, Setting.EndpointAuthority) };
             if (next.Content.Length <= MaxIdentityBytes)
@@ -113,7 +113,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         return true;
     }
 
-    private static bool HasNews(RecordSet own, IdentitiesRecord shared)
+    private static bool HasUnsharedChanges(RecordSet own, IdentitiesRecord shared)
     {
         var stored = RecordsOf(shared);
         return stored.WritesTo(RecordImport.JoinShared(stored, own, isUnused: false)) is not [];

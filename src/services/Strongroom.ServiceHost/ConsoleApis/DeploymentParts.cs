@@ -54,7 +54,7 @@ internal static class DeploymentParts
             yield return Server("KMS", kms.IsServing, kms.Text);
         }
 
-        // Only the HSMs know the KMS servers of other machines, and they don't know whether these serve.
+        // List the enrolled servers only if some are on other machines. The HSMs don't know whether these serve.
         var enrolled = LaggingKmsServers.Enrolled(status).ToArray();
         var localServers = status.Kms is null ? 0 : 1;
         foreach (var server in enrolled.Length > localServers ? enrolled : [])
@@ -70,7 +70,7 @@ internal static class DeploymentParts
         static JsonObject Server(string name, bool isServing, string detail) => Part("server", name, isServing ? "Serving" : "Down", detail);
     }
 
-    // An HSM serves only while it can read its store.
+    // Derives the store's state from its HSMs, because an HSM serves only while it can read its store.
     private static JsonObject Store(IGrouping<string, HsmStatus> hsms)
     {
         var members = hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers).GroupBy(member => member.Address).ToArray();

@@ -67,7 +67,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
         _samples = [.. _samples.TakeLast(Minutes), SampleOf(hsms)];
     }
 
-    // An HSM counts from its start. If it is not known what it had counted before this minute, its count is used only if it started in this minute.
+    // An HSM counts from its start. Without an earlier count, its count is used only if it has just started.
     private static double NewOperations(Sample before, string hsm, (ulong Count, ulong Uptime) now)
     {
         if (before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count)

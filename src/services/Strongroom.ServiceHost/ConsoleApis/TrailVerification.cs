@@ -9,7 +9,6 @@ using Strongroom.Trail;
 namespace Strongroom.ServiceHost.ConsoleApis;
 
 /// <summary>Verifies the logs of calls for the console, which shows the last result.</summary>
-/// <param name="file">Stores the last result.</param>
 internal sealed class TrailVerification(string file)
 {
     private readonly Lock _running = new();

@@ -118,7 +118,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
 
     private async Task<bool> WaitUntilOpenAsync(CancellationToken cancel)
     {
-        var earlier = _failure;
+        var earlier = _failure; // Only a failure after this point counts.
         Reload();
         for (var poll = new PollTimer(OpensWithin); !IsOpenFor(ReadOwner()); await poll.PauseAsync(cancel))
         {
@@ -175,7 +175,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         }
     }
 
-    // The console also asks for permissions that are not operations, so the input has no model here.
+    // Returns the condition keys that the API adds. The input is unchecked: the console asks about non-operations too.
     private Dictionary<string, string[]> ReadConditions(CloudHsmService api, ForwardedCall forwarded)
     {
         var call = forwarded.ToCall(api.Model.SigningName, _files.Identities.Read(), time.GetUtcNow());

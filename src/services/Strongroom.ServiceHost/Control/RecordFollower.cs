@@ -44,14 +44,12 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         var local = _records.Local;
         if (local.Version == 0 && local.Committed.Folders.Any())
         {
-            local = _records.Update(earlier => earlier);
+            local = _records.Update(unchanged => unchanged); // Converts the files of an earlier release.
         }
 
         new EndpointSetup(layout, time).Follow();
         var kms = new KmsFiles(layout).Read();
-
         _earlier.RetireIfImported(local, hasKms: kms is not null);
-
         if (kms is not null && local is { Revision: > 0, Home: RecordHome.SharedKms, IsWithdrawn: false })
         {
             var version = new ServerVersion(kms.Server, InstalledPrograms.Version);

@@ -108,6 +108,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
     public Task AnswerAsync(HttpContext http)
     {
+        // Note changes through the CloudHSM API (Baldr), which a quick reset can't undo.
         // JSON has the names of the service and the operation in a header, and CBOR has them in the path.
         var names = $"{http.Request.Headers["X-Amz-Target"]}{http.Request.Path}".Split('.', '/');
         if (names.Contains("BaldrApiService") && !names.Intersect(["DescribeClusters", "DescribeBackups", "ListTags", "GetResourcePolicy"]).Any())
@@ -118,7 +119,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         return _handler!.AnswerAsync(http);
     }
 
-    /// <summary>Returns after the rotations and deletions that have become due.</summary>
+    /// <summary>Moves the KMS's clock, and waits for the rotations and deletions that have become due.</summary>
     public Task MoveClockAsync(TimeSpan step, CancellationToken cancel)
     {
         lock (Clock)
@@ -155,7 +156,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         _stopHsms.Dispose();
     }
 
-    // The port answers only after the seed. So these calls bypass the port, but not the checks and the log.
+    // Applies the seed. The port answers only afterwards, so these calls bypass it, but not the checks and the log.
     private Task SeedAsync(Seed? seed, CancellationToken cancel)
     {
         var calls = new UserCalls(new EndpointFiles(Layout).Identities, Kms, TimeProvider.System);

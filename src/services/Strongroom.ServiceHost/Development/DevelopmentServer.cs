@@ -34,15 +34,13 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         await web.StartAsync(stop);
         try
         {
-            var isFirst = true;
-            while (true)
+            for (var isFirst = true; ; isFirst = false)
             {
                 await using (var run = new DevelopmentRun(folder.Layout, loggers) { UnknownCallers = unknown })
                 {
                     await StartAsync(run, local, stop);
                     if (isFirst)
                     {
-                        isFirst = false;
                         ready(local);
                     }
 
@@ -59,7 +57,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
                     } while (await run.TryResetAsync(seed, stop));
                 }
 
-                folder.Clear(DevelopmentRecord.Read(folder.Layout));
+                folder.Clear(DevelopmentRecord.Read(folder.Layout)); // The quick reset was not possible.
             }
         }
         finally
@@ -75,7 +73,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         {
             await run.StartAsync(local, seed, stop);
         }
-        catch (Exception failed) when (run.Values.IsComplete && failed is RefusalException)
+        catch (RefusalException failed) when (run.Values.IsComplete)
         {
             throw new RefusalException(failed.Message, $"To delete the keys in {folder.Layout.Root} and begin again, add --reset.", failed);
         }

@@ -11,10 +11,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.ServiceHost.Development;
 
-/// <summary>
-/// Serves HTTP, HTTPS and the HSM's protocol on one port. So one published port of a container is enough for all
-/// clients.
-/// </summary>
+/// <summary>Serves HTTP, HTTPS and the HSM's protocol on one port, so a container needs to publish only one.</summary>
 /// <param name="started">Waits until the deployment serves.</param>
 internal sealed class SharedPort(Layout layout, Func<Task> started, ILogger log)
 {

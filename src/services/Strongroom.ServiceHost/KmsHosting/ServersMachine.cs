@@ -33,6 +33,7 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
             return stored;
         }
 
+        // With null among the known ones, secrets that have no data key yet are skipped.
         var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).Append(null).ToHashSet();
         return copy.All(VaultSecret.Kind).Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
 

@@ -12,11 +12,11 @@ public static class DeploymentHealth
 {
     public const string Metric = "strongroom_findings";
 
-    /// <summary>Every output gets its reader here, so that all observe the same things.</summary>
+    /// <summary>Creates the health reader for all outputs, so that they observe the same things.</summary>
     public static HealthReader ReaderOf(Layout layout, TimeProvider? time = null) =>
         new(layout, time ?? TimeProvider.System, new ConsoleFiles(layout).Certificates, new SharedConsole(layout));
 
-    /// <summary>Subjects and causes can name users and keys, so the metrics have only codes.</summary>
+    /// <summary>Counts the findings by code. Subjects and causes are left out: they can name users and keys.</summary>
     /// <param name="own">The name of this machine.</param>
     public static Counter[] ToMetrics(FindingList findings, string own) =>
         [
@@ -26,7 +26,7 @@ public static class DeploymentHealth
             select new Counter($"{Metric}{{{same.Key}}}", (ulong)same.Count(), IsGauge: true),
         ];
 
-    /// <summary>Returns the answer of a health URL to the faults of this machine. Null if none of them stops these calls.</summary>
+    /// <summary>Returns the machine's first fault that stops these calls, for a health URL; else null.</summary>
     public static Trouble? FindOutage(IEnumerable<string> codes, Calls calls)
     {
         var outage = codes.Select(FindingKind.Find).FirstOrDefault(kind => kind?.Stops.HasFlag(calls) == true);

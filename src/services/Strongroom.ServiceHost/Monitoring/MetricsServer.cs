@@ -46,6 +46,7 @@ internal sealed class MetricsServer(
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("metrics of the servers", ServeAsync, loggers.CreateLogger("metrics"), stop);
 
+    // Returns true when the address has changed, and false at once if there is none.
     private async Task<bool> ServeAsync(CancellationToken cancel)
     {
         if (address() is not { } served)
@@ -54,7 +55,7 @@ internal sealed class MetricsServer(
         }
 
         await using var server = LazyWebServer.Start(new IPEndPoint(served, EndpointRecord.MetricsPort), null, AnswerAsync, loggers, load: _load);
-        while (IsStill(served))
+        while (IsStillAt(served))
         {
             await Background.PauseAsync(Interval, time, cancel);
         }
@@ -87,7 +88,7 @@ internal sealed class MetricsServer(
     }
 
     // If the file can't be read for a moment, continue to serve at the known address.
-    private bool IsStill(IPAddress served)
+    private bool IsStillAt(IPAddress served)
     {
         try
         {

@@ -72,7 +72,7 @@ internal sealed class ServersHealth(
     }
 
     public static ChildReport Report(string name, (bool IsServing, string Text) state) =>
-        new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, 0, 1, state.Text);
+        new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, Pid: 0, Starts: 1, state.Text);
 
     private static CachedCheck<Trouble?> Check(
         Calls calls,
@@ -115,6 +115,7 @@ internal sealed class ServersHealth(
             return Report(Name, (false, trouble.Text));
         }
 
-        return Failing(Name, FindingKind.KmsKeysUnusable, state.IsServing ? kms.TroubleOfKeys : null).FirstOrDefault(Report(Name, state));
+        var unusableKeys = Failing(Name, FindingKind.KmsKeysUnusable, state.IsServing ? kms.TroubleOfKeys : null);
+        return unusableKeys is [var report] ? report : Report(Name, state);
     }
 }

@@ -30,6 +30,5 @@ internal static class ServersHelp
         .Concat(LimitUse.Help)
         .ToFrozenDictionary();
 
-    /// <exception cref="KeyNotFoundException">The metric is not in the table.</exception>
     public static string Of(string name) => Texts[name];
 }
