@@ -22,7 +22,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     /// <summary>Call this before a client is authenticated. See <see cref="Records.IRecordKeeper.FollowAsync"/>.</summary>
     public ValueTask FollowAsync(CancellationToken cancel) => identities.Records.FollowAsync(needsKms: true, cancel);
 
-    /// <summary>Returns a call of another protocol with the caller's rights. The call is not yet authorised.</summary>
+    /// <summary>Builds a call with the caller's rights, for another protocol. Authorises nothing.</summary>
     public AwsCall Begin(Caller caller, string operation, JsonObject input, CallOrigin origin) =>
         new(operation, input, caller, origin.Region, RequestId.Next())
         {

@@ -83,7 +83,6 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
 
     /// <summary>Opens the API of a deployment. Only one process at a time can have it open.</summary>
     /// <param name="account">The account that owns clusters created by commands, 12 digits.</param>
-    /// <param name="log">Receives what is done in the background.</param>
     /// <exception cref="RefusalException">Another process has the API open, or its records can't be read.</exception>
     public static CloudHsmService Open(Layout layout, string account, string region, Func<string, bool> isAccount, TimeProvider time, ILogger log)
     {
@@ -107,7 +106,6 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// Opens the API's records in a deployment that does not serve the API. Use the result only for <see cref="RunAsync"/>. It then makes backups and deletes
     /// expired ones, but does not replace HSMs.
     /// </summary>
-    /// <param name="log">Receives what is done in the background.</param>
     /// <exception cref="RefusalException">Another process has the API open, or its records can't be read.</exception>
     public static CloudHsmService OpenUnserved(Layout layout, TimeProvider time, ILogger log) =>
         Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.DefaultRegion, time, log);
@@ -188,6 +186,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <summary>Does everything that is due now.</summary>
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(ListDueSteps, cancel);
 
+    // An empty change commits the settings that only this machine has, so that the other machines get them.
     private Func<CancellationToken, Task>? Share(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, record => record));
 
     private IEnumerable<BackgroundWork.Step> ListDueSteps()

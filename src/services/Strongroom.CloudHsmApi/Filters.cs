@@ -1,12 +1,8 @@
 namespace Strongroom.CloudHsmApi;
 
 /// <summary>The filters of a Describe operation. For each filter in the request, an item must have one of the filter's values.</summary>
-internal sealed class Filters
+internal sealed class Filters(Dictionary<string, HashSet<string>> values)
 {
-    private readonly Dictionary<string, HashSet<string>> _values;
-
-    private Filters(Dictionary<string, HashSet<string>> values) => _values = values;
-
     /// <exception cref="AwsException">The request has a filter that the operation does not know.</exception>
     public static Filters Read(JsonObject input, params string[] known)
     {
@@ -19,5 +15,5 @@ internal sealed class Filters
         return new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));
     }
 
-    public bool Admit(string filter, string? value) => !_values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));
+    public bool Admit(string filter, string? value) => !values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));
 }

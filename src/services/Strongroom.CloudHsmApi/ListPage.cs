@@ -11,11 +11,9 @@ internal sealed record ListPage<T>(T[] Items, string? NextToken);
 
 internal static class ListPage
 {
-    /// <summary>Returns the page that a request asks for.</summary>
+    /// <summary>Returns the page that the request's MaxResults and NextToken ask for.</summary>
     /// <param name="order">Returns the sort key of an item. It must be unique in the list.</param>
-    /// <param name="call">The request, with MaxResults and NextToken.</param>
     /// <param name="most">The number of items on a page if the request has no MaxResults.</param>
-    /// <param name="descending">Whether the item with the greatest sort key is first.</param>
     /// <exception cref="AwsException">NextToken is not valid.</exception>
     public static ListPage<T> Of<T>(IEnumerable<T> all, Func<T, string> order, AwsCall call, int most, bool descending = false)
     {
@@ -24,15 +22,11 @@ internal static class ListPage
             ? PageToken.Read(call, token) ?? throw Refusal.Invalid("Invalid NextToken.")
             : null;
         var count = call.Input.Number("MaxResults") ?? most;
-        T[] rest =
-        [
-            .. all.Where(item => after is null || string.CompareOrdinal(order(item), after) * direction > 0)
-                .Order(Comparer<T>.Create((a, b) => string.CompareOrdinal(order(a), order(b)) * direction))
-                .Take(count + 1),
-        ];
+        var byKey = Comparer<T>.Create((a, b) => string.CompareOrdinal(order(a), order(b)) * direction);
+        var later = all.Where(item => after is null || string.CompareOrdinal(order(item), after) * direction > 0);
+        T[] rest = [.. later.Order(byKey).Take(count + 1)]; // One more item shows whether a next page exists.
         return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, null);
     }
 
-    /// <summary>A sort key that orders by time, then by id.</summary>
     public static string ByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";
 }

@@ -13,10 +13,11 @@ public static class NamedResources
         }
 
         var isArn = name.StartsWith("arn:", StringComparison.Ordinal);
-        return [isArn ? Arns.In(call, name) : Arns.Of(call.Region, call.Caller.AccountId, $"{name.Split('-')[0]}/{name}")];
+        var kind = name.Split('-')[0]; // Ids begin with cluster- or backup-.
+        return [isArn ? Arns.In(call, name) : Arns.Of(call.Region, call.Caller.AccountId, $"{kind}/{name}")];
     }
 
-    /// <summary>The id of that cluster or backup; null if the request names none.</summary>
+    /// <summary>The id of the cluster or backup that the request names; null if it names none.</summary>
     public static string? IdOf(AwsCall call) => Named(call)?.Split('/')[^1];
 
     private static string? Named(AwsCall call) => Members.Select(member => call.Input.OptionalText(member)).FirstOrDefault(id => id is not null);

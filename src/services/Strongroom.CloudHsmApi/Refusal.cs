@@ -7,7 +7,6 @@ internal static class Refusal
     public static AwsException Invalid(string message) => new("CloudHsmInvalidRequestException", message);
 
     /// <summary>The resource does not exist, or belongs to another account.</summary>
-    /// <param name="kind">Cluster, HSM or Backup.</param>
     public static AwsException NotFound(string kind, string id) => new("CloudHsmResourceNotFoundException", $"{kind} {id} not found.");
 
     public static AwsException Tag(string message) => new("CloudHsmTagException", message);

@@ -13,7 +13,7 @@ public sealed class KmipBatch : IDisposable
     private string? _placeholder;
     private int _searched;
 
-    /// <summary>Counts an object that Locate looks at. Returns true, or refuses a message that would keep a core busy for minutes.</summary>
+    /// <summary>Counts an object that Locate examines, and throws above the limit. Always true, for queries.</summary>
     public bool CountSearched(CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
@@ -37,12 +37,13 @@ public sealed class KmipBatch : IDisposable
 
     public void Dispose() => _secrets.ForEach(secret => CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(secret).Span));
 
+    /// <summary>Returns the given id, or else KMIP's ID Placeholder: the result of an earlier batch item.</summary>
     internal string Resolve(Ttlv? id) =>
         id is null or { Type: ItemType.Enumeration, Number: IdPlaceholder }
             ? _placeholder ?? throw Refusals.Of(Reason.ItemNotFound, "The request names no object, and no earlier item of its batch returned exactly one.")
             : id.Expect(ItemType.TextString).Text;
 
-    /// <param name="response">Null after a failure. Later items must not act on an older object then.</param>
+    /// <summary>Updates the ID Placeholder. A failure (null) clears it, so later items use no older object.</summary>
     internal void Remember(Operation operation, Ttlv? response)
     {
         var createsKey = operation is Operation.Create or Operation.CreateKeyPair or Operation.ReKey;

@@ -101,9 +101,10 @@ internal sealed class KmipConnections(
                 Refuse(address, "the limit of connections is reached, and none is idle");
             }
 
+            // Answers one message per round, until the connection ends or its certificate is refused.
             while (admitted is not null && await AnswerAsync(connection, admitted, peer, deadline) && !peer.IsRefused) { }
         }
-        catch (IOException failed) when (connection.HasReceived)
+        catch (IOException failed) when (connection.HasReceived) // Not for a load balancer's port check.
         {
             if (peer is null)
             {
@@ -134,7 +135,7 @@ internal sealed class KmipConnections(
 
         deadline.CancelAfter(TransferWithin);
         await connection.FillAsync(head.AsMemory(1), deadline.Token);
-        var size = SizeOf(head);
+        var size = SizeIfValid(head);
         using var buffers = new KmipBatch();
         var request = buffers.NewSecret(size ?? head.Length);
         head.CopyTo(request, 0);
@@ -147,7 +148,7 @@ internal sealed class KmipConnections(
         return size is not null;
     }
 
-    private static int? SizeOf(byte[] head)
+    private static int? SizeIfValid(byte[] head)
     {
         try
         {
@@ -169,7 +170,7 @@ internal sealed class KmipConnections(
         {
             Error = nameof(Reason.AuthenticationNotSuccessful),
             Message = cause,
-            Origin = new(address, IsSecure: true, ""),
+            Origin = new(address, IsSecure: true, Region: ""),
         };
         calls.Count(call, isOwnFault: false);
         _ = Calls?.WriteAsync(call); // It throws nothing for a refused call.

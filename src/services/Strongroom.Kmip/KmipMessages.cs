@@ -35,6 +35,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         return TtlvCodec.WriteSecret(Response(header, answers));
     }
 
+    // Never throws a refusal. It returns it as Fault, with as much of the header as was read, for the response.
     private static Header ReadHeader(ReadOnlyMemory<byte> bytes)
     {
         var header = new Header(Versions.All[^1], [Ttlv.Of(BatchItem)]);
@@ -70,7 +71,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 throw Refusals.Of(Reason.InvalidMessage, $"A message has 1 to {MaxBatch} items, and its BatchCount is their number.");
             }
 
-            if (fields.Find(AsynchronousIndicator, null) is { Type: ItemType.Enumeration, Number: 1 })
+            if (fields.Find(AsynchronousIndicator) is { Type: ItemType.Enumeration, Number: 1 }) // Mandatory
             {
                 throw Refusals.Of(Reason.FeatureNotSupported, "Asynchronous responses are not supported.");
             }
@@ -85,6 +86,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         }
     }
 
+    // Undo is not supported, so Choice refuses it. A batch that only reads may ask for it, and stops at an error.
     private static bool ContinuesAfterError(Ttlv fields, Ttlv[] items)
     {
         var asksForUndo = fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo;
@@ -92,7 +94,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         return !hasNothingToUndo && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue;
     }
 
-    private static bool IsReadOnly(Ttlv item) => Operations.IsReadOnly(item.Require(KmipTag.Operation, null).Choice<Operation>());
+    private static bool IsReadOnly(Ttlv item) => Operations.IsReadOnly(item.Require(KmipTag.Operation).Choice<Operation>());
 
     private static KmipRequest ReadItem(Ttlv item, KmipRequest request)
     {

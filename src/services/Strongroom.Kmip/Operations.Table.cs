@@ -72,7 +72,7 @@ public static class Operations
     /// <summary>Refuses an unknown operation, and a field that the operation does not have.</summary>
     internal static void Check(Operation operation, int version, Ttlv payload)
     {
-        // Clients ask for the versions in the oldest one that they have.
+        // DiscoverVersions is allowed in every version, because clients send it in the oldest one that they have.
         if (Table[operation].Since > version && operation != Operation.DiscoverVersions)
         {
             throw Refusals.Of(Reason.OperationNotSupported, $"In KMIP {Versions.Show(version)}, this server has only {string.Join(", ", In(version))}.");

@@ -25,7 +25,7 @@ public static class Refusals
         }
     }
 
-    /// <summary>Returns the nearest reason that a version has.</summary>
+    /// <summary>Returns the nearest reason that the client's version has. Version 14 is KMIP 1.4.</summary>
     internal static Reason ReasonOf(AwsException refusal, int version)
     {
         var exact = Enum.TryParse<Reason>(refusal.Code, out var kmipReason) ? kmipReason : OfKms(refusal.Code);
@@ -42,7 +42,7 @@ public static class Refusals
         };
     }
 
-    // None of these is Item Not Found, because a database would then create a new master key.
+    // Maps an error of the KMS. Never to Item Not Found, because a database would then create a new master key.
     private static Reason OfKms(string code) =>
         code is "AccessDeniedException" or "DisabledException" or "KMSInvalidStateException" ? Reason.PermissionDenied : Reason.GeneralFailure;
 }

@@ -11,7 +11,7 @@ public static class ServerFacts
     private const int AskCapabilities = 0xB;
     private const int LastQuestion = 0xE;
 
-    /// <summary>The standard's other questions ask for lists, such as that of extensions. These lists are empty.</summary>
+    /// <summary>Answers Query. Query functions that are not handled here ask for lists, which are empty.</summary>
     public static IEnumerable<Ttlv?> Query(Ttlv request, int version)
     {
         if (request.Items.FirstOrDefault(item => item.Expect(ItemType.Enumeration).Number is < 1 or > LastQuestion) is { } unknown)
@@ -20,7 +20,7 @@ public static class ServerFacts
         }
 
         var asked = request.Items.Select(item => item.Number).ToHashSet();
-        var types = Enum.GetValues<ObjectType>().Where(type => version < 20 || type != ObjectType.Template);
+        var types = Enum.GetValues<ObjectType>().Where(type => version < Versions.V2_0 || type != ObjectType.Template);
         Ttlv[] capabilities =
         [
             Ttlv.Of(StreamingCapability, true),

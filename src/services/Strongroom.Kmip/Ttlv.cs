@@ -69,8 +69,8 @@ public sealed class Ttlv
 
     public Ttlv[] All(KmipTag tag) => Array.FindAll(Items, item => item.Tag == tag);
 
-    /// <param name="type">Null accepts every type.</param>
-    public Ttlv? Find(KmipTag tag, ItemType? type) =>
+    /// <summary>Returns the only field with this tag, or null. Checks its type if one is given.</summary>
+    public Ttlv? Find(KmipTag tag, ItemType? type = null) =>
         All(tag) switch
         {
             [] => null,
@@ -78,7 +78,7 @@ public sealed class Ttlv
             _ => throw Refusals.Invalid($"{NameOf(Tag)} has more than one {NameOf(tag)}."),
         };
 
-    public Ttlv Require(KmipTag tag, ItemType? type) =>
+    public Ttlv Require(KmipTag tag, ItemType? type = null) =>
         Find(tag, type) ?? throw Refusals.Of(Reason.MissingData, $"{NameOf(Tag)} needs the field {NameOf(tag)}.");
 
     public bool Flag(KmipTag tag) => Find(tag, ItemType.Boolean)?.Number == 1;

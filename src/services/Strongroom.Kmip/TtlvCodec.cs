@@ -15,7 +15,7 @@ public static class TtlvCodec
     /// <exception cref="AwsException">These bytes do not begin a request, or it is too large.</exception>
     public static int SizeOfRequest(ReadOnlySpan<byte> head)
     {
-        if (head is not [0x42, 0x00, 0x78, (byte)ItemType.Structure, ..])
+        if (head is not [0x42, 0x00, 0x78, (byte)ItemType.Structure, ..]) // the tag RequestMessage
         {
             throw Malformed("is not a request in TTLV");
         }
@@ -98,7 +98,7 @@ public static class TtlvCodec
         return zeros;
     }
 
-    // Returns the size with padding.
+    // Writes into a zeroed buffer and returns the padded size. A 4-byte value goes into the first half of 8 bytes.
     private static int WriteInto(Ttlv item, Span<byte> zeros)
     {
         var value = zeros[HeadSize..];

@@ -3,10 +3,13 @@ namespace Strongroom.Kmip;
 /// <summary>The versions of the protocol. The code names them by number: 14 is KMIP 1.4.</summary>
 public static class Versions
 {
+    public const int V2_0 = 20;
+    public const int V2_1 = 21;
+
     /// <summary>Newest first.</summary>
     public static IReadOnlyList<int> All { get; } = [21, 20, 14, 13, 12, 11, 10];
 
-    /// <returns>Null if the server does not speak this version.</returns>
+    /// <returns>The version as one number, such as 14 for KMIP 1.4. Null if it is not supported.</returns>
     public static int? Read(Ttlv version)
     {
         version.Only(KmipTag.ProtocolVersionMajor, KmipTag.ProtocolVersionMinor);
@@ -34,6 +37,6 @@ public static class Versions
             _ => int.MaxValue,
         };
         var isOnlyInVersion1 = tag is KmipTag.OperationPolicyName or KmipTag.CertificateIdentifier or KmipTag.CertificateSubject or KmipTag.CertificateIssuer;
-        return (int)tag <= lastTag && (version < 20 || !isOnlyInVersion1);
+        return (int)tag <= lastTag && (version < V2_0 || !isOnlyInVersion1);
     }
 }

@@ -21,6 +21,7 @@ public static class AuthorityGeneration
         return NumberOf(own) > NumberOf(shared) || (hasSameKey && renewed.NotAfter > earlier.NotAfter);
     }
 
+    // The number at the end of the CA's name. The first CA has none, and counts as 1.
     private static BigInteger NumberOf(string authority)
     {
         using var certificate = X509Certificate2.CreateFromPem(authority);

@@ -111,10 +111,9 @@ public sealed class ApiHandler : IDisposable
         {
             // The client has disconnected, so no response is needed.
         }
-#pragma warning disable CA1031 // For every failure, the client gets one of AWS's errors, and the log gets the cause.
         catch (Exception failure)
-#pragma warning restore CA1031
         {
+            // For every failure, the client gets one of AWS's errors, and the log gets the cause.
             _log.RequestFailed(failure, requestId);
             call.Error = JsonProtocol.Failure;
             if (!http.Response.HasStarted)

@@ -6,11 +6,7 @@ using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>
-/// One listener for all AWS-style APIs.
-/// The web server starts when the first client connects. Starting takes half a second of processor time and 25 MB of memory, which
-/// deployments without AWS clients do not need.
-/// </summary>
+/// <summary>One listener for all AWS-style APIs, served by a <see cref="LazyWebServer"/>.</summary>
 public sealed class ApiServer : IAsyncDisposable
 {
     private readonly LazyWebServer _server;
@@ -27,7 +23,6 @@ public sealed class ApiServer : IAsyncDisposable
 
     public Uri Url { get; }
 
-    /// <summary>Starts to accept connections.</summary>
     /// <param name="certificate">Null: plain HTTP, which is allowed only on a loopback address.</param>
     /// <param name="apis">The APIs to serve in addition to STS.</param>
     /// <param name="calls">Counts the calls. Null if nobody reads the counters.</param>

@@ -18,10 +18,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
 
     public SessionTokens Sessions { get; } = new(identities);
 
-    /// <summary>
-    /// Checks everything except the signature itself before it reads the body. So nobody without an access key can make the server read a
-    /// body.
-    /// </summary>
+    /// <summary>Checks the access key and scope first, so that no stranger can make the server read a body.</summary>
     /// <exception cref="SignatureException">The request is not signed, or its signature is not valid.</exception>
     /// <exception cref="AwsException">The body is too large, or the current users can't be read.</exception>
     public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
@@ -29,13 +26,14 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         await identities.Records.FollowAsync(needsKms: service == "kms", http.HttpContext.RequestAborted);
         if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), Sessions) is (var admin, var region))
         {
-            return new Authenticated(admin.Caller, admin.AccessKeyId, false, region, await ReadBodyAsync(http), identities.Read());
+            var unverified = await ReadBodyAsync(http); // Only in development mode: no signature is checked.
+            return new(admin.Caller, admin.AccessKeyId, IsSession: false, region, unverified, identities.Read());
         }
 
         var request = SignedRequest.Of(http);
         var authorization = Authorization.Read(request, mayBePresigned);
         var current = identities.Read();
-        var credential = Find(authorization, current);
+        var credential = FindCredential(authorization, current);
         SignatureCheck.CheckScope(request, authorization, service, time.GetUtcNow());
         var body = await ReadBodyAsync(http);
         SignatureCheck.Check(request, authorization, credential.Secret, body);
@@ -43,7 +41,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         return new Authenticated(credential.Caller, credential.AccessKeyId, credential.IsSession, authorization.Region, body, current);
     }
 
-    private Credential Find(Authorization authorization, KnownIdentities current)
+    private Credential FindCredential(Authorization authorization, KnownIdentities current)
     {
         if (authorization.Token is null)
         {
@@ -68,8 +66,8 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             return CredentialOf(user with { AccessKeyId = session.KeyId, SessionBegan = session.Began });
         }
 
-        // In earlier releases, a session that was begun by another session contains the id of that session instead of the access key. Such
-        // a session ends within an hour. The same holds for ConsoleCredentials.
+        // A role session ends with its parent: the access key or OIDC provider that began it. Parents with a session
+        // prefix (ConsoleCredentials, chained sessions of earlier releases) are not checked. These end within an hour.
         var hasParent =
             owner is not null
             || session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)

@@ -40,15 +40,15 @@ internal sealed class BodyQuota(long limit)
 
             _taken += bytes - place.Bytes;
             place.Bytes = bytes;
-            while (_taken > limit && _places.First is { Value: var first })
+            while (_taken > limit && _places.First is { Value: var oldest })
             {
-                Remove(first);
-                (refused ??= []).Add(first);
+                Remove(oldest);
+                (refused ??= []).Add(oldest);
             }
         }
 
         // Called outside the lock, because cancelling may run continuations on this thread.
-        refused?.ForEach(first => first.Refuse());
+        refused?.ForEach(body => body.Refuse());
     }
 
     // The caller holds _lock.

@@ -2,9 +2,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>
-/// A check that many may ask for at the same time, such as load balancers: it runs once in a while at most, and one that hangs keeps nobody waiting for long.
-/// </summary>
+/// <summary>Shares the result of a check among many callers, and limits their wait if the check hangs.</summary>
 /// <param name="check">is cancelled after 1.5 s, and has half a second more to say why it has no result. Both are longer on an overloaded machine</param>
 /// <param name="fresh">how long a result is good</param>
 /// <param name="late">the result if there is none in time</param>
@@ -18,6 +16,7 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
     private Task<T> _newest = Task.FromResult(late);
     private long? _began;
 
+    /// <summary>Returns a recent result, or checks again. Returns the fallback if the check fails or hangs.</summary>
     public async ValueTask<T> AskAsync()
     {
         Task<T> newest;

@@ -9,8 +9,7 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Writes an operation's output in CBOR. The model says which strings are blobs, and which numbers are times.</summary>
 internal static class CborOutput
 {
-    /// <param name="output">The output in the form of awsJson 1.1.</param>
-    /// <param name="shape">Its shape. Null if it contains neither blobs nor times.</param>
+    /// <param name="shape">Null if the output, which is in the form of awsJson 1.1, has no blobs or times.</param>
     public static byte[] Bytes(JsonObject output, Shape? shape)
     {
         var writer = new CborWriter(CborConformanceMode.Lax);

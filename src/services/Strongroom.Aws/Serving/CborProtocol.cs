@@ -19,7 +19,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     private const string Name = "rpc-v2-cbor";
     private const string MediaType = "application/cbor";
 
-    /// <summary>Whether this class answers a request. It also answers those with wrong headers, because their senders can read only CBOR.</summary>
+    /// <summary>Whether a request is meant as CBOR. One of the two headers is enough, so errors are CBOR too.</summary>
     public static bool IsMeant(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
@@ -35,7 +35,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
 
             call.Operation = operation.Name;
             CheckHeaders(http.Request);
-            if (api is null && operation.Name == WebIdentity.WebSessions.Operation)
+            if (api is null && operation.Name == WebIdentity.WebSessions.Operation) // no API means STS
             {
                 var unsigned = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
                 var session = await sts.RunAsync(http, call, null, operation.Name, unsigned);

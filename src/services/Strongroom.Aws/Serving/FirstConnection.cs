@@ -3,9 +3,7 @@ using System.Net.Sockets;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>
-/// A listening socket that can wait for its first connection without accepting it. The kernel queues connections until they are accepted.
-/// </summary>
+/// <summary>A listening socket that waits for its first connection, but leaves it in the kernel's queue.</summary>
 internal sealed class FirstConnection : IDisposable
 {
     private const int Backlog = 512;

@@ -91,14 +91,13 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
     private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)
     {
         var model = api?.Model;
-        var member = model
+        var spelling = model
             ?.Errors.Values.SelectMany(error => error.Members.Keys)
-            .FirstOrDefault(name => name.Equals("message", StringComparison.OrdinalIgnoreCase))
-            ?? "message";
+            .FirstOrDefault(name => name.Equals("message", StringComparison.OrdinalIgnoreCase));
         var error = new JsonObject { ["__type"] = api?.NameOfError(code) ?? code };
         if (message.Length > 0)
         {
-            error[member] = message;
+            error[spelling ?? "message"] = message;
         }
 
         return WriteAsync(http, StatusOf(model, code), error);

@@ -14,9 +14,8 @@ public static class LastingServer
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs until it is cancelled. Failures do not end it.</summary>
-    /// <param name="what">Name of the server, for the log.</param>
     /// <param name="serve">Serves until the settings change, then returns true. Returns false if there is nothing to serve.</param>
-    /// <param name="state">Receives the server's state, for other threads. May be null.</param>
+    /// <param name="state">Receives the server's state, for other threads.</param>
     public static Task RunAsync(string what, Func<CancellationToken, Task<bool>> serve, ILogger log, CancellationToken stop, ServingState? state = null)
     {
         var retry = FirstPause;
@@ -54,7 +53,6 @@ public static class LastingServer
     /// <summary>Serves until the file's settings change.</summary>
     /// <param name="application">Must not be started yet.</param>
     /// <param name="what">Name and address of the server, for the log.</param>
-    /// <param name="state">Receives the server's state, for other threads. May be null.</param>
     public static async Task ServeAsync(
         WebApplication application,
         string what,

@@ -6,9 +6,7 @@ using Strongroom.Aws.Tls;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>
-/// A web server that starts with the first connection: that takes half a second of processor time and 25 MB, which a deployment without clients need not spend.
-/// </summary>
+/// <summary>A web server that starts with its first connection. An unused one saves 0.5 s of CPU and 25 MB.</summary>
 public sealed class LazyWebServer : IAsyncDisposable
 {
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(5);
@@ -24,7 +22,7 @@ public sealed class LazyWebServer : IAsyncDisposable
     /// <summary>With the port that the system chose, if it was asked to.</summary>
     public IPEndPoint EndPoint => _first.EndPoint;
 
-    /// <summary>Takes connections from now on.</summary>
+    /// <summary>Listens from now on. The web server is created when the first client connects.</summary>
     /// <param name="tls">Null: plain HTTP.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
     public static LazyWebServer Start(
@@ -61,10 +59,9 @@ public sealed class LazyWebServer : IAsyncDisposable
             application = WebServer.Create(_first.EndPoint, tls, answer, loggers, socket, proxies is null ? null : proxies.ServeAsync, load);
             await application.StartAsync();
         }
-#pragma warning disable CA1031 // Nobody waits for this task but the end of the server.
         catch (Exception failure)
-#pragma warning restore CA1031
         {
+            // Nothing awaits this task until the server stops, so the failure is logged here.
             loggers.CreateLogger("api").StartFailed(failure);
             socket.Dispose();
         }

@@ -14,7 +14,7 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
 {
     private static readonly TimeSpan HeaderWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>Returns an address or a network in CIDR notation. Returns null if the text is neither.</summary>
+    /// <summary>Parses a network in CIDR notation, or one address in canonical form. Null for other text.</summary>
     public static IPNetwork? Parse(string text)
     {
         if (IPNetwork.TryParse(text, out var network))
@@ -52,7 +52,7 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
         }
     }
 
-    /// <summary>The same for <see cref="WebServer"/>.</summary>
+    /// <summary>Kestrel middleware that replaces a listed balancer's address with that of its client.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         if (await FindClientAsync((IPEndPoint)connection.RemoteEndPoint!, connection.Transport.Input.AsStream(leaveOpen: true)) is { } client)
@@ -70,7 +70,7 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
         }
         catch (Exception unreadable) when (unreadable is IdentityException or IOException or UnauthorizedAccessException)
         {
-            return false; // Nobody is authenticated without the records.
+            return false; // This is safe, because no request is authenticated while the records can't be read.
         }
     }
 }

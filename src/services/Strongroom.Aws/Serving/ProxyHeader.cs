@@ -34,7 +34,7 @@ public static class ProxyHeader
             {
                 (0x20, _, _) or (0x21, 0x00, _) => null,
                 (0x21, 0x11, >= 12) => new(new IPAddress(content.AsSpan(0, 4)), BinaryPrimitives.ReadUInt16BigEndian(content.AsSpan(8))),
-                (0x21, 0x21, >= 36) => new(Plain(new IPAddress(content.AsSpan(0, 16))), BinaryPrimitives.ReadUInt16BigEndian(content.AsSpan(32))),
+                (0x21, 0x21, >= 36) => new(Unmap(new IPAddress(content.AsSpan(0, 16))), BinaryPrimitives.ReadUInt16BigEndian(content.AsSpan(32))),
                 _ => throw Invalid(),
             };
         }
@@ -60,13 +60,13 @@ public static class ProxyHeader
             [_, "UNKNOWN", ..] => null,
             [_, "TCP4" or "TCP6", var source, _, var port, _]
                 when IPAddress.TryParse(source, out var address) && ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) =>
-                new(Plain(address), number),
+                new(Unmap(address), number),
             _ => throw Invalid(),
         };
     }
 
-    // A balancer that listens on IPv6 names its clients with IPv4 in this form. Policies name them in the usual one.
-    private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+    // A balancer on IPv6 reports IPv4 clients as ::ffff:a.b.c.d, but policies name them as a.b.c.d.
+    private static IPAddress Unmap(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     private static IOException Invalid() => new("the connection does not begin with a header of the PROXY protocol");
 }

@@ -46,6 +46,7 @@ public static class RequestBody
         }
     }
 
+    // Null if the body is too large: the buffer then shrinks to 0 bytes, and the rest is read and dropped.
     private static async Task<byte[]?> ReadPartsAsync(HttpRequest request)
     {
         var body = Array.Empty<byte>();
@@ -81,7 +82,7 @@ public static class RequestBody
         }
         catch (OperationCanceledException) when (!request.HttpContext.RequestAborted.IsCancellationRequested)
         {
-            throw new TooManyBodiesException();
+            throw new TooManyBodiesException(); // The quota has cancelled this read.
         }
         finally
         {

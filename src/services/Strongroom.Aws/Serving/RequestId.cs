@@ -2,16 +2,12 @@ using System.Security.Cryptography;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>
-/// Generates request ids: random UUIDs. They need not be secret. Random bytes are read for many ids at a time, because each read is a
-/// system call.
-/// </summary>
+/// <summary>Generates request ids: UUIDs that need not be secret. Bulk random reads save system calls.</summary>
 internal static class RequestId
 {
     private const int Size = 16;
     private const int IdsPerRead = 256;
 
-    // One buffer for each thread.
     [ThreadStatic]
     private static byte[]? _random;
 

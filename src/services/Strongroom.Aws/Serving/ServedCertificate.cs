@@ -52,7 +52,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
         }
     }
 
-    /// <summary>Returns a certificate without which the server works too. Null if it is missing or unusable.</summary>
+    /// <summary>Like <see cref="Current"/>, for an optional certificate. Null if it is missing or unusable.</summary>
     public SslStreamCertificateContext? Find()
     {
         try
@@ -103,7 +103,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
         return context;
     }
 
-    // Kubernetes renews a certificate behind a link that does not change.
+    // Follows links, because Kubernetes renews a certificate behind a link that does not change. Default: no file.
     private static (DateTime Written, long Length) StateOf(string path) =>
         new FileInfo(path) is { Exists: true } named && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file
             ? (file.LastWriteTimeUtc, file.Length)

@@ -13,26 +13,21 @@ public sealed class UnknownCallers(string user, string region)
     // Access keys from before release 0.8.0 have no checksum. If a deleted one became the admin, a test of a policy would pass by mistake.
     private readonly ConcurrentDictionary<string, bool> _issued = new();
 
-    // Remembers the present access keys until the process ends.
-    private void Remember(IdentityRecord record)
-    {
-        foreach (var key in record.Users.SelectMany(owner => owner.Keys))
-        {
-            _issued.TryAdd(Unquoted(key.Id), true);
-        }
-    }
-
     // Scripts easily leave quotes or blanks around an access key.
     private static string Unquoted(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
 
-    /// <summary>Returns null if the request must be checked as usual. That includes disabled access keys and expired sessions.</summary>
+    /// <summary>Returns the default user for a caller whose key or token this server never issued. Else null.</summary>
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities identities, SessionTokens sessions)
     {
-        // A web page can send an unsigned form to STS without asking, but it can't set this header.
+        // Unsigned requests need X-Amz-Target. Any web page can post a form to STS, but can't set this header.
         var isUnsigned =
             http.Headers.Authorization.Count == 0 && !http.Query.ContainsKey("X-Amz-Credential") && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
         var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
-        Remember(identities.Record);
+        foreach (var known in identities.Record.Users.SelectMany(owner => owner.Keys))
+        {
+            _issued.TryAdd(Unquoted(known.Id), true); // If it is deleted later, it must not count as unknown.
+        }
+
         var id = signed is null ? null : Unquoted(signed.AccessKeyId);
         var token = signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault();
         var isIssuedKey = id is not null && (UniqueId.IsIssued(id) || _issued.ContainsKey(id));

@@ -35,10 +35,9 @@ public sealed class WatchedLoops(ILogger log, TimeProvider time)
                 // The stop also closes connections and stores, so it can cause any exception.
                 return;
             }
-#pragma warning disable CA1031 // Whatever ends one loop, the others continue.
             catch (Exception failed)
-#pragma warning restore CA1031
             {
+                // Whatever ends one loop, the others continue.
                 log.LoopFailed(failed, name, Pause.TotalSeconds);
                 _failures[name] = (time.GetTimestamp(), failed.Message);
             }

@@ -5,7 +5,6 @@ using Strongroom.Aws.Logging;
 namespace Strongroom.Aws.Serving;
 
 /// <summary>Wraps a server: counts and logs its calls, and tells load balancers at <see cref="HealthPath"/> whether it works.</summary>
-/// <param name="api">of its calls, see <see cref="ServedCall.Api"/></param>
 /// <param name="health">null as a result: the server can do its work</param>
 /// <param name="answer">all other requests</param>
 public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Trouble?> health, Func<HttpContext, ServedCall, Task> answer)
@@ -18,7 +17,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
     /// <summary>Gets each call before its answer leaves. Null: calls are not logged.</summary>
     public CallLog? Log { get; init; }
 
-    /// <summary>A check for load balancers.</summary>
+    /// <summary>Wraps a health check in a cache, because load balancers call it often.</summary>
     public static CachedCheck<Trouble?> Check(Func<CancellationToken, Task<Trouble?>> find, TimeProvider time) =>
         new(find, Fresh, new Trouble("the server does not find out in time whether it can do its work"), time);
 
@@ -52,7 +51,8 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
 
     private Task LogAsync(HttpContext http, ServedCall call)
     {
-        if (Log is null || (call.IsLogged && call.Place is null))
+        var isFinished = call.IsLogged && call.Place is null; // Place is room in the log that is still reserved.
+        if (Log is null || isFinished)
         {
             return Task.CompletedTask;
         }
@@ -62,7 +62,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         return Log.WriteAsync(call);
     }
 
-    /// <summary>Answers as load balancers expect it: the status says all, and the text is for people.</summary>
+    /// <summary>Answers a health check with 200 or 503. The text is only for people.</summary>
     public static async Task WriteHealthAsync(HttpContext http, Trouble? trouble)
     {
         ArgumentNullException.ThrowIfNull(http);
@@ -77,7 +77,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         }
     }
 
-    // A client of S3 that was sent here may ask for a bucket of this name. It signs its request, and gets the same answer as for other buckets.
+    // A signed request is not a health check: an S3 client may be asking for a bucket that has this name.
     private static bool IsAboutHealth(HttpRequest request) =>
         request.Path.Value == HealthPath
         && (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))

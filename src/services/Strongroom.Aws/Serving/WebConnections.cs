@@ -48,7 +48,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     {
         var served = http.Features.GetRequiredFeature<Served>();
 
-        // This connection is being aborted, so the client would not get the answer.
+        // BeginRequest is false if the connection is being closed. Before its first answer, that is an abort.
         if (!served.Admitted.BeginRequest() && !served.HasAnswered)
         {
             http.Abort();
@@ -67,7 +67,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
         }
     }
 
-    // The client's next attempt then has a new connection, which a load balancer gives to a server that works.
+    // Closes the connection, so that a load balancer can send the client's next request to a working server.
     private static Task CloseIfFailingOrDraining(object state)
     {
         if (state is HttpResponse response && (response.StatusCode >= StatusCodes.Status500InternalServerError || File.Exists(DrainFile)))

@@ -67,11 +67,11 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
         }
 
         response.Headers.AccessControlAllowMethods = "GET, POST";
-        response.Headers.AccessControlAllowHeaders = NamesIn(request.Headers.AccessControlRequestHeaders);
+        response.Headers.AccessControlAllowHeaders = IfAscii(request.Headers.AccessControlRequestHeaders);
         response.Headers.AccessControlMaxAge = SecondsToRemember;
         return Task.CompletedTask;
     }
 
-    // The web server accepts characters in a request's headers that it refuses to send.
-    private static StringValues NamesIn(StringValues asked) => asked.ToString().AsSpan().ContainsAnyExceptInRange(' ', '~') ? StringValues.Empty : asked;
+    // Empty unless all is printable ASCII. Kestrel accepts other characters in requests, but refuses to send them.
+    private static StringValues IfAscii(StringValues asked) => asked.ToString().AsSpan().ContainsAnyExceptInRange(' ', '~') ? StringValues.Empty : asked;
 }

@@ -11,7 +11,6 @@ namespace Strongroom.Aws.SigV4;
 /// <param name="SignedHeaders">The names of the signed headers as sent, in lower case.</param>
 /// <param name="Signature">64 hexadecimal digits.</param>
 /// <param name="Time">When the request was signed, yyyyMMddTHHmmssZ.</param>
-/// <param name="Token">The token of a session, or null.</param>
 /// <param name="ValidFor">X-Amz-Expires of a presigned request. Null for other requests.</param>
 internal sealed record Authorization(
     string AccessKeyId,
@@ -32,8 +31,7 @@ internal sealed record Authorization(
     private const int MaxValidity = 604800;
     private const string TokenName = "X-Amz-Security-Token";
 
-    // On the same day, a client's requests have the same header except for its last part, the signature. So the first part is parsed only
-    // once and cached.
+    // The header without this last part is the key of the cache.
     private const string LastPart = ", Signature=";
     private const int SignatureLength = 64;
     private const int MaxKeptLength = 512;
@@ -53,29 +51,25 @@ internal sealed record Authorization(
             : throw new SignatureException(SignatureProblem.Missing, "Missing Authentication Token");
     }
 
+    // A client's headers differ only in the signature at their end, so the part before it is parsed once and cached.
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
         var end = header.Length - SignatureLength - LastPart.Length;
         var isCacheable = end is > 0 and <= MaxKeptLength && header.AsSpan(end).StartsWith(LastPart) && !header.AsSpan(end + LastPart.Length).Contains(',');
-        if (!isCacheable)
+        if (!isCacheable || TimeOf(headers) is not { } time)
         {
-            return ReadAll(header, headers);
+            return ParseHeader(header, headers);
         }
 
         if (!Cache.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(header.AsSpan(0, end), out var cached))
         {
-            cached = ReadAll(header, headers);
+            cached = ParseHeader(header, headers);
             if (Cache.Count >= MaxKept)
             {
                 Cache.Clear();
             }
 
             Cache[header[..end]] = cached with { Token = null };
-        }
-
-        if (TimeOf(headers) is not { } time)
-        {
-            return ReadAll(header, headers);
         }
 
         return cached with
@@ -86,7 +80,7 @@ internal sealed record Authorization(
         };
     }
 
-    private static Authorization ReadAll(string header, IHeaderDictionary headers)
+    private static Authorization ParseHeader(string header, IHeaderDictionary headers)
     {
         var algorithm = header.Split(' ', 2)[0];
         if (algorithm != Algorithm)

@@ -29,10 +29,7 @@ internal static class QueryParameters
         return pairs;
     }
 
-    /// <summary>
-    /// Returns the parameters, sorted by name and then by value, both in the URI encoding of RFC 3986. The parameter with the signature
-    /// itself is omitted.
-    /// </summary>
+    /// <summary>Returns SigV4's canonical query string: encoded by RFC 3986, sorted, without the signature.</summary>
     public static string Canonical(string query)
     {
         if (query.Length == 0)

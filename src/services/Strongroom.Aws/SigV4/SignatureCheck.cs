@@ -7,10 +7,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Aws.SigV4;
 
-/// <summary>
-/// Checks Signature Version 4 on the server. <c>CheckScope</c> does not need the body, so an unknown caller can't make the server
-/// read one.
-/// </summary>
+/// <summary>Checks Signature Version 4. <c>CheckScope</c> can refuse a request before its body is read.</summary>
 internal static partial class SignatureCheck
 {
     /// <summary>Maximum difference between the client's clock and the server's. SDKs correct their clock by the header Date of a response.</summary>
@@ -65,7 +62,6 @@ internal static partial class SignatureCheck
         CheckTime(authorization, now);
     }
 
-    /// <summary>Computes the signature with the secret key and compares it with the request's.</summary>
     /// <exception cref="SignatureException">The signatures differ.</exception>
     public static void Check(SignedRequest request, Authorization authorization, string secret, ReadOnlySpan<byte> body)
     {
@@ -95,11 +91,10 @@ internal static partial class SignatureCheck
         Span<byte> expected = stackalloc byte[SHA256.HashSizeInBytes];
         SignatureHashes.Mac(RequestSigningKey.Derive(secret, authorization.Date, authorization.Region, authorization.Service), text.WrittenSpan, expected);
         Span<byte> given = stackalloc byte[SHA256.HashSizeInBytes];
-        if (
-            authorization.Signature.Length != 2 * given.Length
-            || Convert.FromHexString(authorization.Signature, given, out _, out _) != OperationStatus.Done
-            || !CryptographicOperations.FixedTimeEquals(expected, given)
-        )
+        var isWellFormed =
+            authorization.Signature.Length == 2 * given.Length
+            && Convert.FromHexString(authorization.Signature, given, out _, out _) == OperationStatus.Done;
+        if (!isWellFormed || !CryptographicOperations.FixedTimeEquals(expected, given))
         {
             throw SignatureException.Mismatch;
         }
@@ -128,10 +123,10 @@ internal static partial class SignatureCheck
             var values = request.Headers[name];
             for (var i = 0; i < values.Count - 1; i++)
             {
-                Write(text, OneBlank(values[i]), ',');
+                Write(text, CollapseSpaces(values[i]), ',');
             }
 
-            Write(text, values.Count == 0 ? "" : OneBlank(values[^1]), '\n');
+            Write(text, values.Count == 0 ? "" : CollapseSpaces(values[^1]), '\n');
         }
 
         Write(text, "", '\n');
@@ -155,7 +150,7 @@ internal static partial class SignatureCheck
         text.Advance(length);
     }
 
-    private static string OneBlank(string? value)
+    private static string CollapseSpaces(string? value)
     {
         var trimmed = value?.Trim() ?? "";
         return trimmed.Contains("  ", StringComparison.Ordinal) ? Blanks().Replace(trimmed, " ") : trimmed;
@@ -171,14 +166,16 @@ internal static partial class SignatureCheck
             Add("Host");
         }
 
-        if (authorization.ValidFor is null && !signed.Contains("x-amz-date") && (!signed.Contains("date") || request.Headers.ContainsKey("X-Amz-Date")))
+        var isPresigned = authorization.ValidFor is not null;
+        var usesSignedDate = signed.Contains("date") && !request.Headers.ContainsKey("X-Amz-Date");
+        if (!isPresigned && !signed.Contains("x-amz-date") && !usesSignedDate)
         {
             Add("X-Amz-Date");
         }
 
         foreach (var (name, _) in request.Headers)
         {
-            if (!mayOmitHeaders && MustBeSigned(name) && !IsSigned(name))
+            if (!mayOmitHeaders && MustBeSigned(name) && !signed.Contains(name, StringComparer.OrdinalIgnoreCase))
             {
                 Add(name);
             }
@@ -188,19 +185,6 @@ internal static partial class SignatureCheck
             name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase) && !name.Equals("X-Amz-Date", StringComparison.OrdinalIgnoreCase);
 
         void Add(string name) => problems.Add($"'{name}' must be a 'SignedHeader' in the AWS Authorization.");
-
-        bool IsSigned(string name)
-        {
-            foreach (var signedName in signed)
-            {
-                if (signedName.Equals(name, StringComparison.OrdinalIgnoreCase))
-                {
-                    return true;
-                }
-            }
-
-            return false;
-        }
     }
 
     private static DateTimeOffset TimeOf(Authorization authorization)

@@ -2,10 +2,7 @@ using System.Security.Cryptography;
 
 namespace Strongroom.Aws.SigV4;
 
-/// <summary>
-/// Computes the hashes of a signature with contexts that each thread keeps. For short data, creating a context in libcrypto takes longer
-/// than the hash itself.
-/// </summary>
+/// <summary>Hashes with per-thread contexts, because creating one in libcrypto costs more than a short hash.</summary>
 internal static class SignatureHashes
 {
     [ThreadStatic]

@@ -2,11 +2,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Strongroom.Aws.SigV4;
 
-/// <summary>The parts of an HTTP request that Signature Version 4 covers, except the body.</summary>
-/// <param name="Method">GET or POST.</param>
+/// <summary>The parts of an HTTP request that Signature Version 4 covers, as sent, except the body.</summary>
 /// <param name="Path">For example /. No path of this server has characters that would need encoding.</param>
-/// <param name="Query">As sent, without the question mark.</param>
-/// <param name="Headers">As sent.</param>
+/// <param name="Query">Without the question mark.</param>
 internal sealed record SignedRequest(string Method, string Path, string Query, IHeaderDictionary Headers)
 {
     public static SignedRequest Of(HttpRequest request) =>

@@ -59,7 +59,7 @@ internal sealed partial class RoleRequest
 
     public static StsException Invalid(string message, string code = "ValidationError") => new(code, StatusCodes.Status400BadRequest, message);
 
-    /// <summary>Returns the percentage of the allowed size.</summary>
+    /// <summary>Returns the size of a session's policies and tags, in percent of the allowed size.</summary>
     public static int PackedSize(SessionScope scope) =>
         (int)Math.Ceiling(100.0 * JsonSerializer.SerializeToUtf8Bytes(scope, IdentityJson.Default.SessionScope).Length / MaxScopeBytes);
 
@@ -98,8 +98,8 @@ internal sealed partial class RoleRequest
         context.SetTags(role, _tags);
     }
 
-    /// <summary>Call this only for an authorised caller, because its errors show which policies exist.</summary>
-    /// <returns>Null if the session needs none. Servers of earlier releases accept only such sessions.</returns>
+    /// <summary>Reads the session's policies and tags. Authorise first: the errors show which policies exist.</summary>
+    /// <returns>Null if the scope is empty. Servers of earlier releases accept only sessions without one.</returns>
     public SessionScope? ScopeOf(IdentityRecord record, Role role, Dictionary<string, string[]>? claims)
     {
         var policy = _parameters.GetValueOrDefault("Policy");

@@ -44,15 +44,11 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
             throw new StsException("ExpiredToken", StatusCodes.Status403Forbidden, Message);
         }
 
-        var issued = sessions.Issue(
-            caller.AccessKeyId,
-            time.GetUtcNow(),
-            request.Lifetime(role, isChained: caller.Caller.RoleArn is not null),
-            role.Id,
-            request.Name,
-            caller.Caller.TakenOnBy ?? caller.Caller.Arn,
-            request.ScopeOf(caller.Identities.Record, role, claims: null)
-        );
+        var now = time.GetUtcNow();
+        var lifetime = request.Lifetime(role, isChained: caller.Caller.RoleArn is not null);
+        var firstCaller = caller.Caller.TakenOnBy ?? caller.Caller.Arn;
+        var scope = request.ScopeOf(caller.Identities.Record, role, claims: null);
+        var issued = sessions.Issue(caller.AccessKeyId, now, lifetime, role.Id, request.Name, firstCaller, scope);
         return Answer(issued, role, Partitions.Of(caller.Region));
     }
 

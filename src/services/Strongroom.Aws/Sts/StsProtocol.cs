@@ -88,7 +88,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             _ => [(name, value.ToString())],
         };
 
-    // A session is a new credential, so its event is kept as long as changes are.
+    // Runs the operation and fills in its event. A new session is logged as a change, so its event is kept as long.
     private async Task<JsonObject> RunLoggedAsync(
         HttpContext http,
         ServedCall call,
@@ -113,7 +113,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         return result;
     }
 
-    // Tags can give rights, so the log has them.
+    // Describes a session for the log, including its tags, because they can give rights.
     private static JsonObject Describe(SessionTokens.Session session)
     {
         var tags = session.Scope?.Tags?.Select(tag => KeyValuePair.Create(tag.Key, (JsonNode?)tag.Value));
@@ -125,7 +125,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         (parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version")) switch
         {
             ("GetCallerIdentity", Version) => Identity(authenticated),
-            ("GetSessionToken", Version) => Session(authenticated, parameters),
+            ("GetSessionToken", Version) => IssueSession(authenticated, parameters),
             ("AssumeRole", Version) => AssumeRole(http, authenticated, parameters),
             var (action, version) => throw RoleRequest.Invalid(
                 $"Could not find operation {action} for version {version ?? "NO_VERSION_SPECIFIED"}",
@@ -150,7 +150,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             ["Account"] = who.Caller.AccountId,
         };
 
-    private JsonObject Session(Authentication.Authenticated authenticated, Dictionary<string, string> parameters)
+    private JsonObject IssueSession(Authentication.Authenticated authenticated, Dictionary<string, string> parameters)
     {
         if (authenticated.IsSession)
         {
@@ -163,10 +163,10 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         }
 
         var seconds = DefaultSession;
-        if (
-            parameters.TryGetValue("DurationSeconds", out var asked)
-            && (!int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds) || seconds is < MinSession or > MaxSession)
-        )
+        var isValid =
+            !parameters.TryGetValue("DurationSeconds", out var asked)
+            || int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds);
+        if (!isValid || seconds is < MinSession or > MaxSession)
         {
             throw RoleRequest.Invalid(
                 $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value from {MinSession} to {MaxSession}"

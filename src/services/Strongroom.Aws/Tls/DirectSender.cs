@@ -31,7 +31,7 @@ internal sealed class DirectSender(Socket socket, PipeWriter pipe) : PipeWriter
 
         if (_socket is null)
         {
-            return pipe.GetMemory(sizeHint);
+            return pipe.GetMemory(sizeHint); // The pipe has taken over from the socket.
         }
 
         _records ??= ArrayPool<byte>.Shared.Rent(Math.Max(sizeHint, BufferSize));
@@ -81,6 +81,7 @@ internal sealed class DirectSender(Socket socket, PipeWriter pipe) : PipeWriter
         }
     }
 
+    // Sends the buffer. If the socket does not take all of it, _socket becomes null and the pipe takes over for good.
     private void Send()
     {
         if (_records is not { } records)

@@ -36,13 +36,12 @@ public sealed class ServedContext(Func<SslStreamCertificateContext> certificate,
     private static Served Load(SslStreamCertificateContext certificate, SslStreamCertificateContext? second, TlsOptions options)
     {
         var context = new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, options);
-        var served = new Served(certificate, second, context, Stopwatch.GetTimestamp());
         if (second is not null)
         {
             context.AddCertificate(second.TargetCertificate);
         }
 
-        return served;
+        return new Served(certificate, second, context, Stopwatch.GetTimestamp());
     }
 
     private sealed record Served(SslStreamCertificateContext Certificate, SslStreamCertificateContext? Second, TlsContext Context, long LoadedAt);

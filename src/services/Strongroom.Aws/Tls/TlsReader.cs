@@ -45,7 +45,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
     public override bool TryRead(out ReadResult result)
     {
         var read = default(ReadResult);
-        var hasResult = _hasUnexamined || _hasEnded || Decrypt() || (network.TryRead(out read) && Take(read));
+        var hasResult = _hasUnexamined || _hasEnded || Decrypt() || (network.TryRead(out read) && TryProcess(read));
         result = hasResult ? Result(read.IsCanceled) : default;
         return hasResult;
     }
@@ -81,7 +81,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         do
         {
             read = await network.ReadAsync(cancel);
-        } while (!Take(read));
+        } while (!TryProcess(read));
 
         if (shouldYield())
         {
@@ -91,7 +91,8 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         return Result(read.IsCanceled);
     }
 
-    private bool Take(in ReadResult read)
+    // Decrypts received bytes. True if there is a result: plaintext, the end of the stream, or a cancellation.
+    private bool TryProcess(in ReadResult read)
     {
         Receive(session, network, read);
         if (Decrypt())
@@ -133,7 +134,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         }
         else if (_end == _plain.Length)
         {
-            // The two places must not overlap, because the old one is cleared.
+            // Moves the data to the front if it fits without overlap, because its old place is cleared. Else grows.
             var next = length <= _start ? _plain : GC.AllocateArray<byte>(2 * _plain.Length, pinned: true);
             _plain.AsSpan(_start).CopyTo(next);
             CryptographicOperations.ZeroMemory(_plain.AsSpan(_start));

@@ -48,7 +48,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
 
         if (!_sending.IsCompletedSuccessfully)
         {
-            return FlushNextAsync(cancellationToken);
+            return FlushAfterDeferredAsync(cancellationToken);
         }
 
         session.Send(network);
@@ -58,7 +58,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
             return network.FlushAsync(cancellationToken);
         }
 
-        _sending = FlushLaterAsync();
+        _sending = FlushLaterAsync(); // Short output is sent in the background.
         return default;
     }
 
@@ -70,7 +70,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
         _hasEnded = true;
     }
 
-    /// <summary>Waits for the deferred flush. The caller must then send the records that remain in the session.</summary>
+    /// <summary>Ends the deferred flush, if one runs. The caller must send the session's remaining records.</summary>
     public override async ValueTask CompleteAsync(Exception? exception = null)
     {
         Complete(exception);
@@ -88,7 +88,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
         return await network.FlushAsync();
     }
 
-    private async ValueTask<FlushResult> FlushNextAsync(CancellationToken cancel)
+    private async ValueTask<FlushResult> FlushAfterDeferredAsync(CancellationToken cancel)
     {
         if ((await _sending.WaitAsync(cancel)).IsCanceled)
         {

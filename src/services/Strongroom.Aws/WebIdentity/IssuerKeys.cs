@@ -33,11 +33,11 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
     {
         try
         {
-            FollowProviders();
+            PruneProviders();
         }
         catch (Exception failed) when (failed is IdentityException or IOException or UnauthorizedAccessException)
         {
-            // Records that are missing or can't be read have findings of their own.
+            // Other health checks report records that are missing or can't be read.
             return [];
         }
 
@@ -48,8 +48,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    /// <summary>Keeps the keys current. An issuer that hangs delays no other.</summary>
-    /// <param name="canShare">Whether the KMS serves. Otherwise each write would wait in this machine's queue.</param>
+    /// <summary>Refreshes the keys until it is stopped. No fetch is awaited, so a slow issuer delays none.</summary>
+    /// <param name="canShare">Whether the KMS can store keys now. If not, writes would pile up in a queue.</param>
     /// <param name="onlyUsed">Whether an issuer is asked only after its first token has arrived.</param>
     public Task RunAsync(Func<bool> canShare, bool onlyUsed, CancellationToken stop) =>
         Background.RepeatAsync(
@@ -60,7 +60,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
                 _ = BeginDue(onlyUsed);
                 return canShare() ? Task.Run(Share, cancel) : Task.CompletedTask;
             },
-            // Records that are missing or can't be changed have findings of their own.
+            // Failures of the records are ignored here, because health checks report them.
             failed => failed is IdentityException or IOException or UnauthorizedAccessException,
             _ => { },
             stop
@@ -68,9 +68,9 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
     internal Task BeginDue(bool onlyUsed = false) =>
-        Task.WhenAll(FollowProviders().Where(provider => !onlyUsed || WasAsked(provider)).Select(provider => FetchIfDue(provider, RefreshAfter).Next));
+        Task.WhenAll(PruneProviders().Where(provider => !onlyUsed || WasAsked(provider)).Select(provider => FetchIfDue(provider, RefreshAfter).Next));
 
-    /// <summary>Stores keys that have changed, and confirms the others from time to time.</summary>
+    /// <summary>Writes fetched keys to the shared records if they are new, or if the stored copy is aging.</summary>
     internal void Share()
     {
         PublishedKeys[] fetched;
@@ -97,7 +97,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    /// <param name="keyId">The key that a token names. Only an unknown key makes the caller wait for the issuer.</param>
+    /// <param name="keyId">The token's key id; empty matches any key. Only an unknown one waits for the issuer.</param>
     /// <exception cref="StsException">The issuer does not answer, and the key is not known.</exception>
     internal async Task<JsonWebKey[]> FindAsync(OidcProvider provider, string keyId, CancellationToken cancel)
     {
@@ -106,7 +106,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             return PublishedKeys.Parse(provider.Keys);
         }
 
-        var cached = KeysOf(provider, FetchIfDue(provider, RefreshAfter).Last);
+        var cached = CachedKeysOf(provider, FetchIfDue(provider, RefreshAfter).Last);
         if (cached.Any(key => keyId.Length == 0 || key.Kid == keyId))
         {
             return cached;
@@ -131,17 +131,16 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             answer = await IssuerClient.FetchAsync(provider);
             return new(empty with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), null);
         }
-#pragma warning disable CA1031 // The loop does not wait for this task, so each failure must become a finding.
         catch (Exception failed)
-#pragma warning restore CA1031
         {
-            // A key set without a usable key is not an outage: the issuer has withdrawn its keys.
+            // The loop does not wait for this task, so each failure is returned.
+            // An answer without a usable key is not an outage: the issuer has withdrawn its keys.
             return new(answer is null ? earlier : empty, IsAnswered: answer is not null, time.GetTimestamp(), failed.Message);
         }
     }
 
     // Returns the providers whose keys are fetched, and forgets all others.
-    private OidcProvider[] FollowProviders()
+    private OidcProvider[] PruneProviders()
     {
         var providers = Array.FindAll(identities.Read().Record.AllProviders(), provider => provider.Keys is null);
         lock (_entries)
@@ -180,8 +179,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    // While the issuer answers this server, no other server can add a key here.
-    private JsonWebKey[] KeysOf(OidcProvider provider, Attempt? last)
+    // The newest current keys. Those that other servers have shared count only while the issuer does not answer here.
+    private JsonWebKey[] CachedKeysOf(OidcProvider provider, Attempt? last)
     {
         var shared = last is { IsAnswered: true } ? null : identities.Records.Read().Find(PublishedKeys.Kind, PublishedKeys.SourceOf(provider));
         PublishedKeys?[] both = [last?.Published, shared];

@@ -36,6 +36,7 @@ public sealed class UnsignedRequests(TimeProvider time)
         return Authentication.ReadBodyAsync(http.Request, MaxBody);
     }
 
+    /// <summary>A token bucket, stored as the time at which it is full again. False if it is empty.</summary>
     public bool Admits(IPAddress? address)
     {
         var now = time.GetTimestamp();

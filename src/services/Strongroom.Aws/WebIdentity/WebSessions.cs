@@ -55,7 +55,7 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
         var (_, before) = await FindAsync();
         var keys = await issuers.FindAsync(before, token.KeyId, cancel);
 
-        // An admin may have withdrawn something while the keys were fetched.
+        // An admin may have changed the provider during the fetch. If its key source changed, no key is trusted.
         var (record, provider) = await FindAsync();
         await token.ValidateAsync(provider, provider.KeySource == before.KeySource ? keys : [], time.GetUtcNow());
         return (record, provider);

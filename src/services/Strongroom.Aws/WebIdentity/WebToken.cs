@@ -31,8 +31,8 @@ internal sealed class WebToken
     {
         _token = token;
         _claims = claims;
-        Issuer = Name(claims, "iss");
-        Subject = Name(claims, "sub");
+        Issuer = RequireText(claims, "iss");
+        Subject = RequireText(claims, "sub");
     }
 
     public string Issuer { get; }
@@ -51,7 +51,7 @@ internal sealed class WebToken
 
     public string[] TransitiveKeys => [.. Texts(ObjectOf(_claims[TagsClaim])["transitive_tag_keys"]), .. Texts(_claims[$"{TagsClaim}/transitive_tag_keys"])];
 
-    /// <param name="text">SDKs send the token's file with its final newline.</param>
+    /// <param name="text">May end with a newline, because SDKs send the token's file unchanged.</param>
     public static WebToken Parse(string text)
     {
         try
@@ -130,12 +130,12 @@ internal sealed class WebToken
             [$"{provider.Name}:aud"] = Texts(_claims["azp"]).OrNull() ?? AudiencesOf(provider),
         };
 
-    /// <summary>Adds the condition keys for the trust policy. They ignore case, so a claim such as SUB must not replace sub.</summary>
+    /// <summary>Adds the trust policy's condition keys. They ignore case, so SUB must not replace sub.</summary>
     public void AddTo(Dictionary<string, string[]> context, OidcProvider provider)
     {
         context[$"{provider.Name}:oaud"] = Texts(_claims["aud"]);
         var others = _claims
-            .OrderBy(claim => claim.Key.Any(char.IsUpper))
+            .OrderBy(claim => claim.Key.Any(char.IsUpper)) // Lower case comes first, and TryAdd keeps the first.
             .Select(claim => KeyValuePair.Create($"{provider.Name}:{claim.Key}", Texts(claim.Value)));
         foreach (var (key, values) in SessionKeys(provider).Concat(others))
         {
@@ -143,7 +143,7 @@ internal sealed class WebToken
         }
     }
 
-    private static string Name(JsonObject claims, string claim) =>
+    private static string RequireText(JsonObject claims, string claim) =>
         claims[claim] is JsonValue value && value.TryGetValue(out string? text) && text.Length is > 0 and <= MaxName && !text.Any(char.IsControl)
             ? text
             : throw Invalid($"The token needs a claim {claim} of 1 to {MaxName} printable characters.");

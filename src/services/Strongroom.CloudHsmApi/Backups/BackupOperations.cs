@@ -49,18 +49,18 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
 
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
-        // Another machine may just have scheduled the deletion, or carried it out.
+        // Another machine may just have scheduled or done the deletion. A notice in the repository announces that.
         var before = records.Current.OwnBackup(call, call.Input.Text("BackupId"));
         if (before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true })
         {
             await UpdateNoticeAsync(call, cancel);
         }
 
-        // A backup that is ready but announced is from an earlier call that could not reach the repository.
+        // Ready but still announced: an earlier restore could not withdraw the notice, so it may be repeated.
         var answer = await ChangeAsync(call, backup =>
         {
-            var state = backup is { State: BackupState.Ready, IsAnnounced: true } ? BackupState.Ready : BackupState.PendingDeletion;
-            var entry = Require(backup, state);
+            var isRetry = backup is { State: BackupState.Ready, IsAnnounced: true };
+            var entry = Require(backup, isRetry ? BackupState.Ready : BackupState.PendingDeletion);
             return entry with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() };
         });
         if (await UpdateNoticeAsync(call, cancel) is { } cause && records.Current.OwnBackup(call, before.Backup).IsAnnounced)
@@ -123,7 +123,6 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         return Task.FromResult(new JsonObject { ["DestinationBackup"] = destination });
     }
 
-    /// <summary>Returns the backup, or throws if it is in another state.</summary>
     public static BackupEntry Require(BackupEntry backup, BackupState state)
     {
         if (backup.State == state && !backup.IsDeleted)

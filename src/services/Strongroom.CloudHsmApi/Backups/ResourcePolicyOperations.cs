@@ -8,7 +8,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     public Task<JsonObject> PutAsync(AwsCall call, CancellationToken cancel)
     {
         var policy = call.Input.OptionalText("Policy") ?? throw Refusal.Invalid("Policy is required.");
-        var ids = Bind(call, policy);
+        var ids = PrincipalIdsOf(call, policy);
         var backup = Change(call, found => BackupOperations.Require(found, BackupState.Ready) with { Policy = policy, PolicyIds = ids });
         return Task.FromResult(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = policy });
     }
@@ -29,15 +29,15 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
     private static string? Show(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
 
-    private Dictionary<string, string> Bind(AwsCall call, string document)
+    private Dictionary<string, string> PrincipalIdsOf(AwsCall call, string document)
     {
         try
         {
             var policy = SharedBackups.ReadPolicy(document).RequireNew("cloudhsm");
             var backup = Find(records.Current, call);
-            if (policy.FindDenialOfOthers(backup.Arn) is { } idle)
+            if (policy.FindDenialOfOthers(backup.Arn) is { } uselessDenial)
             {
-                throw new PolicyException($"{idle}.");
+                throw new PolicyException($"{uselessDenial}.");
             }
 
             var deleted = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
@@ -52,8 +52,12 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
         }
     }
 
-    private BackupEntry Change(AwsCall call, Func<BackupEntry, BackupEntry> change) =>
-        Find(records.ChangeSettingsOfBackup(Find(records.Current, call).Backup, record => record.With(change(Find(record, call)))), call);
+    private BackupEntry Change(AwsCall call, Func<BackupEntry, BackupEntry> change)
+    {
+        var id = Find(records.Current, call).Backup;
+        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(Find(record, call))));
+        return Find(changed, call);
+    }
 
     private static BackupEntry Find(ApiRecord record, AwsCall call)
     {

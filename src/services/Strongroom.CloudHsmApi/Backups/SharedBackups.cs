@@ -33,9 +33,7 @@ internal static class SharedBackups
             .Allows(call.Rights.Decide(action, backup.Arn), isSameAccount: false);
     }
 
-    /// <summary>
-    /// Finds the backup from which a cluster is to be created. The caller's own backup can be named by id, a backup of another account only by ARN.
-    /// </summary>
+    /// <summary>Finds the source backup of a new cluster. Another account's backup must be named by its ARN.</summary>
     /// <exception cref="AwsException">There is no such backup that the caller may restore.</exception>
     public static BackupEntry FindForRestore(ApiRecord record, AwsCall call, string idOrArn)
     {

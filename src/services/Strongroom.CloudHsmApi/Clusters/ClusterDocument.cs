@@ -10,7 +10,6 @@ namespace Strongroom.CloudHsmApi.Clusters;
 /// <summary>Writes clusters and HSMs as the API shows them.</summary>
 internal static class ClusterDocument
 {
-    /// <param name="certificates">The cluster's certificates; null if it has none.</param>
     /// <param name="trouble">Why a step of the cluster keeps failing; null if none fails.</param>
     public static JsonObject Write(ClusterEntry cluster, ClusterSnapshot snapshot, GetCertificatesReply? certificates, string? trouble)
     {
@@ -111,15 +110,13 @@ internal static class ClusterDocument
             _ => [],
         };
 
-    private static string StateOf(HsmSnapshot hsm, HsmTask? task)
-    {
-        if (task is null)
+    private static string StateOf(HsmSnapshot hsm, HsmTask? task) =>
+        task switch
         {
-            return hsm.IsServing ? "ACTIVE" : "DEGRADED";
-        }
-
-        return task.IsDeletion ? "DELETE_IN_PROGRESS" : "CREATE_IN_PROGRESS";
-    }
+            null => hsm.IsServing ? "ACTIVE" : "DEGRADED",
+            { IsDeletion: true } => "DELETE_IN_PROGRESS",
+            _ => "CREATE_IN_PROGRESS",
+        };
 
     private static string? MessageOf(ClusterEntry cluster, HsmSnapshot hsm)
     {

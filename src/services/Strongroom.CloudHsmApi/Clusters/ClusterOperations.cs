@@ -34,7 +34,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         {
             var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
             var id = source?.Content ?? fleet.NewClusterId();
-            var mode = Mode(type, call.Input.OptionalText("Mode"), source);
+            var mode = ChooseMode(type, call.Input.OptionalText("Mode"), source);
             created = new ClusterEntry(id, call.Caller.AccountId, call.Region, type, mode, time.GetUtcNow())
             {
                 // In AWS, each subnet is in a zone. Here the order of the list decides: the first subnet is in zone a, the second in zone b, and so on.
@@ -94,19 +94,18 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         return Task.FromResult(Answer(changed.Find(id)!, "DELETE_IN_PROGRESS"));
     }
 
-    /// <summary>Returns the cluster, or throws if it is being deleted.</summary>
     public static ClusterEntry NotDeleting(ClusterEntry cluster) =>
         cluster.IsDeleting ? throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.") : cluster;
 
     // The answer shows a cluster without HSMs, in a state that the cluster leaves immediately.
     private static JsonObject Answer(ClusterEntry cluster, string state)
     {
-        var document = ClusterDocument.Write(cluster, new ClusterSnapshot([]), null, null);
+        var document = ClusterDocument.Write(cluster, new ClusterSnapshot([]), certificates: null, trouble: null);
         document["State"] = state;
         return new JsonObject { ["Cluster"] = document };
     }
 
-    private static string Mode(string type, string? asked, BackupEntry? source)
+    private static string ChooseMode(string type, string? asked, BackupEntry? source)
     {
         var mode = asked
             ?? source?.Mode

@@ -3,9 +3,7 @@ using Strongroom.CloudHsmApi.Hsms;
 
 namespace Strongroom.CloudHsmApi.Clusters;
 
-/// <summary>
-/// Updates the API's records after changes that are made outside the API: people activate clusters, and create and delete them with commands.
-/// </summary>
+/// <summary>Updates the API's records when people activate, create or delete clusters outside the API.</summary>
 /// <param name="account">The account that owns clusters created by commands.</param>
 internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string account, string region, TimeProvider time)
 {
@@ -22,7 +20,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         {
             // Read the record first, then strongroom.json. If the API changes a cluster between the two, the record has changed too, and both are read again.
             var before = records.Current;
-            var followed = Followed(before, fleet.Read());
+            var followed = SyncWithDeployment(before, fleet.Read());
             if (ReferenceEquals(followed, before) || TryReplace(before, followed))
             {
                 return;
@@ -34,7 +32,6 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     public bool IsDue(ClusterEntry cluster) => !_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval;
 
     /// <summary>Asks a cluster's HSMs for their state, and records how far the cluster's setup has come.</summary>
-    /// <returns>The cluster's updated record, and the state of its HSMs.</returns>
     public async Task<(ClusterEntry Cluster, ClusterSnapshot Snapshot)> LookAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         _looked[cluster.Cluster] = time.GetTimestamp();
@@ -62,25 +59,20 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         {
             record = records.Change(current =>
                 current.Find(cluster.Cluster) is { } entry && snapshot.Stage > entry.Stage && IsStillThere(snapshot)
-                    ? current.With(Advance(entry, snapshot.Stage))
+                    ? current.With(entry with { Stage = snapshot.Stage, ActivationCode = CodeToKeep(entry) })
                     : current
             );
         }
 
         return record.Find(cluster.Cluster) ?? cluster;
+
+        string? CodeToKeep(ClusterEntry entry) => snapshot.Stage == ClusterStage.Active ? null : entry.ActivationCode;
     }
 
     // The HSMs may have been deleted since they were asked. The users of a new cluster are then deleted too.
     private bool IsStillThere(ClusterSnapshot snapshot) => fleet.Read().Hsms.Any(hsm => snapshot.Hsms.Any(asked => asked.Hsm == hsm.Hsm));
 
-    private static ClusterEntry Advance(ClusterEntry cluster, ClusterStage stage) =>
-        cluster with
-        {
-            Stage = stage,
-            ActivationCode = stage == ClusterStage.Active ? null : cluster.ActivationCode,
-        };
-
-    private ApiRecord Followed(ApiRecord record, DeploymentRecord deployment)
+    private ApiRecord SyncWithDeployment(ApiRecord record, DeploymentRecord deployment)
     {
         var newClusters = deployment.Clusters.Where(cluster =>
             cluster.Mode != DeployedCluster.UnknownMode && record.Find(cluster.Cluster) is null or { Deleted: not null }
@@ -99,20 +91,16 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         return record;
     }
 
-    private ClusterEntry Adopt(DeployedCluster cluster, DeploymentRecord deployment) =>
-        new(cluster.Cluster, account, region, HsmTypes.Newest, cluster.Mode, cluster.Created)
+    private ClusterEntry Adopt(DeployedCluster cluster, DeploymentRecord deployment)
+    {
+        var usedZones = deployment.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Zone);
+        var zones = usedZones.Union(DefaultZones).Order(StringComparer.Ordinal);
+        return new(cluster.Cluster, account, region, HsmTypes.Newest, cluster.Mode, cluster.Created)
         {
-            Subnets =
-            [
-                .. deployment
-                    .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-                    .Select(hsm => hsm.Zone)
-                    .Union(DefaultZones)
-                    .Order(StringComparer.Ordinal)
-                    .Select(zone => ZoneSubnet.Of(account, region, zone)),
-            ],
+            Subnets = [.. zones.Select(zone => ZoneSubnet.Of(account, region, zone))],
             IsDeployed = true,
             IsAdopted = true,
             Sharing = new(),
         };
+    }
 }

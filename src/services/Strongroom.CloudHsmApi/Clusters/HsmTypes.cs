@@ -9,6 +9,5 @@ internal static class HsmTypes
     /// <summary>A cluster of this type can be in either mode. Its backups can't be restored to an older type.</summary>
     public const string Newest = "hsm2m.medium";
 
-    /// <summary>Returns the type, or throws if it is not supported.</summary>
     public static string Check(string type) => type is Oldest or Newest ? type : throw Refusal.Invalid("Provided HsmType is not supported.");
 }

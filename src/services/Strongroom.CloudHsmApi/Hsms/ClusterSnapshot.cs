@@ -2,8 +2,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;
 
-/// <summary>The state of a cluster's HSMs at one moment.</summary>
-/// <param name="Hsms">All HSMs of the cluster, on this machine and on others.</param>
+/// <summary>The state of all HSMs of a cluster at one moment, on this machine and on others.</summary>
 internal sealed record ClusterSnapshot(HsmSnapshot[] Hsms)
 {
     /// <summary>How far the cluster's setup has come, according to its HSMs.</summary>

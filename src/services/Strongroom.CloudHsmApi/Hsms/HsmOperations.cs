@@ -49,8 +49,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         return new JsonObject { ["HsmId"] = hsm.Hsm };
     }
 
-    // During the check, another deletion may have been requested, so that this HSM is now the last one. Then this returns false, and the check must be
-    // repeated.
+    // Records the deletion. False if another one has meanwhile changed whether this HSM is the last: call it again.
     private async Task<bool> TryDeleteAsync(AwsCall call, string id, HsmSnapshot hsm, ClusterSnapshot snapshot, CancellationToken cancel)
     {
         var cluster = records.Current.OwnCluster(call, id);
@@ -65,14 +64,14 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             records.PermitDeletion(id, $"{id}: delete its last HSM. Its backups can then be deleted without approvals");
         }
 
-        var wasChecked = true;
+        var isCheckStillValid = true;
         records.Change(record =>
         {
             var current = record.OwnCluster(call, id);
-            wasChecked = IsLast(current) == isLast;
+            isCheckStillValid = IsLast(current) == isLast;
 
             // An HSM that is still being created is deleted instead. If the HSM is already being deleted, nothing changes.
-            if (!wasChecked || IsBeingDeleted(current, hsm.Hsm))
+            if (!isCheckStillValid || IsBeingDeleted(current, hsm.Hsm))
             {
                 return record;
             }
@@ -85,7 +84,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             };
             return record.With(current with { Tasks = [.. otherTasks, deletion] });
         });
-        return wasChecked;
+        return isCheckStillValid;
 
         // HSMs that are being deleted don't count.
         bool IsLast(ClusterEntry entry) => snapshot.Hsms.All(other => other.Hsm == hsm.Hsm || IsBeingDeleted(entry, other.Hsm));

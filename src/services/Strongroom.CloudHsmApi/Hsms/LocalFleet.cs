@@ -36,7 +36,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private readonly HsmProvisioner _provisioner = new(layout, new UnattendedHsmCommands(), ProgressReport.Ignored, time) { IsInServer = true };
     private readonly HsmMembership _membership = new(layout, time);
 
-    // The certificates that were last read. While an HSM writes a backup, it does not answer requests for certificates.
+    // The certificates that were last read, by cluster.
     private readonly ConcurrentDictionary<string, GetCertificatesReply> _certificates = new(StringComparer.Ordinal);
 
     public DeploymentRecord Read() => DeploymentFile.Read(layout);
@@ -56,6 +56,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
                 await using var control = Control(source.Hsm);
                 return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token);
             }
+            // An HSM does not answer this while it writes a backup. The last certificates are returned then.
             catch (Exception busy)
                 when (busy is HsmUnreachableException or HsmRefusedException || (busy is OperationCanceledException && !cancel.IsCancellationRequested)) { }
         }
@@ -157,7 +158,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        if (LocalHsmsOf(cluster.Cluster) is not [var hsm] || await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
+        var isAlreadyRestored =
+            LocalHsmsOf(cluster.Cluster) is [var hsm]
+            && await _provisioner.StartAsync(hsm, again: "", cancel) != HsmRunState.Blank;
+        if (!isAlreadyRestored)
         {
             await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
         }
@@ -182,7 +186,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
         else
         {
-            await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
+            await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel); // It joined in an interrupted run.
         }
     }
 
@@ -227,6 +231,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         await new ClusterDeletion(layout, time).RunAsync(cluster.DeployedIn(layout), cancel);
     }
 
+    // Removes an HSM, or what is left of it. If the cluster has no other HSM on this machine, it is deleted too.
     private async Task RemoveUnderLockAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
     {
         if (_pool.HostOf(hsm) is { } host)
@@ -339,15 +344,15 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private HsmRecord? FindWithExternalKey(ClusterEntry cluster) =>
         (LocalHsmsOf(cluster.Cluster) is [_, ..] ofCluster ? ofCluster : Read().Hsms)
             .Where(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust))
-            .MinBy(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)));
+            .MinBy(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id))); // prefers one that is not zeroized
 
-    // Replaces what an interrupted run has left by an HSM that is running, blank and certified.
+    // Removes what an interrupted run has left, and creates an HSM that is running, blank and certified.
     private async Task<HsmRecord> CreateFirstAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
         await RemoveUnderLockAsync(cluster, wanted.Hsm, cancel);
         var hsm = await CreateAsync(cluster, wanted, cancel);
         await _provisioner.StartAsync(hsm, again: "", cancel);
-        await _provisioner.CertifyAsync(hsm, Ceremony([hsm]), default, cancel);
+        await _provisioner.CertifyAsync(hsm, Ceremony([hsm]), passphrase: default, cancel);
         return hsm;
     }
 
@@ -358,7 +363,6 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     {
         var id = HsmId.Parse(wanted.Hsm);
         new HsmStateFolders(layout).DeleteUnfinished(id);
-
         if (Read().Hsms.Length == 0)
         {
             DevelopmentCeremony.CreateMissingRoots(layout, ProgressReport.Ignored, time);

@@ -27,7 +27,6 @@ internal static class TagConditions
     }
 
     /// <summary>Checks that the caller may tag resources. A request that creates a resource with tags needs this permission too.</summary>
-    /// <param name="kind">cluster or backup.</param>
     /// <exception cref="AwsException">The caller does not have the permission (AccessDeniedException).</exception>
     public static void Require(AwsCall call, ResourceTag[]? tags, string kind)
     {

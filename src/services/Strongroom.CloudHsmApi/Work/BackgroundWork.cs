@@ -22,11 +22,9 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     public void Wake() => _wake.Release();
 
     /// <summary>Works until it is stopped. The next process repeats steps that are interrupted.</summary>
-    /// <param name="due">Returns all steps that are due now.</param>
     public async Task RunAsync(Func<IEnumerable<Step>> due, CancellationToken stop)
     {
         await Background.RepeatOrWakeAsync(Interval, time, _wake, () => BeginDueSteps(due, stop), stop);
-
         await Task.WhenAll(_running.Values);
     }
 

@@ -116,17 +116,17 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         }
 
         log.HsmDeleted(task.Hsm, cluster.Cluster);
-        Change(cluster, entry =>
-            isLast
-                ? WithoutTask(task, entry) with
-                {
-                    IsDeployed = false,
-                    ActivationCode = null,
-                    HasQuorum = false,
-                    Stage = entry.Stage == ClusterStage.Active ? ClusterStage.Active : ClusterStage.New,
-                }
-                : WithoutTask(task, entry)
-        );
+        Change(cluster, entry => isLast ? Undeployed(WithoutTask(task, entry)) : WithoutTask(task, entry));
+
+        // An active cluster stays active, because its next HSM is restored from a backup.
+        static ClusterEntry Undeployed(ClusterEntry entry) =>
+            entry with
+            {
+                IsDeployed = false,
+                ActivationCode = null,
+                HasQuorum = false,
+                Stage = entry.Stage == ClusterStage.Active ? ClusterStage.Active : ClusterStage.New,
+            };
     }
 
     private bool HasReadyBackup(HsmTask task) => records.Current.Backups.Any(backup => backup.Backup == task.Backup && backup.State == BackupState.Ready);

@@ -20,7 +20,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     // Since when each HSM has been found dead at every check.
     private readonly ConcurrentDictionary<string, long> _dead = new(StringComparer.Ordinal);
 
-    /// <summary>The next step of a cluster that has nothing else to do; null if there is none.</summary>
+    /// <summary>Returns a check for dead HSMs if one is due in an idle, active cluster with several HSMs.</summary>
     public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
         cluster is { IsDeployed: true, Stage: ClusterStage.Active, Tasks: [] }
         && (!_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval)
@@ -37,6 +37,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
             _dead.TryRemove(hsm.Hsm, out _);
         }
 
+        // An HSM is dead if it is silent (null) or failed. GetOrAdd starts its timer when that is first seen.
         var dead = snapshot.Hsms.FirstOrDefault(hsm =>
             !hsm.IsForeign
             && hsm.State is null or HsmState.Failed

@@ -14,7 +14,6 @@ internal sealed class Troubles(TimeProvider time)
     private readonly ConcurrentDictionary<string, (string Cause, TimeSpan Wait, long Since)> _all = new(StringComparer.Ordinal);
 
     /// <summary>Why the last attempt failed; null if it succeeded or if there was none.</summary>
-    /// <param name="subject">The id of a cluster or backup.</param>
     public string? Of(string subject) => _all.TryGetValue(subject, out var trouble) ? trouble.Cause : null;
 
     public bool MayTry(string subject) => !_all.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Wait;

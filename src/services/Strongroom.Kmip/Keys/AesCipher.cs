@@ -17,7 +17,7 @@ internal static class AesCipher
             return CipherInParts.Continue(request);
         }
 
-        var mode = parameters.Require(BlockCipherMode, null).Choice<BlockMode>();
+        var mode = parameters.Require(BlockCipherMode).Choice<BlockMode>();
         var padding = parameters.Choice<Padding>(PaddingMethod) ?? Padding.None;
         var takesPadding = padding == Padding.Pkcs5 && mode is BlockMode.Cbc or BlockMode.Ecb;
         if (padding != Padding.None && !takesPadding)
@@ -43,7 +43,7 @@ internal static class AesCipher
             }
 
             var cipher = new CipherStream(algorithm, encrypts, key, iv.Span, padding == Padding.Pkcs5);
-            return CipherInParts.Begin(request, parameters, cipher, 0, generatedIv);
+            return CipherInParts.Begin(request, parameters, cipher, tagSize: 0, generatedIv);
         }
 
         var associated = payload.Find(AuthenticatedEncryptionAdditionalData, ItemType.ByteString)?.Bytes ?? default;
@@ -76,7 +76,7 @@ internal static class AesCipher
         return Aead.TryOpen(key, iv.Span, associated.Span, withTag, output) ? [Ttlv.Of(Data, output)] : throw KmipCipher.Failure;
     }
 
-    // EDB's client expects a generated IV without asking for one.
+    // Returns the given IV. Without one, encryption generates it unless RandomIv is false, as EDB's client expects.
     private static ReadOnlyMemory<byte> ReadIv(Ttlv payload, Ttlv parameters, CipherAlgorithm algorithm, bool encrypts)
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;

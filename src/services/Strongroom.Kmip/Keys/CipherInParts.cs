@@ -21,17 +21,18 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
     }
 
     public static Ttlv?[] Continue(KmipRequest request) =>
-        request.Peer.Cipher is { } parts && parts.Fits(request)
-            ? parts.Run(request, request.Payload.Flag(FinalIndicator), null)
+        request.Peer.Cipher is { } parts && parts.IsContinuedBy(request)
+            ? parts.Run(request, request.Payload.Flag(FinalIndicator), iv: null)
             : throw Refusals.Invalid("This connection has no unfinished operation with this CorrelationValue, object and parameters.");
 
     public void Dispose() => cipher.Dispose();
 
-    private bool Fits(KmipRequest request) =>
+    // Whether a request is a later part of this stream. Its parameters, if it repeats them, must be the same.
+    private bool IsContinuedBy(KmipRequest request) =>
         !request.Payload.Only(UniqueIdentifier, CryptographicParameters, Data, CorrelationValue, InitIndicator, FinalIndicator).Flag(InitIndicator)
         && (request.Operation, request.Id) == purpose
-        && request.Payload.Require(CorrelationValue, null).Bytes.Span.SequenceEqual(_correlation)
-        && request.Payload.Find(CryptographicParameters, null)?.IsSameAs(TtlvCodec.Read(parameters)) != false;
+        && request.Payload.Require(CorrelationValue).Bytes.Span.SequenceEqual(_correlation)
+        && request.Payload.Find(CryptographicParameters)?.IsSameAs(TtlvCodec.Read(parameters)) != false;
 
     private Ttlv?[] Run(KmipRequest request, bool isLast, Ttlv? iv)
     {
@@ -39,7 +40,7 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         var field = isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString);
         var data = (field?.Bytes ?? default).Span;
         var output = request.Batch.NewSecret(data.Length + RoomForEnd);
-        var gcm = cipher as AeadSealStream;
+        var gcm = cipher as AeadSealStream; // Exactly one of gcm and block is set.
         var block = cipher as CipherStream;
         var lastBlockLength = 0;
         gcm?.Update(data, output.AsSpan(0, data.Length));

@@ -16,8 +16,8 @@ public sealed class KeyWrapping
     public KeyWrapping(Ttlv description)
     {
         _description = description.Only(WrappingMethod, EncryptionKeyInformation, EncodingOption);
-        description.Require(WrappingMethod, null).Choice<Method>();
-        _key = description.Require(EncryptionKeyInformation, null).Only(UniqueIdentifier, CryptographicParameters);
+        description.Require(WrappingMethod).Choice<Method>();
+        _key = description.Require(EncryptionKeyInformation).Only(UniqueIdentifier, CryptographicParameters);
         _isEncoded = description.Choice<ValueEncoding>(EncodingOption) != ValueEncoding.NoEncoding;
     }
 
@@ -43,10 +43,10 @@ public sealed class KeyWrapping
 
     public Ttlv Wrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
     {
-        var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.Wrapped : content.Require(KeyBlock, null).Require(KeyValue, null);
+        var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.Wrapped : content.Require(KeyBlock).Require(KeyValue);
         var cipher = CipherOf(ofKey);
         var plain = _isEncoded ? secrets.Own(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes;
-        if (plain.IsEmpty || (cipher == CipherAlgorithm.AesWrap && !HasWholeBlocks(plain, 2)))
+        if (plain.IsEmpty || (cipher == CipherAlgorithm.AesWrap && !HasWholeBlocks(plain, minCount: 2)))
         {
             throw Refusals.Invalid($"This mode can't wrap {plain.Length} bytes. Use the TTLV encoding.");
         }
@@ -59,9 +59,9 @@ public sealed class KeyWrapping
     public Ttlv Unwrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
     {
         // PyKMIP puts the wrapped bytes into a KeyMaterial.
-        var value = content.Require(KeyBlock, null).Require(KeyValue, null);
+        var value = content.Require(KeyBlock).Require(KeyValue);
         var cipher = CipherOf(ofKey);
-        var wrapped = (value.Find(KeyMaterial, null) ?? value).Expect(ItemType.ByteString).Bytes;
+        var wrapped = (value.Find(KeyMaterial) ?? value).Expect(ItemType.ByteString).Bytes;
         var output = secrets.NewSecret(wrapped.Length + (2 * HalfBlock));
         var minBlocks = cipher == CipherAlgorithm.AesWrap ? 3 : 2;
         if (
@@ -73,7 +73,8 @@ public sealed class KeyWrapping
         }
 
         var plain = output.AsMemory(0, length);
-        var unwrapped = WithKeyValue(content, _isEncoded ? TtlvCodec.Read(plain) : Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, plain)), null);
+        var keyValue = _isEncoded ? TtlvCodec.Read(plain) : Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, plain));
+        var unwrapped = WithKeyValue(content, keyValue, wrapping: null);
 
         // The codec checks that the whole object stays within the limits with which it is read later.
         return TtlvCodec.Read(secrets.Own(TtlvCodec.WriteSecret(unwrapped)));
@@ -81,9 +82,10 @@ public sealed class KeyWrapping
 
     private static bool HasWholeBlocks(ReadOnlyMemory<byte> bytes, int minCount) => bytes.Length >= minCount * HalfBlock && bytes.Length % HalfBlock == 0;
 
+    // Copies an object with another Key Value and Key Wrapping Data. Null removes the wrapping data.
     private static Ttlv WithKeyValue(Ttlv content, Ttlv value, Ttlv? wrapping)
     {
-        var fields = content.Require(KeyBlock, null).Items.Where(field => field.Tag != KeyWrappingData).Select(field => field.Tag == KeyValue ? value : field);
+        var fields = content.Require(KeyBlock).Items.Where(field => field.Tag != KeyWrappingData).Select(field => field.Tag == KeyValue ? value : field);
         return Ttlv.Of(content.Tag, content.Items.Select(field => field.Tag == KeyBlock ? Ttlv.Of(KeyBlock, [.. fields, wrapping]) : field));
     }
 
@@ -97,8 +99,8 @@ public sealed class KeyWrapping
 
     private CipherAlgorithm CipherOf(AttributeSet ofKey)
     {
-        var parameters = _key.Find(CryptographicParameters, null) ?? ofKey.Require(CryptographicParameters);
-        var mode = parameters.Only(AttributeRule.CipherFields).Require(BlockCipherMode, null).Choice<Mode>();
+        var parameters = _key.Find(CryptographicParameters) ?? ofKey.Require(CryptographicParameters);
+        var mode = parameters.Only(AttributeRule.CipherFields).Require(BlockCipherMode).Choice<Mode>();
         return mode == Mode.NistKeyWrap ? CipherAlgorithm.AesWrap : CipherAlgorithm.AesWrapPad;
     }
 }

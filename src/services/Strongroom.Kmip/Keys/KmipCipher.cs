@@ -53,11 +53,10 @@ public static class KmipCipher
             throw Refusals.Of(Reason.FeatureNotSupported, "RSA needs the padding OAEP with MGF1.");
         }
 
-        var scheme = RsaEncryption.Oaep(
-            DigestOf(parameters, HashingAlgorithm),
-            DigestOf(parameters, MaskGeneratorHashingAlgorithm),
-            parameters.Find(PSource, ItemType.ByteString)?.Bytes ?? default
-        );
+        var hash = DigestOf(parameters, HashingAlgorithm);
+        var maskHash = DigestOf(parameters, MaskGeneratorHashingAlgorithm);
+        var label = parameters.Find(PSource, ItemType.ByteString)?.Bytes ?? default;
+        var scheme = RsaEncryption.Oaep(hash, maskHash, label);
         var data = request.Payload.Only(UniqueIdentifier, CryptographicParameters, Data).Require(Data, ItemType.ByteString).Bytes.Span;
         using var key = Open(attributes, content, request.Batch);
         if (key is not { SignatureSize: >= 256 and <= 1024 })

@@ -8,7 +8,7 @@ public static class ObjectContent
     private const int MaxSize = 64 * 1024;
     private const int Password = 1;
 
-    /// <summary>Returns the object in a payload.</summary>
+    /// <summary>Returns the object in a payload. Refuses a payload with an object of another type.</summary>
     public static Ttlv In(Ttlv payload, ObjectType type) =>
         Array.Exists(payload.Items, field => Operations.Contents.Contains(field.Tag) && field.Tag != TagOf(type))
             ? throw Refusals.Invalid($"The object is not a {type}.")
@@ -26,7 +26,7 @@ public static class ObjectContent
         switch (type)
         {
             case ObjectType.Template:
-                new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read));
+                new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read)); // Checks.
                 attributes.Include(given.Items.Select(KmipAttribute.Read).Where(entry => entry.Value.Tag == Name));
                 return given;
             case ObjectType.Certificate:
@@ -61,13 +61,13 @@ public static class ObjectContent
     /// <summary>Returns the content in the format that Get asks for.</summary>
     public static Ttlv Export(Ttlv content, AttributeSet attributes, KmipRequest request)
     {
-        var block = content.Find(KeyBlock, null);
+        var block = content.Find(KeyBlock);
         if (request.Payload.Choice<WrapType>(KeyWrapType) == WrapType.NotWrapped && IsWrapped(content))
         {
             throw Wrapped;
         }
 
-        var asksForStoredFormat = request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType, null).Number;
+        var asksForStoredFormat = request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType).Number;
         if (
             asksForStoredFormat
             || request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted
@@ -86,10 +86,10 @@ public static class ObjectContent
             (ObjectType.PublicKey or ObjectType.PrivateKey, _) => AsymmetricKeys.Convert(attributes, format, material.Span, wanted, request.Batch),
             _ => throw Unsupported(wanted),
         };
-        return Ttlv.Of(content.Tag, content.Find(SecretDataType, null), Block(wanted, converted, attributes));
+        return Ttlv.Of(content.Tag, content.Find(SecretDataType), Block(wanted, converted, attributes));
     }
 
-    public static bool IsWrapped(Ttlv content) => content.Find(KeyBlock, null)?.Find(KeyWrappingData, ItemType.Structure) is not null;
+    public static bool IsWrapped(Ttlv content) => content.Find(KeyBlock)?.Find(KeyWrappingData, ItemType.Structure) is not null;
 
     internal static AwsException Wrapped =>
         Refusals.Of(Reason.FeatureNotSupported, "The object was stored wrapped, so the server can only return it as it came.");
@@ -97,8 +97,8 @@ public static class ObjectContent
     internal static (KeyFormat Format, ReadOnlyMemory<byte> Material) MaterialOf(Ttlv content)
     {
         var block = IsWrapped(content) ? throw Wrapped : content.Require(KeyBlock, ItemType.Structure);
-        var format = block.Require(KeyFormatType, null).Choice<KeyFormat>();
-        var material = block.Require(KeyValue, null).Only(KeyMaterial, KmipTag.Attribute, Attributes).Require(KeyMaterial, null);
+        var format = block.Require(KeyFormatType).Choice<KeyFormat>();
+        var material = block.Require(KeyValue).Only(KeyMaterial, KmipTag.Attribute, Attributes).Require(KeyMaterial);
         return format == KeyFormat.TransparentSymmetricKey
             ? (KeyFormat.Raw, material.Only(Key).Require(Key, ItemType.ByteString).Bytes)
             : (format, material.Expect(ItemType.ByteString).Bytes);
@@ -113,15 +113,15 @@ public static class ObjectContent
     {
         // pg_tde sends a KeyCompressionType with AES keys. It only describes the points of EC keys, which are stored as they come.
         var block = given
-            .Require(KeyBlock, null)
+            .Require(KeyBlock)
             .Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength, KeyWrappingData);
         foreach (var field in block.Items.Where(field => field.Tag is CryptographicAlgorithm or CryptographicLength))
         {
             attributes.Fix(field);
         }
 
-        // The server does not need to understand a key in order to return it.
-        var value = block.Require(KeyValue, null);
+        // Wrapped keys and the other transparent formats are stored unparsed. The server only has to return them.
+        var value = block.Require(KeyValue);
         if (block.Require(KeyFormatType, ItemType.Enumeration).Number > (int)KeyFormat.TransparentSymmetricKey || IsWrapped(given))
         {
             return Ttlv.Of(given.Tag, block);
@@ -140,7 +140,7 @@ public static class ObjectContent
         }
 
         var plain = OfKey(format, material, attributes);
-        return value.Items.Length > 1 ? Ttlv.Of(given.Tag, block) : plain;
+        return value.Items.Length > 1 ? Ttlv.Of(given.Tag, block) : plain; // Keeps attributes in the value.
     }
 
     private static Ttlv Block(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes) =>

@@ -27,7 +27,7 @@ public static class SymmetricKeys
     public static Ttlv ContentOf(ReadOnlySpan<byte> random, AttributeSet attributes, KmipBatch secrets)
     {
         var key = secrets.NewSecret(random.Length);
-        var hasParity = IsDes3(attributes);
+        var hasParity = IsDes3(attributes); // Each byte of a 3DES key gets odd parity through its lowest bit.
         for (var at = 0; at < key.Length; at++)
         {
             key[at] = (byte)(random[at] ^ (hasParity ? ~byte.PopCount(random[at]) & 1 : 0));
@@ -41,7 +41,7 @@ public static class SymmetricKeys
         var bits = (int)attributes.Require(KmipTag.CryptographicLength).Number;
         return bits switch
         {
-            112 or 168 when IsDes3(attributes) => bits / 7,
+            112 or 168 when IsDes3(attributes) => bits / 7, // 3DES: each byte has a parity bit that is not counted.
             > 0 when bits % 8 == 0 => bits / 8,
             _ => throw Refusals.Invalid("The Cryptographic Length of a symmetric key is a positive multiple of 8."),
         };

@@ -106,7 +106,7 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
             field.Expect(TypeOf(field.Tag));
             if (!CanRepeat(field.Tag))
             {
-                structure.Find(field.Tag, null); // Refuses a repeated field.
+                structure.Find(field.Tag); // Refuses a repeated field.
             }
         }
 

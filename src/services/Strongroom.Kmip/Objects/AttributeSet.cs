@@ -44,17 +44,22 @@ public sealed class AttributeSet
 
     public void SetDefault(Ttlv value) => Set(this[value.Tag] ?? value);
 
-    /// <summary>Sets a value that follows from the object itself, and refuses another one.</summary>
+    /// <summary>Sets a value that follows from the object's content. Throws if a different one is set.</summary>
     public void Fix(Ttlv value) =>
         Set(this[value.Tag]?.IsSameAs(value) == false ? throw Refusals.Invalid($"The attribute {value.Tag} does not fit the object.") : value);
 
     public void LinkTo(LinkType type, string id) => Add(Ttlv.Of(KmipTag.Link, Ttlv.Of(KmipTag.LinkType, type), Ttlv.Of(KmipTag.LinkedObjectIdentifier, id)));
 
-    public void RemoveNames(string[] names) => Remove(old => old.Value.Tag == KmipTag.Name && names.Contains(old.Value.Require(KmipTag.NameValue, null).Text));
+    public void RemoveNames(string[] names) => Remove(old => old.Value.Tag == KmipTag.Name && names.Contains(old.Value.Require(KmipTag.NameValue).Text));
 
     public void Remove(KmipTag tag) => Remove(attribute => attribute.Value.Tag == tag);
 
     public void Remove(Predicate<KmipAttribute> isRemoved) => _all.RemoveAll(isRemoved);
+
+    internal bool IsTrue(KmipTag flag) => this[flag]?.Number == 1;
+
+    /// <summary>Whether the attribute is present and false.</summary>
+    internal bool IsFalse(KmipTag flag) => this[flag]?.Number == 0;
 
     internal KmipAttribute Replace(KmipAttribute old, Ttlv value) => _all[_all.IndexOf(old)] = old with { Value = value };
 }

@@ -62,7 +62,8 @@ internal static class CertificateAttributes
         Array.ForEach(parts, attributes.Add);
     }
 
-    private static AttributeRule Structure(KmipTag tag, params KmipTag[] fields) => new(tag, ItemType.Structure, Settable.AtCreation, false, fields);
+    private static AttributeRule Structure(KmipTag tag, params KmipTag[] fields) =>
+        new(tag, ItemType.Structure, Settable.AtCreation, IsMultiple: false, fields);
 
     private static IEnumerable<AttributeRule> RulesOfParts(KmipTag first, string prefix) =>
         Parts.Select(
@@ -83,6 +84,7 @@ internal static class CertificateAttributes
         }
     }
 
+    // Returns the known parts of a name (CN, O, …). Their tags follow `first` in the order of Parts.
     private static IEnumerable<Ttlv> PartsOf(X500DistinguishedName name, KmipTag first) =>
         from part in name.EnumerateRelativeDistinguishedNames(reversed: false).Take(MaxParts)
         where !part.HasMultipleElements

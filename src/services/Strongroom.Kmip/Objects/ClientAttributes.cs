@@ -29,24 +29,24 @@ public static class ClientAttributes
         CheckSizeAndNames(set);
     }
 
-    /// <summary>Runs Add, Modify, Set or Delete Attribute.</summary>
-    /// <returns>The new value, or the deleted one.</returns>
+    /// <summary>Runs Add, Modify, Set or Delete Attribute. Returns the new value, or the deleted one.</summary>
     public static KmipAttribute Change(this AttributeSet set, KmipRequest request, DateTimeOffset now)
     {
         var payload = request.Payload;
         var current = Unwrap(payload.Find(CurrentAttribute, ItemType.Structure));
-        KmipTag[] allowedFields =
-            request.Version < 20
-                ? [UniqueIdentifier, KmipTag.Attribute, AttributeName, AttributeIndex]
-                : [UniqueIdentifier, CurrentAttribute, NewAttribute, AttributeReference];
+        var isV1 = request.Version < Versions.V2_0;
+        KmipTag[] allowedFields = isV1
+            ? [UniqueIdentifier, KmipTag.Attribute, AttributeName, AttributeIndex]
+            : [UniqueIdentifier, CurrentAttribute, NewAttribute, AttributeReference];
         payload.Only(allowedFields);
         if (request.Operation == Operation.DeleteAttribute)
         {
             return Delete(set, request, current);
         }
 
-        var given =
-            request.Version < 20 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute, null)) : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
+        var given = isV1
+            ? KmipAttribute.Read(payload.Require(KmipTag.Attribute))
+            : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
         var isAdded = request.Operation == Operation.AddAttribute;
         if (!IsSettable(set, given, now))
         {
@@ -55,8 +55,7 @@ public static class ClientAttributes
                 : ReadOnly(given);
         }
 
-        var usesIndex = !isAdded && request.Version < 20;
-        var changed = Find(set, given.Name, usesIndex ? given.Index : null, current) switch
+        var changed = Find(set, given.Name, isV1 && !isAdded ? given.Index : null, current) switch
         {
             [_, ..] when isAdded && given.Rule is { IsMultiple: false } => throw Refusals.Of(
                 Reason.AttributeSingleValued,
@@ -76,10 +75,11 @@ public static class ClientAttributes
     private static KmipAttribute Delete(AttributeSet set, KmipRequest request, KmipAttribute? current)
     {
         var payload = request.Payload;
-        var referenceTag = request.Version < 20 ? AttributeName : AttributeReference;
-        var reference = current is null ? payload.Require(referenceTag, null) : payload.Find(referenceTag, null);
+        var isV1 = request.Version < Versions.V2_0; // 1.x names a value by index, 2.x by CurrentAttribute.
+        var referenceTag = isV1 ? AttributeName : AttributeReference;
+        var reference = current is null ? payload.Require(referenceTag) : payload.Find(referenceTag);
         var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
-        var deleted = Find(set, name, request.Version < 20 ? payload.Count(AttributeIndex) ?? 0 : null, current);
+        var deleted = Find(set, name, isV1 ? payload.Count(AttributeIndex) ?? 0 : null, current);
         set.Remove(deleted.Contains);
         if (deleted is [])
         {
@@ -104,6 +104,7 @@ public static class ClientAttributes
             _ => throw Refusals.Invalid($"{wrapper.Tag} must have exactly one attribute."),
         };
 
+    // Null is a custom attribute. Stricter allows only Sensitive = true (1) and Extractable = false (0).
     private static bool IsSettable(AttributeSet set, KmipAttribute given, DateTimeOffset now) =>
         given.Rule?.Settable switch
         {
@@ -114,12 +115,12 @@ public static class ClientAttributes
             _ => false,
         };
 
-    // The other attributes are few and small, and the server adds most of them.
-    private static bool IsOptional(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
+    // Whether it counts towards the limits. The other attributes are few and small, and mostly set by the server.
+    private static bool IsLimited(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
 
     private static void RequireCount(AttributeSet set)
     {
-        if (set.All.Count(IsOptional) > MaxCount)
+        if (set.All.Count(IsLimited) > MaxCount)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"An object can have at most {MaxCount} attributes.");
         }
@@ -127,7 +128,7 @@ public static class ClientAttributes
 
     private static void CheckSizeAndNames(AttributeSet set)
     {
-        if (set.All.Where(IsOptional).Sum(attribute => TtlvCodec.SizeOf(attribute.Store())) > MaxSize)
+        if (set.All.Where(IsLimited).Sum(attribute => TtlvCodec.SizeOf(attribute.Store())) > MaxSize)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"The attributes of an object can have at most {MaxSize} bytes.");
         }

@@ -30,7 +30,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         }
 
         item.Only(VendorIdentification, AttributeName, AttributeIndex, AttributeValue);
-        return Of(NameIn(item), item.Require(AttributeValue, null), item.Count(AttributeIndex) ?? 0);
+        return Of(NameIn(item), item.Require(AttributeValue), item.Count(AttributeIndex) ?? 0);
     }
 
     /// <summary>Reads an AttributeName or an AttributeReference.</summary>
@@ -42,24 +42,27 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             _ => NamePart(item),
         };
 
-    public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= 20 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
+    /// <summary>Whether a version has this attribute. 1.x lacks Key Format Type and names with a vendor.</summary>
+    public bool IsIn(int version) =>
+        Versions.Has(version, Value.Tag)
+        && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
 
     public Ttlv Write(int version)
     {
-        var omitsFormat = Value.Tag == Digest && version == 10;
+        var omitsFormat = Value.Tag == Digest && version == 10; // KMIP 1.0 has no format in a Digest.
         var fields = Value.Items.Where(field => Versions.Has(version, field.Tag) && !(omitsFormat && field.Tag == KeyFormatType));
         var value = Rule is null || Value.Items is [] ? Value : Ttlv.Of(Value.Tag, fields);
-        if (version < 20)
+        if (version < Versions.V2_0)
         {
             return Wrap([Ttlv.Of(AttributeName, Name)], Index, value);
         }
 
-        return Rule is null ? Wrap(VendorAndName(), 0, value) : value;
+        return Rule is null ? Wrap(VendorAndName(), index: 0, value) : value;
     }
 
     public Ttlv WriteName(int version)
     {
-        if (version < 20)
+        if (version < Versions.V2_0)
         {
             return Ttlv.Of(AttributeName, Name);
         }
@@ -67,7 +70,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         return Rule is null ? Ttlv.Of(AttributeReference, VendorAndName()) : Ttlv.Of(AttributeReference, Value.Tag);
     }
 
-    /// <summary>The form in records, which <see cref="Read"/> reads too.</summary>
+    /// <summary>The form in records, which <see cref="Read"/> reads back. A custom attribute has no rule.</summary>
     internal Ttlv Store() =>
         Rule switch
         {
@@ -92,6 +95,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
         }
 
+        // Records have a certificate's attributes as custom ones of OwnVendor. A line feed separates vendor and name.
         var standard = name.Split('\n') is [OwnVendor, var ownName] ? ownName : "";
         if (AttributeRule.ByName.TryGetValue(standard, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
         {
@@ -106,8 +110,8 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
 
     private static string NameIn(Ttlv item)
     {
-        var vendor = item.Find(VendorIdentification, null) is { } field ? NamePart(field) : null;
-        var name = NamePart(item.Require(AttributeName, null));
+        var vendor = item.Find(VendorIdentification) is { } field ? NamePart(field) : null;
+        var name = NamePart(item.Require(AttributeName));
         return vendor switch
         {
             null => name,
@@ -123,7 +127,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
 
     private Ttlv[] VendorAndName()
     {
-        var parts = Name.Split(Name.Contains('\n') ? '\n' : '-', 2);
+        var parts = Name.Split(Name.Contains('\n') ? '\n' : '-', 2); // "vendor\nname" or "x-name"
         return [Ttlv.Of(VendorIdentification, parts[0]), Ttlv.Of(AttributeName, parts[1])];
     }
 }

@@ -7,6 +7,7 @@ public static class Lifecycle
 {
     private const int MaxMessageLength = 1024;
 
+    /// <summary>Returns the stored state, advanced by the activation, deactivation and destroy dates.</summary>
     public static ObjectState StateAt(this AttributeSet set, DateTimeOffset now) =>
         set[State]!.Choice<ObjectState>() switch
         {
@@ -20,9 +21,9 @@ public static class Lifecycle
     /// <param name="isGenerated">False if a client has registered the object.</param>
     public static void Begin(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
     {
-        // The digest has the format, so it is not stored twice.
+        // The Digest attribute already contains the format. So KeyFormatType is only checked, and then removed.
         var wanted = set[KeyFormatType]?.Number;
-        var stored = wanted is null ? null : set[Digest]?.Find(KeyFormatType, null)?.Number;
+        var stored = wanted is null ? null : set[Digest]?.Find(KeyFormatType)?.Number;
         var isTransparentAsRaw = wanted == (int)KeyFormat.TransparentSymmetricKey && stored == (int)KeyFormat.Raw;
         if (stored is not null && wanted != stored && !isTransparentAsRaw)
         {
@@ -35,8 +36,8 @@ public static class Lifecycle
         set.Set(Ttlv.Of(InitialDate, now));
         set.Set(Ttlv.Of(LastChangeDate, now));
         set.SetDefault(Ttlv.Of(Fresh, true));
-        set.Set(Ttlv.Of(AlwaysSensitive, isGenerated && set[Sensitive]?.Number == 1));
-        set.Set(Ttlv.Of(NeverExtractable, isGenerated && set[Extractable]?.Number == 0));
+        set.Set(Ttlv.Of(AlwaysSensitive, isGenerated && set.IsTrue(Sensitive)));
+        set.Set(Ttlv.Of(NeverExtractable, isGenerated && set.IsFalse(Extractable)));
         set.ResetUsageLimits();
         if (isGenerated)
         {
@@ -83,7 +84,7 @@ public static class Lifecycle
             throw Refusals.Invalid($"RevocationMessage has more than {MaxMessageLength} bytes.");
         }
 
-        if (reason.Require(RevocationReasonCode, null).Choice<Revocation>() is Revocation.KeyCompromise or Revocation.CaCompromise)
+        if (reason.Require(RevocationReasonCode).Choice<Revocation>() is Revocation.KeyCompromise or Revocation.CaCompromise)
         {
             set.Set(Ttlv.Of(State, ObjectState.Compromised));
             set.SetDefault(Ttlv.Of(CompromiseDate, now));

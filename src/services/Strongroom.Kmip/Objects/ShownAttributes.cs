@@ -18,7 +18,7 @@ public sealed class ShownAttributes
         _set.SetDefault(Ttlv.Of(Extractable, true));
         _set.Set(Ttlv.Of(ProtectionStorageMask, Operations.InSoftware));
         _set.Set(Ttlv.Of(ShortUniqueIdentifier, System.Security.Cryptography.SHA256.HashData(_set[UniqueIdentifier]!.Bytes.Span).AsMemory(0, 16)));
-        if (_set[Digest]?.Find(KeyFormatType, null) is { } format)
+        if (_set[Digest]?.Find(KeyFormatType) is { } format)
         {
             _set.Set(format);
         }
@@ -32,7 +32,7 @@ public sealed class ShownAttributes
         var sentUnasked = _set.All.Where(attribute => IsSentUnasked(attribute, version));
         var chosen = names is [] ? sentUnasked.OrderBy(attribute => attribute.Rule?.Rank) : names.SelectMany(Named);
         var written = chosen.Where(attribute => attribute.IsIn(version)).Select(attribute => attribute.Write(version));
-        return version < 20 ? written : [Ttlv.Of(Attributes, written)];
+        return version < Versions.V2_0 ? written : [Ttlv.Of(Attributes, written)];
     }
 
     public IEnumerable<Ttlv> List(int version) =>
@@ -48,9 +48,9 @@ public sealed class ShownAttributes
     private bool IsSentUnasked(KmipAttribute attribute, int version) =>
         attribute.Value.Tag switch
         {
-            _ when version >= 21 || (version == 20 && _usesNewerAttributes) => true,
+            _ when version >= Versions.V2_1 || (version == Versions.V2_0 && _usesNewerAttributes) => true,
             CertificateLength => true,
-            CertificateType => version < 20,
+            CertificateType => version < Versions.V2_0,
             _ when attribute.IsOfCertificate => _usesNewerAttributes,
             Sensitive => attribute.Value.Number == 1,
             Extractable => attribute.Value.Number == 0,

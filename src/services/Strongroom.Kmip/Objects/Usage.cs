@@ -23,29 +23,30 @@ public static class Usage
     /// <summary>Get needs neither a state nor a usage, because some databases never activate their keys.</summary>
     public static void RequireExportable(this AttributeSet set, bool isWrapped)
     {
-        if (set[Extractable]?.Number == 0 || (set[Sensitive]?.Number == 1 && !isWrapped))
+        if (set.IsFalse(Extractable) || (set.IsTrue(Sensitive) && !isWrapped))
         {
             throw Refusals.Of(
-                set[Extractable]?.Number == 0 ? Reason.NotExtractable : Reason.Sensitive,
+                set.IsFalse(Extractable) ? Reason.NotExtractable : Reason.Sensitive,
                 "The object is sensitive or not extractable. If that is a mistake, see: strongroom kmip object restore --allow-get"
             );
         }
     }
 
-    public static bool ForbidsGet(this AttributeSet set) => set[Extractable]?.Number == 0 || set[Sensitive]?.Number == 1;
+    public static bool ForbidsGet(this AttributeSet set) => set.IsFalse(Extractable) || set.IsTrue(Sensitive);
 
-    /// <summary>Removes Sensitive and Extractable. A key that was generated with one of them keeps it, because no client can depend on fetching it.</summary>
+    /// <summary>Lifts the ban on Get, unless the key was generated with it: then no client can depend on Get.</summary>
     public static void AllowGet(this AttributeSet set)
     {
-        var staysSensitive = set[AlwaysSensitive]?.Number == 1;
-        var staysInside = set[NeverExtractable]?.Number == 1;
+        var staysSensitive = set.IsTrue(AlwaysSensitive);
+        var staysInside = set.IsTrue(NeverExtractable);
         set.Remove(attribute => (attribute.Value.Tag == Sensitive && !staysSensitive) || (attribute.Value.Tag == Extractable && !staysInside));
     }
 
-    /// <summary>Only an active key protects new data. A revoked key still decrypts.</summary>
+    /// <summary>Checks the uses in a mask. Only an active key protects data; a revoked one still decrypts.</summary>
     public static void RequireUse(this AttributeSet set, long mask, DateTimeOffset now)
     {
-        if ((mask & ~(set[CryptographicUsageMask]?.Number ?? 0)) != 0)
+        var allowed = set[CryptographicUsageMask]?.Number ?? 0;
+        if ((mask & ~allowed) != 0)
         {
             throw Refusals.Of(Reason.IncompatibleCryptographicUsageMask, "The object's Cryptographic Usage Mask does not allow this use.");
         }
@@ -67,7 +68,7 @@ public static class Usage
         }
 
         if (
-            request.Find(UsageLimitsCount, ItemType.LongInteger)?.Number > set[UsageLimits]?.Require(UsageLimitsCount, null).Number
+            request.Find(UsageLimitsCount, ItemType.LongInteger)?.Number > set[UsageLimits]?.Require(UsageLimitsCount).Number
             || request.Find(LeaseTime, ItemType.Interval)?.Number > LeaseSeconds
         )
         {
@@ -79,10 +80,10 @@ public static class Usage
     public static void Consume(this AttributeSet set, Ttlv request)
     {
         var limits = set[UsageLimits]!;
-        var usedObjects = request.All(CorrelationValue) is [] ? 1 : 0;
+        var usedObjects = request.All(CorrelationValue) is [] ? 1 : 0; // Later parts of a stream don't count.
         var countsBytes = limits.Choice<Unit>(UsageLimitsUnit) == Unit.Byte;
         var used = countsBytes ? request.Find(Data, ItemType.ByteString)?.Bytes.Length ?? 0 : usedObjects;
-        var left = limits.Require(UsageLimitsCount, null).Number;
+        var left = limits.Require(UsageLimitsCount).Number;
         if (left < used)
         {
             throw Refusals.Of(Reason.PermissionDenied, "The request exceeds the object's Usage Limits.");
@@ -102,8 +103,8 @@ public static class Usage
 
     private static void SetCount(AttributeSet set, Ttlv limits, long count)
     {
-        var total = limits.Require(UsageLimitsTotal, null);
-        var unit = Ttlv.Of(UsageLimitsUnit, limits.Require(UsageLimitsUnit, null).Choice<Unit>());
+        var total = limits.Require(UsageLimitsTotal);
+        var unit = Ttlv.Of(UsageLimitsUnit, limits.Require(UsageLimitsUnit).Choice<Unit>());
         set.Set(Ttlv.Of(UsageLimits, total, Ttlv.Of(UsageLimitsCount, ItemType.LongInteger, count), unit));
     }
 }

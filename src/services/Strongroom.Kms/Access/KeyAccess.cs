@@ -22,8 +22,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns the key that the request's member KeyId names, for the request's own operation.</summary>
     public KnownKey Require(AwsCall call, EncryptionContext? context = null) => Require(call, call.Operation, call.Input.Text("KeyId"), context);
 
-    /// <param name="operation">The name of an operation in <see cref="OperationRule"/>.</param>
-    /// <param name="name">The key's name in the request.</param>
+    /// <summary>Finds a key by id, alias or ARN, and checks it by the <see cref="OperationRule"/>.</summary>
     /// <param name="context">The encryption context of the operation's data; null if the operation has none.</param>
     /// <param name="ciphertextKey">The id of the key that the request's ciphertext names; null if it names none.</param>
     /// <exception cref="AwsException">The key does not exist, or can't be used for this.</exception>
@@ -48,18 +47,16 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return key;
     }
 
-    /// <summary>
-    /// Returns the key of the caller's account that the request's member KeyId names, for operations on which the key's policy has no influence.
-    /// </summary>
+    /// <summary>Returns the key in KeyId, of the caller's account, without consulting the key's policy.</summary>
     /// <exception cref="AwsException">The key does not exist.</exception>
     public KnownKey RequireWithoutPolicy(AwsCall call) => Resolve(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
 
-    /// <summary>Returns the key whose access a caller asks for. That shows what the key's policy and the account's IAM policies say.</summary>
+    /// <summary>Returns the key for an access report. It reveals policies, so it needs two permissions.</summary>
     public KnownKey RequireForReport(AwsCall call)
     {
         call.Rights.ForOtherResource().Require(KeyAccessReport.Permission, "*");
         var key = Resolve(call, OperationRule.Of("GetKeyPolicy") with { TakesAlias = true }, call.Input.Text("KeyId")).Key;
-        Authorise(call, "GetKeyPolicy", key, null);
+        Authorise(call, "GetKeyPolicy", key, context: null);
         return key;
     }
 
@@ -68,7 +65,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     {
         var (key, alias) = Resolve(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, name);
         call.IsAbout(key.Arn);
-        SetConditions(call, "CreateGrant", key.Record, null, alias);
+        SetConditions(call, "CreateGrant", key.Record, context: null, alias);
         call.Rights.Context["kms:GrantOperations"] = ["Decrypt", "GenerateDataKey", "GenerateDataKeyPair"];
         var (byCaller, byKey) = Decide(call, "kms:CreateGrant", key);
         if (byCaller == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, byCaller, byKey))
@@ -107,9 +104,9 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     {
         var key = state.Key(new KeyName(call.Region, id)) ?? throw KmsErrors.NoKey(id);
         call.IsAbout(key.Arn);
-        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        if (HasConditions(call, key))
         {
-            SetConditions(call, call.Operation, key.Record, context, null);
+            SetConditions(call, call.Operation, key.Record, context, alias: null);
         }
 
         var action = OperationRule.Of(call.Operation).Action;
@@ -126,8 +123,6 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns the key that a request names, for conditions that compare keys. This does not check whether the caller can use the key.</summary>
     public KnownKey? Find(AwsCall call, string name) => Find(Parse(name, call, takesAlias: true), call.Region);
 
-    /// <summary>Checks whether the caller has permission for an operation on a key.</summary>
-    /// <param name="operation">The name of an operation in <see cref="OperationRule"/>.</param>
     /// <param name="context">The encryption context of the operation's data; null if the operation has none.</param>
     /// <param name="alias">The alias by which the request names the key; null if it names the key by id.</param>
     /// <exception cref="AwsException">AccessDeniedException: the caller has no permission.</exception>
@@ -146,13 +141,13 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
     public bool Allows(AwsCall call, string operation, KnownKey key)
     {
-        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        if (HasConditions(call, key))
         {
-            return RefusalOf(call, operation, key, null, null) is null;
+            return RefusalOf(call, operation, key, context: null, alias: null) is null;
         }
 
         var decisions = Decide(call, OperationRule.Of(operation).Action, key);
-        return FindRefusal(call, operation, key, null, decisions) is null;
+        return FindRefusal(call, operation, key, context: null, decisions) is null;
     }
 
     /// <summary>Whether a list of a principal's keys may show this key to the caller.</summary>
@@ -161,19 +156,18 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
     public string? Forecast(AwsCall call, string operation, KnownKey key, Known known) => Forecast(call, operation, KeyView.Of(state, key), null, new(known));
 
-    /// <summary>Returns why a call would be refused with this outlook, or else null. This does not authorise a call.</summary>
-    /// <param name="alias">The alias by which the call names the key.</param>
+    /// <summary>Predicts why a call would be refused with this outlook, or null. Authorises nothing.</summary>
     /// <param name="context">The call's encryption context, if the outlook knows it.</param>
     public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook, EncryptionContext? context = null) =>
         PrepareForecasts(call, operation, view, alias, context)(view.Grants, outlook);
 
-    /// <summary>Prepares the forecasts of one call with several grants and outlooks. They are valid until the call gets other values.</summary>
+    /// <summary>Returns a function that predicts a refusal. It is valid until the condition values change.</summary>
     public Func<KeyGrants, Outlook, string?> PrepareForecasts(AwsCall call, string operation, KeyView view, string? alias, EncryptionContext? context = null)
     {
         var key = view.Key;
         var rule = OperationRule.Of(operation);
         var request = PolicyRequest.WithoutValues(rule.Action, key.Arn);
-        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        if (HasConditions(call, key))
         {
             SetConditions(call, operation, key.Record, context, alias, view.Aliases);
             request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
@@ -181,25 +175,22 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         return (grants, outlook) =>
         {
-            // An empty encryption context meets no constraint of a grant. Without a context, constraints have no effect.
+            // In the worst case, the context is empty and meets no grant's constraint. Null ignores constraints.
             var assumed = context ?? (outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null);
             var decisions = (call.Rights.Forecast(request, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
             return FindRefusal(call, operation, key, assumed, decisions, grants);
         };
     }
 
-    /// <summary>
-    /// Leaves out operations that every <see cref="Forecast(AwsCall, string, KeyView, string?, Outlook, EncryptionContext?)"/> would refuse. All
-    /// operations together take about as long as one such forecast.
-    /// </summary>
+    /// <summary>Drops the operations that are certainly refused. All together cost about one forecast.</summary>
     public OperationRule[] FindPossible(AwsCall call, OperationRule[] rules, KeyView view, Known known)
     {
         var key = view.Key;
         var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
         var anyAction = PolicyRequest.WithoutValues("", key.Arn);
-        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        if (HasConditions(call, key))
         {
-            SetConditions(call, "DescribeKey", key.Record, null, null, view.Aliases);
+            SetConditions(call, "DescribeKey", key.Record, context: null, alias: null, view.Aliases);
             anyAction = new PolicyRequest("", key.Arn, call.Rights.Context);
             _ = anyAction.Context; // The copies below then share the normalised values.
         }
@@ -213,7 +204,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         });
     }
 
-    /// <summary>Returns a test that is quicker than <see cref="FindPossible"/>. If it is false, the user who calls can't use the key.</summary>
+    /// <summary>A filter before <see cref="FindPossible"/>. False: the caller certainly can't use the key.</summary>
     public Predicate<KeyView> PrepareUseTest(AwsCall user, Known known)
     {
         var call = user with { Rights = user.Rights.Of(user.Caller) };
@@ -221,7 +212,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         var decideOwn = call.Rights.PrepareForecasts(outlook with { IgnoresActions = true });
         return view =>
         {
-            SetConditions(call, "DescribeKey", view.Key.Record, null, null, view.Aliases);
+            SetConditions(call, "DescribeKey", view.Key.Record, context: null, alias: null, view.Aliases);
             var anyAction = new PolicyRequest("", view.Key.Arn, call.Rights.Context);
             if (!view.Grants.ById.IsEmpty || decideOwn(anyAction) == Decision.Allowed)
             {
@@ -244,7 +235,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public IEnumerable<string>? ForecastKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context)
     {
         var outlook = new Outlook(KeyPermissions.Facts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
-        SetConditions(call, operation, view.Key.Record, context, null, view.Aliases);
+        SetConditions(call, operation, view.Key.Record, context, alias: null, view.Aliases);
         var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
         var byCaller = call.Rights.Forecast(request.Action, request.Resource, outlook);
         if (byCaller == Decision.Denied || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied)
@@ -259,9 +250,9 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     private string? RefusalOf(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
     {
-        // Cryptographic operations ask only these two policies. Other operations can ask more, such as a key's new policy.
+        // Operations without a key usage always get the values, because they may check further policies.
         var rule = OperationRule.Of(operation);
-        if (rule.Usage is null || call.Rights.NeedsValues || key.Policy.NeedsValues)
+        if (rule.Usage is null || HasConditions(call, key))
         {
             SetConditions(call, operation, key.Record, context, alias);
         }
@@ -269,7 +260,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return FindRefusal(call, operation, key, context, Decide(call, rule.Action, key));
     }
 
-    // Returns the end of AWS's message, or null if the caller has permission.
+    // Returns the reason for AWS's AccessDenied message, or null if the caller has permission.
     private string? FindRefusal(
         AwsCall call,
         string operation,
@@ -307,10 +298,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return IsAllowed(call, key, byCaller, byKey);
     }
 
-    /// <summary>
-    /// Returns what the caller's own policies and the key's policy say about an action, without any grant. The values of the request's
-    /// condition keys must already be set.
-    /// </summary>
+    /// <summary>Evaluates the caller's and the key's policies, without grants. Condition values must be set.</summary>
     public static (Decision Own, ResourceDecision ByKey) Decide(AwsCall call, string action, KnownKey key)
     {
         var byCaller = call.Rights.Decide(action, key.Arn);
@@ -341,6 +329,9 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             call.Rights.Context["kms:TrailingDaysWithoutKeyUsage"] = [Math.Max(0, timeUnused.Days).ToString(CultureInfo.InvariantCulture)];
         }
     }
+
+    // Whether a policy reads condition keys. If none does, their values need not be set.
+    private static bool HasConditions(AwsCall call, KnownKey key) => call.Rights.NeedsValues || key.Policy.NeedsValues;
 
     private static bool IsAllowed(AwsCall call, KnownKey key, Decision byCaller, ResourceDecision byKey) =>
         byKey.Allows(byCaller, key.Record.Account == call.Caller.AccountId);

@@ -96,7 +96,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private static string Shorten(string conditions) =>
         conditions.Length > MaxConditionsLength ? $"{conditions[..MaxConditionsLength]}… and more conditions" : conditions;
 
-    // Returns what the first list permits and the second does not. A permission on another basis counts, unless the second list has it without a condition.
+    // Returns the permissions that the second list has neither without conditions (basis "") nor on the same basis.
     private static KeyPermission[] OnlyInFirst(KeyPermission[] first, KeyPermission[] second)
     {
         var inSecond = second.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
@@ -107,13 +107,14 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             && !inSecond.Contains((permission.Principal, permission.Operation, permission.Basis));
     }
 
+    /// <summary>Drops each permission of a named session that its role has on the same terms.</summary>
     public static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
     {
         var granted = permissions.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
         return Array.FindAll(permissions, entry => entry.Role is null || !granted.Contains((entry.Role, entry.Operation, entry.Basis)));
     }
 
-    // Ways to the key's use that the lists don't have.
+    // Warns of ways to use the key that the list of permissions does not show.
     private static IEnumerable<string> NotesOn(KeyRecord key, KeyPermission[] permissions)
     {
         if (key.IsMultiRegion)
@@ -127,13 +128,14 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         }
     }
 
+    // Lists the operations that a role is permitted, but one of its named sessions is not.
     private static IEnumerable<KeyPermission> FindExcepted(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
     {
         var operationsOf = permissions.ToLookup(entry => entry.Principal, entry => entry.Operation);
         return from session in sessions
             let name = Partitions.Shown(session.Arn, region)
             from operation in operationsOf[Partitions.Shown(session.RoleArn!, region)].Except(operationsOf[name])
-            select new KeyPermission(name, Excepted, operation, "", "");
+            select new KeyPermission(name, Excepted, operation, Conditions: "", Basis: "");
     }
 
     private JsonObject Describe(AwsCall call, KeyView current, KeyView next, string[] lacking, CancellationToken cancel)

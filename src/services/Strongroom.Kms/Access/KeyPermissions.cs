@@ -39,19 +39,10 @@ internal sealed class KeyPermissions
         foreach (var (caller, isAnySession) in callers)
         {
             cancel.ThrowIfCancellationRequested();
-            var name = isAnySession ? caller.RoleArn! : caller.Arn;
-            var role = isAnySession ? null : caller.RoleArn;
-            var known = KnownOf(isAnySession);
-            permissions.AddRange(
-                from rule in _access.FindPossible(CallOf(caller), _rules, _view, known)
-                let permission = Find(caller, rule, known)
-                where permission is not null
-                select permission with
-                {
-                    Principal = Shown(name),
-                    Role = role is null ? null : Shown(role),
-                }
-            );
+            var name = Shown(isAnySession ? caller.RoleArn! : caller.Arn);
+            var role = isAnySession || caller.RoleArn is null ? null : Shown(caller.RoleArn);
+            var found = FindAll(caller, _rules, KnownOf(isAnySession));
+            permissions.AddRange(found.Select(permission => permission with { Principal = name, Role = role }));
         }
 
         return permissions;
@@ -70,12 +61,8 @@ internal sealed class KeyPermissions
     }
 
     /// <summary>Returns a caller's permissions for the cryptographic operations of the key.</summary>
-    public IEnumerable<KeyPermission> OfUse(Caller caller, bool isAnySession)
-    {
-        var known = KnownOf(isAnySession);
-        var possible = _access.FindPossible(CallOf(caller), Array.FindAll(_rules, rule => rule.Usage is not null), _view, known);
-        return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
-    }
+    public IEnumerable<KeyPermission> OfUse(Caller caller, bool isAnySession) =>
+        FindAll(caller, Array.FindAll(_rules, rule => rule.Usage is not null), KnownOf(isAnySession));
 
     /// <summary>Whether a caller can change the key's policy, and so administers the key.</summary>
     public bool Administers(Caller caller, bool isAnySession) => Find(caller, OperationRule.Of("PutKeyPolicy"), KnownOf(isAnySession)) is not null;
@@ -105,13 +92,8 @@ internal sealed class KeyPermissions
         {
             var facts = string.Join(", ", FactsFor(basis + denials));
             var deniedDeleted = string.Join(',', deleted.Where(name => denials.Contains(name, StringComparison.Ordinal)).Order(StringComparer.Ordinal));
-            return new(
-                principal,
-                through,
-                operation,
-                facts is "" ? words : $"{words} (the key has {facts})".TrimStart(),
-                basis + denials + facts + deniedDeleted
-            );
+            var conditions = facts is "" ? words : $"{words} (the key has {facts})".TrimStart();
+            return new(principal, through, operation, conditions, basis + denials + facts + deniedDeleted);
         }
     }
 
@@ -132,7 +114,7 @@ internal sealed class KeyPermissions
         }
     }
 
-    /// <summary>A client makes its new objects under its own key, and reads the objects of its scope under theirs.</summary>
+    /// <summary>KMIP clients create objects under their own key, and decrypt their scope's objects.</summary>
     public IEnumerable<KeyPermission> OfKmipClients(Kmip.KmipIndex kmip)
     {
         var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(_asking)).ToArray();
@@ -161,6 +143,13 @@ internal sealed class KeyPermissions
 
     private static Known KnownOf(bool isAnySession) => isAnySession ? Facts : Facts | Known.Session;
 
+    private IEnumerable<KeyPermission> FindAll(Caller caller, OperationRule[] rules, Known known)
+    {
+        var possible = _access.FindPossible(CallOf(caller), rules, _view, known);
+        return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
+    }
+
+    // Tries the key's id and each alias, and describes in words which of them work. Null if none does.
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {
         // Each operation needs a call of its own, because it leaves values of condition keys there.
@@ -182,12 +171,13 @@ internal sealed class KeyPermissions
         var conditions = string.Join("; ", words.Append(limit).Where(text => text.Length > 0));
         var through = Array.Exists(allowed, way => way.Permission!.Through == ByPolicies) ? ByPolicies : ByGrant;
         var basis = conditions + string.Concat(allowed.Select(way => way.Permission!.Basis).Distinct());
-        return new("", through, rule.Operation, conditions, basis);
+        return new(Principal: "", through, rule.Operation, conditions, basis);
 
         string Describe(IGrouping<string, string> way) =>
             $"{only}if the call names the key by {string.Join(" or ", way)}{(way.Key is "" ? "" : $", {way.Key}")}";
     }
 
+    // The permission if the call names the key by this alias (null: by id). Null if even the best case is refused.
     private KeyPermission? FindForName(AwsCall call, OperationRule rule, string? alias, Known known)
     {
         var best = new Outlook(known, rule.Action);
@@ -202,7 +192,7 @@ internal sealed class KeyPermissions
         var through = Allows(KeyGrants.None, isCertain ? worst : best) ? ByPolicies : ByGrant;
         if (isCertain)
         {
-            return new("", through, rule.Operation, "", "");
+            return new(Principal: "", through, rule.Operation, Conditions: "", Basis: "");
         }
 
         // If something allows the call without a condition, only the denials matter.
@@ -232,11 +222,11 @@ internal sealed class KeyPermissions
         bool Allows(KeyGrants assumedGrants, Outlook outlook) => forecast(assumedGrants, outlook) is null;
     }
 
-    // Null stands for the key's id. A key's names differ only under conditions.
+    // The names to try: null for the key's id, and its aliases if conditions could tell them apart.
     private string?[] NamesFor(AwsCall call, OperationRule rule) =>
         rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
 
-    // Describes the check that an operation makes besides the permission for the key. Null if that always fails.
+    // Describes an operation's extra check besides the key's policy. Empty: none applies. Null: it always fails.
     private string? LimitOf(AwsCall call, OperationRule rule, string through)
     {
         if (rule.Operation == "CreateGrant" && through == ByGrant)
@@ -258,15 +248,13 @@ internal sealed class KeyPermissions
             == Decision.Allowed;
     }
 
-    // Those of the caller's own policies, and those of the key's policy. A forecast must have set the values of the condition keys.
+    // Describes the conditions that the outlook leaves undecided. A forecast must have set the condition values.
     private string[][] OpenConditions(AwsCall call, Outlook outlook)
     {
         var request = new PolicyRequest(outlook.Action!, _view.Key.Arn, call.Rights.Context);
-        return
-        [
-            [.. call.Rights.DescribeOpen(outlook, request).Distinct().Order(StringComparer.Ordinal)],
-            [.. _view.Key.Policy.DescribeOpen(call.Caller, outlook, request).Distinct().Order(StringComparer.Ordinal)],
-        ];
+        var ofCaller = call.Rights.DescribeOpen(outlook, request).Distinct().Order(StringComparer.Ordinal).ToArray();
+        var ofKey = _view.Key.Policy.DescribeOpen(call.Caller, outlook, request).Distinct();
+        return [ofCaller, [.. ofKey.Order(StringComparer.Ordinal)]];
     }
 
     private AwsCall CallOf(Caller caller) => new("", [], caller, _asking.Region, "") { Rights = _asking.Rights.Of(caller) };

@@ -19,9 +19,9 @@ internal static class KeyPolicies
         }
 
         var policy = Read(document);
-        if (policy.FindDenialOfOthers(key.Arn, key.IsMultiRegion) is { } idle)
+        if (policy.FindDenialOfOthers(key.Arn, key.IsMultiRegion) is { } uselessDenial)
         {
-            throw KmsErrors.Policy($"The policy's {idle}.");
+            throw KmsErrors.Policy($"The policy's {uselessDenial}.");
         }
 
         var ids = Bind(call, key, policy);
@@ -37,7 +37,7 @@ internal static class KeyPolicies
         };
     }
 
-    /// <summary>Describes the first statements that can never apply. Policies that many keys have are named once.</summary>
+    /// <summary>Describes the first statements that can never apply. A policy of many keys is named once.</summary>
     public static string[] FindIdleStatements(KmsState state) =>
         [.. DescribeFindings(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
 
@@ -58,7 +58,7 @@ internal static class KeyPolicies
         return !decision.IsDenied && (decision.AllowsCaller || (decision.AllowsAccount && call.Rights.Decide(Action, key.Arn) == Decision.Allowed));
     }
 
-    // The same text can fit one key and miss another, such as its replica.
+    // Finds Deny statements that miss their own key. The same policy can cover one key and miss its replica.
     private static IEnumerable<string> FindDenialsOfOthers(KmsState state) =>
         from key in state.Keys
         where key.Record.Policy.Contains("Deny", StringComparison.Ordinal)
@@ -66,14 +66,11 @@ internal static class KeyPolicies
         where found is not null
         select $"the policy of {key.Arn}: {found}";
 
-    private static string[] DescribeFindings(KmsState state, Func<KnownKey, IEnumerable<string>> find) =>
-        [
-            .. state
-                .Keys.Where(key => key.Record.Service is null)
-                .DistinctBy(key => key.Record.Policy)
-                .SelectMany(find, (key, found) => $"the policy of {key.Arn}: {found}")
-                .Take(100),
-        ];
+    private static string[] DescribeFindings(KmsState state, Func<KnownKey, IEnumerable<string>> find)
+    {
+        var onePerPolicy = state.Keys.Where(key => key.Record.Service is null).DistinctBy(key => key.Record.Policy);
+        return [.. onePerPolicy.SelectMany(find, (key, found) => $"the policy of {key.Arn}: {found}").Take(100)];
+    }
 
     private static ResourcePolicy Read(string document)
     {
@@ -92,6 +89,7 @@ internal static class KeyPolicies
         }
     }
 
+    // Returns the unique ids of the policy's principals. A changed policy may keep the ids of deleted ones.
     private static Dictionary<string, string> Bind(AwsCall call, KeyRecord key, ResourcePolicy policy)
     {
         var deleted = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];

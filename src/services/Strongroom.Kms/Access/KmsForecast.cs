@@ -11,12 +11,13 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
         if (call.Operation is "DescribeKeyAccess" or "ListKeyAccess")
         {
             call.Rights.RequirePossible(KeyAccessReport.Permission, "*");
-            call = call with { Operation = call.Operation == "ListKeyAccess" ? "ListKeys" : "GetKeyPolicy" };
         }
 
+        // Operations that AWS does not have need the permission of a similar one.
         call = call.Operation switch
         {
-            "ListKeyDetails" => call with { Operation = "ListKeys" },
+            "DescribeKeyAccess" => call with { Operation = "GetKeyPolicy" },
+            "ListKeyDetails" or "ListKeyAccess" => call with { Operation = "ListKeys" },
             "ListGrantDetails" => call with { Operation = "ListGrants" },
             _ => call,
         };

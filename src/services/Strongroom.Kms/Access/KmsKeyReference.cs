@@ -4,10 +4,8 @@ using System.Text;
 
 namespace Strongroom.Kms.Access;
 
-/// <summary>How a request names a key: by id, by alias, or by the ARN of either.</summary>
-/// <param name="Account">The account in which to look for the key.</param>
+/// <summary>How a request names a key: by id, by alias (alias/…), or by the ARN of either.</summary>
 /// <param name="Id">The key's id; null if <paramref name="Alias"/> names the key.</param>
-/// <param name="Alias">The alias: alias/…</param>
 internal sealed record KmsKeyReference(string Account, string? Id, string? Alias)
 {
     public const string NameRule = "must have 1 to 256 printable characters, and must not begin with alias/ or arn:";
@@ -67,7 +65,7 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
         return new KmsKeyReference(account, key.Record.Id, null);
     }
 
-    /// <summary>Whether a test can choose this text as a key's id.</summary>
+    /// <summary>Whether this text can be the id of a seeded key, which only test deployments have.</summary>
     public static bool IsName(string? text) =>
         text is { Length: > 0 and <= 256 }
         && !text.Any(char.IsControl)

@@ -24,7 +24,7 @@ internal static class NewKeyAccess
             call.Rights.Require("kms:TagResource", KeyRecord.ArnOf(key.Region, key.Account, "*"));
         }
 
-        // The check against a lockout asks what the caller can do once the key has its tags.
+        // Now with the tags, for the later lockout check of the key's policy.
         RequestConditions.AddKey(call, key);
     }
 }

@@ -4,7 +4,6 @@ namespace Strongroom.Kms.Access;
 
 /// <summary>What must be true so that an operation can use a key.</summary>
 /// <param name="Operation">The operation's name. Its permission has the same name after kms:.</param>
-/// <param name="TakesAlias">Whether a request can name the key by an alias.</param>
 /// <param name="OtherAccounts">Whether callers of other accounts can get permission.</param>
 /// <param name="Usage">The usage that the key must have; null if any usage is accepted.</param>
 internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesAlias, bool OtherAccounts, string? Usage = null)
@@ -69,7 +68,7 @@ internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesA
 
     public string Action { get; } = $"kms:{Operation}";
 
-    /// <summary>The operations that fit a key and that its policy decides, by name.</summary>
+    /// <summary>The operations that suit a key's usage and spec and that its policy decides, sorted by name.</summary>
     public static OperationRule[] For(KeyRecord key) =>
         ByKind.GetOrAdd((key.Usage, key.Spec == KeyKinds.Symmetric), static kind =>
             [

@@ -40,7 +40,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         call.Rights.Require("kms:ReplaceKeyPolicy", key.Arn);
         ManagedKeys.RequireCustomerKey(key);
         var wanted = KeyPolicies.Apply(call, key);
-        var isShort = records.NeedsShortStatements();
+        var isShort = records.NeedsShortStatements(); // for servers of release 0.9.0
         var statement = StatementOf(key, wanted, isShort);
         if (call.Input.Blob("Approval") is { } approval)
         {
@@ -73,7 +73,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
 
     private static KeyRecord WithPolicyOf(KeyRecord source, KeyRecord key) => key with { Policy = source.Policy, PrincipalIds = source.PrincipalIds };
 
-    // The statement identifies both policies. So an approval can't be used again after the policy has changed.
+    // The text that admins approve. It has both policies' hashes, so an approval is void after a policy change.
     private static string StatementOf(KeyRecord old, KeyRecord wanted, bool isShort)
     {
         var hashes = $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";

@@ -28,7 +28,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         return KeyAccessReport.RunUnderLockAsync(() => List(call, principal, cancel), cancel);
     }
 
-    // A role's session is named by the role's id, a colon, and the session's name.
+    // Whether a name means this caller, or any session of its role. A session is named ROLE-ID:SESSION-NAME.
     private static bool IsNameOf(string name, Caller caller) => caller.Is(name) || name.Split(':')[0] == caller.PrincipalId;
 
     private JsonObject List(AwsCall call, (Caller Caller, bool IsAnySession) principal, CancellationToken cancel)

@@ -63,14 +63,11 @@ internal static class RequestConditions
         "kms:EncryptionContextKeys",
     ];
 
-    /// <summary>
-    /// Removes the values of the key that was checked before, if the request names two keys. Otherwise the values of one key could give
-    /// permission for the other.
-    /// </summary>
+    /// <summary>Removes the previous key's values, which must not give permission for a request's second key.</summary>
     public static void ForgetKey(AwsCall call)
     {
         var context = call.Rights.Context;
-        if (!context.ContainsKey("kms:KeySpec"))
+        if (!context.ContainsKey("kms:KeySpec")) // AddKey always sets it.
         {
             return;
         }
@@ -102,7 +99,7 @@ internal static class RequestConditions
             }
         }
 
-        // A principal has the same ARN in all partitions here. Callers must not avoid a condition by choosing another partition.
+        // Rewrites ARNs to the region's partition, so that a caller can't avoid a condition by naming another one.
         foreach (var key in operation == "CreateGrant" ? Principals : [])
         {
             if (context.GetValueOrDefault(key) is [var arn])

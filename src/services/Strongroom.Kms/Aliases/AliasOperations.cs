@@ -13,7 +13,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var (name, arn) = ReadName(call);
-        // Records from earlier releases can contain such aliases. They can still be used, changed and deleted.
+        // Only new aliases are refused for a colon. Those from earlier releases can be used, changed and deleted.
         if (name.Contains(':', StringComparison.Ordinal))
         {
             throw KmsErrors.Invalid($"{name} contains invalid characters for an alias");
@@ -85,15 +85,14 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         }
 
         // The aliases of services are listed even while they have no key.
-        string[] Next(string after, int most) =>
-            [
-                .. state
-                    .AliasesOf(region, account)
-                    .Next(after, most)
-                    .Union(ManagedKeys.Services.Select(ManagedKeys.AliasOf).Where(name => string.CompareOrdinal(name, after) > 0))
-                    .Order(StringComparer.Ordinal)
-                    .Take(most),
-            ];
+        string[] Next(string after, int most)
+        {
+            var stored = state.AliasesOf(region, account).Next(after, most);
+            var ofServices = ManagedKeys.Services.Select(ManagedKeys.AliasOf);
+            var later = ofServices.Where(name => string.CompareOrdinal(name, after) > 0);
+            return [.. stored.Union(later).Order(StringComparer.Ordinal).Take(most)];
+        }
+
         return Task.FromResult(Paging.Of(call, "Aliases", 50, Next, name => Show(region, account, name), most: 100));
     }
 
@@ -156,13 +155,10 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         return (name, AliasRecord.ArnOf(call.Region, call.Caller.AccountId, name));
     }
 
-    private static string KindOf(KeyRecord key)
-    {
-        if (key.Spec == KeyKinds.Symmetric)
+    private static string KindOf(KeyRecord key) =>
+        key.Spec switch
         {
-            return "symmetric";
-        }
-
-        return KeyKinds.IsAsymmetric(key.Spec) ? "asymmetric" : "HMAC";
-    }
+            KeyKinds.Symmetric => "symmetric",
+            _ => KeyKinds.IsAsymmetric(key.Spec) ? "asymmetric" : "HMAC",
+        };
 }

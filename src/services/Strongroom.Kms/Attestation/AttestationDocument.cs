@@ -6,11 +6,10 @@ using System.Security.Cryptography.X509Certificates;
 namespace Strongroom.Kms.Attestation;
 
 /// <summary>
-/// A program's measurements, attested by its hardware, and a public key whose private key only the program has. The format is that of
+/// A program's measurements, attested by its hardware, and an RSA key whose private key only the program has. The format is that of
 /// AWS Nitro Enclaves: CBOR in a COSE_Sign1 (RFC 9052), signed with ES384.
 /// </summary>
 /// <param name="Measurements">The platform configuration registers (PCR), by number.</param>
-/// <param name="PublicKey">The program's public key, which is an RSA key.</param>
 internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Measurements, PublicKey PublicKey)
 {
     private const int Es384 = -35;
@@ -34,8 +33,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
     }
 
     /// <param name="roots">The CAs that are trusted to certify such hardware.</param>
-    /// <param name="now">The current time. The document must be at most a few minutes old.</param>
-    /// <exception cref="AttestationException">The document can't be trusted, or is not an attestation document.</exception>
+    /// <exception cref="AttestationException">It is untrusted, malformed, or older than a few minutes.</exception>
     public static AttestationDocument Read(ReadOnlyMemory<byte> document, X509Certificate2Collection roots, DateTimeOffset now)
     {
         try

@@ -30,14 +30,14 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
             foreach (var (number, value) in AttestationDocument.ReadMeasurements(document))
             {
                 call.Rights.Context[string.Create(CultureInfo.InvariantCulture, $"kms:RecipientAttestation:PCR{number}")] = [Convert.ToHexStringLower(value)];
-                if (number == 0)
+                if (number == 0) // PCR0 is the hash of the enclave's image.
                 {
                     call.Rights.Context["kms:RecipientAttestation:ImageSha384"] = [Convert.ToHexStringLower(value)];
                 }
             }
         }
 
-        return new Recipient(() => Prove(document));
+        return new Recipient(() => VerifyAndGetKey(document));
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
         answer["CiphertextForRecipient"] = Convert.ToBase64String(envelope.Encode());
     }
 
-    private PublicKey Prove(byte[]? document)
+    private PublicKey VerifyAndGetKey(byte[]? document)
     {
         if (authorities is null)
         {

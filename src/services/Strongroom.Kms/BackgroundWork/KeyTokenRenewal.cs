@@ -44,8 +44,8 @@ internal sealed class KeyTokenRenewal(
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
     {
-        var epoch = await fleet.KeepFromAsync(0, cancel);
-        if (epoch == 0)
+        var epoch = await fleet.KeepFromAsync(0, cancel); // 0 only asks for the newest epoch.
+        if (epoch == 0) // The HSMs are of a release without epochs.
         {
             check.Answer([], isAsked);
             return;
@@ -61,7 +61,7 @@ internal sealed class KeyTokenRenewal(
         if (isAsked || epoch != _lastAttempt.Epoch || isRetryDue)
         {
             var refused = new List<Refused>();
-            foreach (var keys in Portions(KeysWithTokens()))
+            foreach (var keys in Batches(KeysWithTokens()))
             {
                 await RenewAsync(keys, refused, cancel);
             }
@@ -80,14 +80,10 @@ internal sealed class KeyTokenRenewal(
     // Tells the HSMs the oldest epoch that a record needs, and returns it.
     private async Task<ulong> ReportAsync(ulong newest, CancellationToken cancel)
     {
-        var oldest = newest;
-        var needed = KeysWithTokens().Where(key => !KeyDeletion.IsOver(key, passed));
-        foreach (var material in needed.SelectMany(key => key.Materials).Where(material => material.IsThere))
-        {
-            oldest = Math.Min(oldest, Sealer.EpochOf(material.Token));
-        }
-
-        oldest = Math.Min(oldest, rotation.OldestNeeded);
+        var keys = KeysWithTokens().Where(key => !KeyDeletion.IsOver(key, passed));
+        var materials = keys.SelectMany(key => key.Materials).Where(material => material.IsThere);
+        var oldestOfKeys = materials.Select(material => Sealer.EpochOf(material.Token)).Append(newest).Min();
+        var oldest = Math.Min(oldestOfKeys, rotation.OldestNeeded);
 
         // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.
         if (!setAside.HasKey(() => state.Deployment.Records))
@@ -98,50 +94,50 @@ internal sealed class KeyTokenRenewal(
         return oldest;
     }
 
-    private string[] UnusableKeys() =>
-        [
-            .. _refused
-                .Where(refusal =>
-                    state.Key(refusal.Key.Name)?.Record is { DeletionWait: null } key
-                    && Array.Exists(key.Materials, material => material.Token.AsSpan().SequenceEqual(refusal.Token))
-                )
-                .DistinctBy(refusal => refusal.Key.Name)
-                .Select(refusal => $"{refusal.Key.Arn}: {refusal.Cause}"),
-        ];
+    private string[] UnusableKeys()
+    {
+        var refusals = _refused.Where(IsStillNeeded).DistinctBy(refusal => refusal.Key.Name);
+        return [.. refusals.Select(refusal => $"{refusal.Key.Arn}: {refusal.Cause}")];
+
+        bool IsStillNeeded(Refused refusal) =>
+            state.Key(refusal.Key.Name)?.Record is { DeletionWait: null } key
+            && Array.Exists(key.Materials, material => material.Token.AsSpan().SequenceEqual(refusal.Token));
+    }
 
     private IEnumerable<KeyRecord> KeysWithTokens() => state.Keys.Select(key => key.Record).Where(HasTokens);
 
     // A key in a customer's cluster has no token. Its label is stored instead.
     private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && Array.Exists(key.Materials, material => material.IsThere);
 
-    private static IEnumerable<List<KeyRecord>> Portions(IEnumerable<KeyRecord> keys)
+    private static IEnumerable<List<KeyRecord>> Batches(IEnumerable<KeyRecord> keys)
     {
-        var portion = new List<KeyRecord>();
+        var batch = new List<KeyRecord>();
         var bytes = 0;
         var tokens = 0;
         foreach (var key in keys)
         {
             var keyBytes = key.Materials.Sum(material => material.Token.Length);
             var keyTokens = key.Materials.Length;
-            if (portion.Count > 0 && (bytes + keyBytes > MaxBatchBytes || tokens + keyTokens > MaxBatchTokens))
+            if (batch.Count > 0 && (bytes + keyBytes > MaxBatchBytes || tokens + keyTokens > MaxBatchTokens))
             {
-                yield return portion;
-                portion = [];
+                yield return batch;
+                batch = [];
                 bytes = 0;
                 tokens = 0;
             }
 
-            portion.Add(key);
+            batch.Add(key);
             bytes += keyBytes;
             tokens += keyTokens;
         }
 
-        if (portion.Count > 0)
+        if (batch.Count > 0)
         {
-            yield return portion;
+            yield return batch;
         }
     }
 
+    // Has the HSMs seal the tokens in the newest epoch. They return a current token as it is, and a refused one empty.
     private async Task RenewAsync(List<KeyRecord> keys, List<Refused> refused, CancellationToken cancel)
     {
         var withTokens = keys.SelectMany(key => key.Materials, (key, material) => (Key: key, Material: material)).Where(entry => entry.Material.IsThere);

@@ -78,7 +78,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
         return null;
     }
 
-    // Reserves room for an event, as a call does.
+    // Tests the trail by reserving room for an event, as a call does. Null if that works.
     private string? FindTroubleOfTrail()
     {
         try

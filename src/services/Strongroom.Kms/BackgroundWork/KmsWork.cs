@@ -30,7 +30,6 @@ internal sealed class KmsWork(
     ILogger log
 )
 {
-    // The maximum number of grants of a deleted key that are deleted in one commit.
     private const int GrantsPerCommit = 100;
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LookForRequest = TimeSpan.FromMilliseconds(500);
@@ -71,7 +70,7 @@ internal sealed class KmsWork(
         if (check.IsAsked)
         {
             await DoDueAsync(cancel);
-            var pause = check.IsAsked ? RetryRequest : TimeSpan.Zero;
+            var pause = check.IsAsked ? RetryRequest : TimeSpan.Zero; // Still asked: the check must be repeated.
             await Background.PauseAsync(pause, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -79,7 +78,7 @@ internal sealed class KmsWork(
     private async Task DoDueAfterAsync(Task earlier, CancellationToken cancel)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        passed.Look();
+        passed.Look(); // Updates the record of how much time has really passed.
         var isAsked = check.IsAsked;
         await TryAsync("deletions that the HSMs know of", () => deletions.CompareAsync(isAsked, cancel));
         var now = time.GetUtcNow();
@@ -87,7 +86,7 @@ internal sealed class KmsWork(
         {
             if (key.DeletionWait is not null)
             {
-                await TryAsync(key.Arn, () => EndAsync(key, cancel));
+                await TryAsync(key.Arn, () => AdvanceDeletionAsync(key, cancel));
             }
             else if (key.Materials.FirstOrDefault(IsExpired) is { } expired)
             {
@@ -113,7 +112,7 @@ internal sealed class KmsWork(
 
     private bool IsExpired(Material material) => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.MaxValidity);
 
-    // Returns null if the object was restored meanwhile.
+    // Returns empty details for the log, or null if the object was restored meanwhile.
     private static JsonObject? DeleteObject(ChangeSet set, KmipObject due)
     {
         if (set.KmipObject(due.Id)?.Deletion != due.Deletion)
@@ -139,7 +138,7 @@ internal sealed class KmsWork(
         }
     }
 
-    private async Task EndAsync(KeyRecord key, CancellationToken cancel)
+    private async Task AdvanceDeletionAsync(KeyRecord key, CancellationToken cancel)
     {
         if (NeededKeys.IsEndingTooEarly(state, key) && !KeyDeletion.IsOver(key, passed))
         {

@@ -63,6 +63,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
 
     public void Dispose() => _round.Dispose();
 
+    // Enrols a new instance key if one is due, then switches to the enrolled key and confirms it. True if it switched.
     private async Task<bool> ReplaceIdentityAsync(IServerIdentity identity, FollowKmsRotationReply orders, CancellationToken cancel)
     {
         var next = orders.NextKey;
@@ -83,6 +84,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         Task TellAsync(ReadOnlyMemory<byte> key) => fleet.AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(new(key), cancel);
     }
 
+    // Re-encrypts the records under the metadata key that the HSMs name. Returns their instructions.
     private async Task<FollowKmsRotationReply> FollowKeyAsync(CancellationToken cancel)
     {
         var orders = await fleet.FollowRotationAsync(records.Epoch, cancel);
@@ -91,7 +93,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
             await records.LookAsync();
         }
 
-        // A withdrawn server could have written such records. Re-encrypting them would make them valid for all servers.
+        // Still too old: a withdrawn server may have written them. Re-encrypting would validate them.
         if (records.Epoch < orders.Reached)
         {
             _outdated.TrySetResult();

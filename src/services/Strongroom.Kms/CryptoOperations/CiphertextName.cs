@@ -9,9 +9,7 @@ internal sealed record CiphertextName(string Key, string Material)
     /// <summary>The length of this beginning in bytes.</summary>
     public const int Size = MaterialAt + MaterialSize;
 
-    /// <summary>
-    /// The formats. Data is encrypted by the KMS's own HSMs, by a customer's cluster, or by the HSMs and then by an external key behind a proxy.
-    /// </summary>
+    /// <summary>The formats: encrypted by the KMS's HSMs, a customer's cluster, or the HSMs and then a proxy.</summary>
     public const byte InHsms = 1;
     public const byte InCluster = 2;
     public const byte BehindProxy = 3;

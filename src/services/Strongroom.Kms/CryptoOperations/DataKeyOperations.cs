@@ -26,7 +26,7 @@ internal sealed class DataKeyOperations(
     public async Task<JsonObject> GenerateRandomAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:GenerateRandom", "*");
-        call.Proof?.Invoke();
+        call.Proof?.Invoke(); // Verifies the recipient's attestation document, if there is one.
         var length = call.Input.Number("NumberOfBytes") ?? throw KmsErrors.Invalid("NumberOfBytes is required.");
         var drawn = call.Input.OptionalText("CustomKeyStoreId") is { } id
             ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)

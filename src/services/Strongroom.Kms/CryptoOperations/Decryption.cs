@@ -52,7 +52,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
         if (call.Input.Flag("DryRun") && call.Input.Texts("DryRunModifiers").Contains("IGNORE_CIPHERTEXT"))
         {
             var asked = keyId ?? KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
-            return new Decryption(access.Require(call, operation, asked, context), null, "", context, []);
+            return new(access.Require(call, operation, asked, context), Material: null, Algorithm: "", context, []);
         }
 
         var ciphertext = call.Input.Blob("CiphertextBlob")
@@ -69,7 +69,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             }
 
             algorithm = UseRequest.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm");
-            return new Decryption(asymmetric, null, algorithm, context, ciphertext);
+            return new Decryption(asymmetric, Material: null, algorithm, context, ciphertext);
         }
 
         var name = CiphertextName.Read(ciphertext);

@@ -29,7 +29,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
 
     public async Task<JsonObject> DecryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var source = Decryption.Begin(access, state, call, call.Operation, "");
+        var source = Decryption.Begin(access, state, call, call.Operation, prefix: "");
         EndIfOnlyPermissionCheck(source);
         var (plaintext, material) = await source.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
         using var clearedOnExit = new ClearedBytes(plaintext);
@@ -74,7 +74,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
 
     private static void EndIfOnlyPermissionCheck(Decryption source)
     {
-        if (source.Algorithm.Length == 0)
+        if (source.Algorithm.Length == 0) // A dry run that ignores the ciphertext.
         {
             throw KmsErrors.DryRun;
         }
@@ -114,7 +114,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
             return fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
         }
 
-        // The direct call saves a task in the most frequent case.
+        // `symmetric` handles both cases, but calling the fleet directly saves a task in the most frequent one.
         return key.Record.Store is null
             ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
             : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);

@@ -6,7 +6,7 @@ namespace Strongroom.Kms.CryptoOperations;
 /// <summary>Recognizes PSS signatures whose salt is not as long as the hash, such as Vault's. It only chooses an error, and verifies nothing.</summary>
 internal static class PssSalt
 {
-    /// <summary>RFC 8017, 9.1.1: the block under the mask has zeros, a 1, and the salt.</summary>
+    /// <summary>Unmasks the data block (RFC 8017, 9.1.1: zeros, a 1, the salt) to measure the salt.</summary>
     public static bool HasOtherLength(byte[] publicKey, string algorithm, ReadOnlySpan<byte> signature)
     {
         using var rsa = RSA.Create();

@@ -26,7 +26,6 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     public bool IsLost => _isLost;
 
-    /// <summary>Returns the error for a store whose user can't log in.</summary>
     public static AwsException LoginRefused(string cause) =>
         new(
             "KMSInvalidStateException",
@@ -98,13 +97,13 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     public ValueTask DisposeAsync() => hsms.DisposeAsync();
 
-    // Keys of older versions have the id of the KMS key as label.
+    // The material's token is the key's label: the ARN of the KMS key, or its id for keys of older versions.
     private static string LabelOf(Material material) => Encoding.UTF8.GetString(material.Token);
 
     private static async Task<bool> DestroyAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
         await session.DestroyObjectAsync(handle, cancel);
-        return true;
+        return true; // AskAsync needs a result.
     }
 
     private async Task<ReadOnlyMemory<byte>> UseAsync(

@@ -23,7 +23,6 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
     private sealed record Connection(KeyStoreRecord Record, Lazy<Task<IKeyStore>> Store)
     {
-        /// <summary>Whether the connection has the settings of this record and still works.</summary>
         public bool IsGoodFor(KeyStoreRecord record) => IsSameSetup(Record, record) && !IsBroken;
 
         private bool IsBroken => Store.IsValueCreated && Store.Value.IsCompleted && (!Store.Value.IsCompletedSuccessfully || Store.Value.Result.IsLost);
@@ -70,7 +69,6 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
     }
 
-    /// <summary>Returns the store in which a key will be created.</summary>
     /// <exception cref="AwsException">The store is not ready for new keys.</exception>
     public async Task<IKeyStore> OfNewKeyAsync(KeyRecord key, CancellationToken cancel)
     {
@@ -117,13 +115,13 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         // Another thread may be opening this connection right now, so it must be closed even if it is not open yet.
         if (_connections.TryRemove(KeyValuePair.Create(store, connection)))
         {
-            var closing = CloseAsync(connection.Store.Value);
+            var closing = DisposeLaterAsync(connection.Store.Value);
             _closing[closing] = true;
             _ = closing.ContinueWith(done => _closing.TryRemove(done, out _), TaskScheduler.Default);
         }
     }
 
-    private async Task CloseAsync(Task<IKeyStore> opened)
+    private async Task DisposeLaterAsync(Task<IKeyStore> opened)
     {
         await Task.Delay(CallsEndWithin, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -22,7 +22,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
     private readonly ConcurrentDictionary<KeyName, bool> _asked = new();
 
-    // Failed attempts whose result could not be written. A later attempt writes the result, and does not repeat a wrong password.
+    // Failed attempts whose result could not be written yet.
     private readonly ConcurrentDictionary<KeyName, (ClusterStoreSettings? Settings, Exception Failure)> _unwritten = new();
     private readonly SemaphoreSlim _wake = new(0);
 
@@ -36,8 +36,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
     public async Task RunAsync(CancellationToken stop)
     {
-        Dictionary<KeyName, (Task Work, long Until)> connecting = [];
-        Dictionary<KeyName, (Task Work, long Until)> checking = [];
+        Dictionary<KeyName, (Task Work, long DueAt)> connecting = [];
+        Dictionary<KeyName, (Task Work, long DueAt)> checking = [];
         await Background.RepeatOrWakeAsync(Interval, TimeProvider.System, _wake, BeginDueWork, stop);
         await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(run => run.Work));
 
@@ -58,10 +58,10 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
     public void Dispose() => _wake.Dispose();
 
-    // Starts work for each store in a state. If the work was requested, it starts at once. Otherwise it starts after firstDelay,
-    // and is repeated after the interval. Each store has at most one such work at a time.
+    // Runs `work` for each store in this state, one run per store at a time. A requested run starts at once.
+    // Others start after firstDelay, and repeat after the interval.
     private void BeginForEachStore(
-        Dictionary<KeyName, (Task Work, long Until)> runs,
+        Dictionary<KeyName, (Task Work, long DueAt)> runs,
         string state,
         Func<KeyStoreRecord, bool> isAsked,
         TimeSpan firstDelay,
@@ -86,7 +86,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             }
 
             var asked = isAsked(store);
-            if (asked || now >= last.Until)
+            if (asked || now >= last.DueAt)
             {
                 runs[store.Place] = (work(store, asked), now + (long)interval.TotalMilliseconds);
             }
@@ -104,6 +104,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             }
 
             await records.RequirePermission(cancel);
+
+            // If the last failure could not be stored, it is stored now, so that a wrong password is not tried again.
             var isRepeat = _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
             var failure = isRepeat ? earlier.Failure : await TryConnectAsync(store, cancel);
             if (failure is not null)

@@ -58,9 +58,8 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         return await AddAsync(key with { Materials = [material] }, cancel);
     }
 
-    // Without a record, nobody would know about the key in the customer's cluster. So the record is written first, with a deletion date.
-    // The date is removed when the key exists.
-    // If that does not happen, the background work deletes both the record and the key.
+    // The record is written first, with a deletion date that is removed once the key exists in the customer's cluster.
+    // So after an interruption, the background work deletes both, and no unknown key stays in the cluster.
     private async Task<KeyRecord> MakeInClusterAsync(AwsCall call, IKeyStore store, KeyRecord key, CancellationToken cancel)
     {
         key = await AddAsync(key with { Materials = [ClusterKeyStore.NewMaterial(key)], DeletionWait = 0, Deletion = time.GetUtcNow() + MadeWithin }, cancel);

@@ -63,11 +63,9 @@ internal sealed class KeyStoreOperations(
         return [];
 
         static KeyStoreRecord Disconnect(KeyStoreRecord old) =>
-            old.State switch
-            {
-                KeyStoreRecord.Disconnected => throw State(old, "is disconnected already"),
-                _ => old with { State = KeyStoreRecord.Disconnected, Error = null },
-            };
+            old.State == KeyStoreRecord.Disconnected
+                ? throw State(old, "is disconnected already")
+                : old with { State = KeyStoreRecord.Disconnected, Error = null };
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)

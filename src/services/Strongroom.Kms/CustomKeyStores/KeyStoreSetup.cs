@@ -19,13 +19,9 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         call.Rights.Require("kms:CreateCustomKeyStore", "*");
         var type = call.Input.OptionalText("CustomKeyStoreType") ?? InCluster;
         CheckMembers(call, type, type == InCluster ? ClusterInputs : ProxyInputs);
-        var store = new KeyStoreRecord(
-            call.Caller.AccountId,
-            call.Region,
-            $"cks-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(9))[..17]}",
-            call.Input.Text("CustomKeyStoreName"),
-            time.GetUtcNow()
-        );
+        var id = $"cks-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(9))[..17]}";
+        var name = call.Input.Text("CustomKeyStoreName");
+        var store = new KeyStoreRecord(call.Caller.AccountId, call.Region, id, name, time.GetUtcNow());
         if (type == InCluster)
         {
             store = store with { Cluster = await ReadClusterAsync(call.Input, cancel) };
@@ -60,7 +56,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
     public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
     {
         var store = KeyStoreOperations.Require(kmsState, call);
-        CheckMembers(call, store.Type, []);
+        CheckMembers(call, store.Type, needed: []);
         var changed = store with { Name = call.Input.OptionalText("NewCustomKeyStoreName") ?? store.Name };
         var needsDisconnection = ClusterInputs.Any(call.Input.ContainsKey);
         RequireState(store, needsDisconnection);
@@ -91,26 +87,24 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             changed = changed with { Proxy = await CheckedAsync(call, wanted, store.State, cancel) };
         }
 
-        await records.ChangeUnderLockAsync(
-            LockName,
-            set =>
-            {
-                var newest = set.Store(store.Place) ?? throw KeyStoreOperations.NotFound(store.Id);
-                RequireState(newest, needsDisconnection);
-
-                // Changes that a connection or another update has written meanwhile are kept.
-                var next = newest with
-                {
-                    Name = changed.Name == store.Name ? newest.Name : changed.Name,
-                    Cluster = changed.Cluster == store.Cluster ? newest.Cluster : changed.Cluster,
-                    Proxy = changed.Proxy == store.Proxy ? newest.Proxy : changed.Proxy,
-                };
-                CheckUnique(set.State, next);
-                set.Put(next);
-            },
-            cancel
-        );
+        await records.ChangeUnderLockAsync(LockName, Put, cancel);
         return [];
+
+        void Put(ChangeSet set)
+        {
+            var newest = set.Store(store.Place) ?? throw KeyStoreOperations.NotFound(store.Id);
+            RequireState(newest, needsDisconnection);
+
+            // Changes that a connection or another update has written meanwhile are kept.
+            var next = newest with
+            {
+                Name = changed.Name == store.Name ? newest.Name : changed.Name,
+                Cluster = changed.Cluster == store.Cluster ? newest.Cluster : changed.Cluster,
+                Proxy = changed.Proxy == store.Proxy ? newest.Proxy : changed.Proxy,
+            };
+            CheckUnique(set.State, next);
+            set.Put(next);
+        }
     }
 
     private static void CheckMembers(AwsCall call, string type, string[] needed)
@@ -130,7 +124,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
     // As in AWS, a connected store can get another name, proxy path and proxy credential. A store that has failed or is being connected can't change.
     private static void RequireState(KeyStoreRecord store, bool needsDisconnection)
     {
-        if (store.State != KeyStoreRecord.Disconnected && (needsDisconnection || store.State != KeyStoreRecord.Connected))
+        var canStayConnected = store.State == KeyStoreRecord.Connected && !needsDisconnection;
+        if (store.State != KeyStoreRecord.Disconnected && !canStayConnected)
         {
             throw KeyStoreOperations.State(store, "must be disconnected before this can be changed");
         }
@@ -165,6 +160,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         return cluster;
     }
 
+    // Omitted members keep their old values. `old` is null for a new store, which has all required members.
     private static ProxySettings ReadProxy(AwsCall call, ProxySettings? old)
     {
         var input = call.Input;

@@ -18,9 +18,8 @@ internal static class KmsUserLogin
     public static StandingLogin Keep(HsmClientOptions hsms, string password) =>
         new(Client(hsms), ClusterKeyStore.User, Encoding.UTF8.GetBytes(password)) { UsesOwnKeysOnly = true };
 
-    /// <summary>Gives kmsuser a new password. If an earlier change was interrupted, this method completes it.</summary>
+    /// <summary>Gives kmsuser a new password, or completes an interrupted change. Returns the new settings.</summary>
     /// <param name="keep">Stores the new password before kmsuser gets it. The password is durable when this completes.</param>
-    /// <returns>The settings with the current password of kmsuser.</returns>
     /// <exception cref="KeyStoreFailure">The store can't be connected.</exception>
     public static async Task<ClusterStoreSettings> TakeOverAsync(
         ICustomerClusters clusters,
@@ -38,7 +37,7 @@ internal static class KmsUserLogin
         try
         {
             await using var client = Client(hsms);
-            var next = settings.NextPassword;
+            var next = settings.NextPassword; // Set if an earlier change was interrupted.
             if (next is null || !await LogInAsync(client, next, cancel))
             {
                 if (!await LogInAsync(client, settings.Password, cancel))
@@ -73,7 +72,6 @@ internal static class KmsUserLogin
         }
     }
 
-    /// <summary>Returns the cause and the remedy for a cluster that refuses the KMS's client certificate.</summary>
     public static string CertificateRefused(HsmUnreachableException refusal) =>
         $"{refusal.Message}. Name such a certificate in kms.json as cluster_client_certificate, and its key as cluster_client_key.";
 

@@ -1,8 +1,6 @@
 namespace Strongroom.Kms.CustomKeyStores;
 
-/// <summary>
-/// Credentials of proxies that an earlier release wrote to the trail. The log can't be changed, so the operator must replace the credentials.
-/// </summary>
+/// <summary>Proxy credentials that an earlier release wrote to the immutable trail. They must be replaced.</summary>
 internal static class LoggedSecrets
 {
     /// <summary>Returns advice for the operator; null if there is nothing to do.</summary>

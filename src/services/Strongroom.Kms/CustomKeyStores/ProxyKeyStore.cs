@@ -28,7 +28,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         JsonObject metadata;
         try
         {
-            var body = new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", null) };
+            var body = new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", key: null) };
             metadata = await proxy.AskAsync(key.ExternalKey!, "metadata", body, cancel);
             if (metadata["keySpec"] is null || metadata["keyUsage"] is not JsonArray || metadata["keyStatus"] is null)
             {
@@ -169,15 +169,8 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     private static AwsException Refusal(KeyFleet.Sealed key, ProxyRefusal refusal) =>
         new("KMSInvalidStateException", $"{key.Key.Arn} can't be used: {refusal.Row.Text}");
 
-    private static ReadOnlyMemory<byte>? TakeWithLength(ref ReadOnlyMemory<byte> rest)
-    {
-        if (TakeBytes(ref rest, 1) is not { } length)
-        {
-            return null;
-        }
-
-        return TakeBytes(ref rest, length.Span[0]);
-    }
+    private static ReadOnlyMemory<byte>? TakeWithLength(ref ReadOnlyMemory<byte> rest) =>
+        TakeBytes(ref rest, 1) is { } length ? TakeBytes(ref rest, length.Span[0]) : null;
 
     // Returns null if fewer bytes are left.
     private static ReadOnlyMemory<byte>? TakeBytes(ref ReadOnlyMemory<byte> rest, int length)

@@ -31,7 +31,7 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
         handler.PooledConnectionIdleTimeout = TimeSpan.FromMinutes(5);
         handler.PooledConnectionLifetime = TimeSpan.FromHours(1);
         handler.UseCookies = false;
-        handler.MaxResponseHeadersLength = 16;
+        handler.MaxResponseHeadersLength = 16; // KiB
         return handler;
     }
 

@@ -29,9 +29,7 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
         }
     }
 
-    /// <summary>Sends a request about one key.</summary>
-    /// <param name="key">The id of the external key.</param>
-    /// <param name="operation">The operation: metadata, encrypt or decrypt.</param>
+    /// <summary>Sends a metadata, encrypt or decrypt request for the external key with this id.</summary>
     /// <exception cref="ProxyRefusal">The proxy refuses, or does not give a valid answer.</exception>
     public Task<JsonObject> AskAsync(string key, string operation, JsonObject body, CancellationToken cancel) =>
         AskAsync($"keys/{key}/{operation}", body, cancel);

@@ -49,7 +49,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
 
     private string? CauseOf(SecretKeyUse use, UserCalls? users)
     {
-        KnownKey?[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>().DefaultIfEmpty()];
+        KnownKey?[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>().DefaultIfEmpty()]; // [null] if missing
         if (keys.Select(key => FindKeyFault(key, use.Material)).FirstOrDefault(found => found is not null) is { } condition)
         {
             return $"the KMS key {use.KeyId} of {use.Name} is {condition}. Make the key usable again. {use.Advice}";
@@ -90,7 +90,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         }
     }
 
-    // False only if the client can read none of the newest objects. One client or one object without this permission can be intended.
+    // Whether the client can read any of the newest objects. A single unreadable object can be intended.
     private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
     {
         var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);

@@ -24,7 +24,7 @@ internal sealed class NeededKeys(MissingObjects missing)
         return [.. ofSecrets.Union(ofClients).Select(state.Key).OfType<KnownKey>().Select(key => key.Record)];
     }
 
-    /// <summary>Whether a key that has encrypted a secret is pending deletion. Servers before 0.10.0 have accepted that.</summary>
+    /// <summary>Whether a secret needs a key that is pending deletion. Servers before 0.10.0 allowed that.</summary>
     public static bool IsEndingTooEarly(KmsState state, KeyRecord key) =>
         key.DeletionWait is not null && SecretKeyUse.In(state.Deployment.Records).Any(use => use.Secret.Ciphertext is not null && use.Keys.Contains(key.Name));
 

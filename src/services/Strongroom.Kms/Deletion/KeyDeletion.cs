@@ -77,7 +77,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
     {
         if (IsLast(key, state))
         {
-            await fleet.SetEndAsync(request, key.Id, 0, key.Decisions + 1, cancel);
+            await fleet.SetEndAsync(request, key.Id, days: 0, version: key.Decisions + 1, cancel);
         }
 
         await changes.ChangeAsync(key.Name, KeyNeed.None, Cancel, cancel);

@@ -46,8 +46,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
                 continue;
             }
 
-            // This counts as a new decision, but changes nothing else here. Its number is higher than that of the wrong decision, so the HSMs
-            // accept it as newer.
+            // The HSMs accept only a decision with a higher number than theirs. So raise the number, and resend.
             var renumbered = await changes.ChangeAsync(
                 key.Name,
                 KeyNeed.None,
@@ -58,7 +57,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             {
                 if (IsEnding(renumbered) == IsEnding(key))
                 {
-                    var wait = IsEnding(renumbered) ? renumbered.DeletionWait!.Value : 0;
+                    var wait = IsEnding(renumbered) ? renumbered.DeletionWait!.Value : 0; // 0 cancels the deletion.
                     await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, wait, renumbered.Decisions, cancel);
                 }
             }

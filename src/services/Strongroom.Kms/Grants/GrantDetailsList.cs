@@ -23,7 +23,7 @@ internal sealed class GrantDetailsList(KmsState state, KeyAccess access, GrantOp
         return Task.FromResult(new JsonObject { ["Grants"] = Members.Array(page), ["Count"] = matches.Length });
     }
 
-    // Ids are random, so a part of one would match most searches for a number.
+    // The id must match in full. Ids are random hex, so parts of them would match most searches for a number.
     private static bool Matches(GrantRecord grant, string text) =>
         grant.Id == text
         || grant.Grantee.Contains(text, StringComparison.OrdinalIgnoreCase)

@@ -17,7 +17,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var wanted = Read(call, key);
         GrantRules.CheckDelegation(state.GrantsOf(key.Name), knownKey, call, wanted);
         UseRequest.EndDryRun(call);
-        var grant = await records.ChangeUnderLockAsync(wanted.Name is null ? wanted.Path : key.Name.Path, Add, cancel);
+        var lockName = wanted.Name is null ? wanted.Path : key.Name.Path; // A named grant must not be added twice.
+        var grant = await records.ChangeUnderLockAsync(lockName, Add, cancel);
         return new JsonObject { ["GrantToken"] = GrantTokens.Of(grant), ["GrantId"] = grant.Id };
 
         GrantRecord Add(ChangeSet set)
@@ -47,7 +48,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var grants = state.GrantsOf(key.Name);
         var id = call.Input.OptionalText("GrantId");
         var grantee = PrincipalIn(call.Input, "GranteePrincipal");
-        var all = call.Input.ContainsKey("GranteeServicePrincipal") ? [] : Filter(grants, id, grantee);
+        var isForService = call.Input.ContainsKey("GranteeServicePrincipal"); // No grant here has such a grantee.
+        var all = isForService ? [] : Filter(grants, id, grantee);
         return Task.FromResult(Paging.Of(call, "Grants", 50, all, grant => grant.Id, grant => Show(call, grant), most: 100));
     }
 
@@ -151,8 +153,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
         var grantee = PrincipalIn(input, "GranteePrincipal") ?? throw KmsErrors.Invalid("GranteePrincipal is required.");
         var retirer = PrincipalIn(input, "RetiringPrincipal");
-        var granteeId = Bind(call, grantee);
-        var retirerId = retirer is null ? null : Bind(call, retirer);
+        var granteeId = UniqueIdOf(call, grantee);
+        var retirerId = retirer is null ? null : UniqueIdOf(call, retirer);
 
         var operations = input.Texts("Operations").Distinct().ToArray();
         if (operations.FirstOrDefault(operation => !ForAnyKey.Contains(operation) && !FitsKey(operation, key)) is { } wrong)
@@ -166,7 +168,6 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         }
 
         var (equal, subset) = GrantConstraint.Read(input);
-
         if ((equal ?? subset) is not null && key.Spec != KeyKinds.Symmetric)
         {
             throw KmsErrors.Invalid("Only grants for symmetric keys can have an encryption context constraint.");
@@ -184,8 +185,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         };
     }
 
-    // Returns null for an account.
-    private static string? Bind(AwsCall call, string arn)
+    // Returns the unique id of a user or role. Null for an account, which has none.
+    private static string? UniqueIdOf(AwsCall call, string arn)
     {
         try
         {

@@ -116,6 +116,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             _ => null,
         };
 
+    // Whether enough newer backups replace an extra one, and neither a cluster nor a running copy uses it as source.
     private bool IsSpare(ApiRecord record, BackupEntry backup) =>
         NewerThan(record, backup).Count(newer => newer is { State: BackupState.Ready, IsDeleted: false }) >= KeptExtras
         && IsReplaced(record, backup)
@@ -129,6 +130,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         && IsOlderThan(backup, TimeSpan.FromDays(cluster.RetentionDays))
         && IsReplaced(record, backup);
 
+    // Whether a newer backup is intact, stored as safely as this one, and lacks neither its usable keys nor its KMS.
     private bool IsReplaced(ApiRecord record, BackupEntry backup) =>
         NewerThan(record, backup)
             .Reverse()
@@ -139,10 +141,10 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
                 && (newer.HasKms == true || !MayHaveKms(backup, newer))
             );
 
-    // Records of earlier releases do not say whether a backup has the KMS.
+    // Earlier releases did not record HasKms. Then assume yes if the cluster has a KMS, or `newer` failed to copy one.
     private bool MayHaveKms(BackupEntry backup, BackupEntry newer) => backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content));
 
-    // The servers read the newest backup every day.
+    // Whether it was read back from the repository in the last two days. The servers read the newest backup daily.
     private bool IsReadBack(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);
 
     private bool IsOlderThan(BackupEntry backup, TimeSpan age) => passed.IsOver((backup.Restored ?? backup.Created) + age, age);

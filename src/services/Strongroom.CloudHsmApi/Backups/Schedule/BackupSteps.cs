@@ -60,7 +60,8 @@ internal sealed class BackupSteps(
 
         if (records.Current.LastBackupOf(cluster) is not { } last)
         {
-            // Only a backup in the repository tells a site that returns that its cluster was restored elsewhere.
+            // A cluster that a command created gets time to be set up, unless it was restored and has a repository.
+            // Only a backup there tells the original site, if it returns, that its cluster was restored elsewhere.
             return !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter) || (files.TargetOf(cluster.Region) != "" && files.IsRestored(cluster.Cluster));
         }
 
@@ -92,10 +93,10 @@ internal sealed class BackupSteps(
         return async cancel =>
         {
             _checked[cluster.Cluster] = time.GetTimestamp();
-            var whole = records
+            var intact = records
                 .Current.BackupsOf(cluster)
                 .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null });
-            if (whole is null || await files.LacksChangesAsync(whole, cancel))
+            if (intact is null || await files.LacksChangesAsync(intact, cancel))
             {
                 await MakeAsync(cluster, cancel, isExtra: true);
             }
@@ -166,25 +167,19 @@ internal sealed class BackupSteps(
     {
         var cluster = record.Find(found.File.Cluster);
         var key = cluster is null ? null : files.KeyIdOf(cluster.Region);
-        return new BackupEntry(
-            found.Backup,
-            cluster?.Account ?? account,
-            found.Region,
-            found.File.Cluster,
-            cluster?.HsmType ?? HsmTypes.Newest,
-            found.File.Mode,
-            BackupState.Ready,
-            found.Written
-        )
+        var owner = cluster?.Account ?? account;
+        var type = cluster?.HsmType ?? HsmTypes.Newest;
+        var file = found.File;
+        return new(found.Backup, owner, found.Region, file.Cluster, type, file.Mode, BackupState.Ready, found.Written)
         {
-            Hsm = found.File.Hsm,
+            Hsm = file.Hsm,
             Bytes = found.Bytes,
             IsFound = true,
             NamedStore = key is null ? null : files.TargetOf(cluster!.Region),
             NamedKey = key,
             Restored = Now,
             Position = found.Position,
-            HasKms = found.File.HasKms,
+            HasKms = file.HasKms,
             ClusterMade = cluster?.Created.ToUnixTimeSeconds() <= found.Written.ToUnixTimeSeconds() ? cluster!.Created : null,
             Hsms = cluster is null ? null : HsmsOf(cluster),
         };
@@ -224,11 +219,12 @@ internal sealed class BackupSteps(
         regions.Hurry(backup);
     }
 
-    // People discard the earlier secret, and the new one does not open earlier backups.
+    // Whether a root of trust changed since the last automatic backup. People then discard the secret that opens it.
     private bool HasNewRoot(ClusterEntry cluster) =>
         files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
 
-    // A restored cluster uses the repository and the key that its backup names. A found file can be older than those that were noted for it.
+    // Whether the repository or its key differs from the one in the last backup, which a restored cluster would use.
+    // Automatic backups are preferred, because a found file can be older than the settings that were noted for it.
     private bool HasNewRepository(ClusterEntry cluster)
     {
         var named = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
@@ -238,10 +234,11 @@ internal sealed class BackupSteps(
             return false;
         }
 
-        return last.NamedStore != files.TargetOf(cluster.Region) || (last.NamedKey is { } key && key != (files.KeyIdOf(cluster.Region) ?? key));
+        return last.NamedStore != files.TargetOf(cluster.Region)
+            || (last.NamedKey is { } key && files.KeyIdOf(cluster.Region) is { } currentKey && key != currentKey);
     }
 
-    // A failure is retried only once. Otherwise a damaged KMS would fill the repository with incomplete backups.
+    // The last backup lacks the KMS. A failure is retried only once, or a damaged KMS would fill the repository.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
         last switch
         {
@@ -250,7 +247,8 @@ internal sealed class BackupSteps(
             _ => IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
         };
 
-    // Only automatic backups find out whether the servers of a missing KMS were withdrawn.
+    // The last backup is a found file without the KMS, and the last automatic one failed to include the KMS.
+    // Only another automatic backup finds out whether the servers of that missing KMS were withdrawn.
     private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
         last is { IsFound: true, HasKms: false }
         && !files.HasKms(cluster.Cluster)
@@ -258,14 +256,10 @@ internal sealed class BackupSteps(
 
     private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 
-    // The cluster's HSMs without those that are being deleted.
-    private string[] HsmsOf(ClusterEntry cluster) =>
-        [
-            .. fleet
-                .Read()
-                .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-                .Select(hsm => hsm.Hsm)
-                .Except(cluster.Tasks.Where(task => task.IsDeletion).Select(task => task.Hsm))
-                .Order(),
-        ];
+    private string[] HsmsOf(ClusterEntry cluster)
+    {
+        var all = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm);
+        var leaving = cluster.Tasks.Where(task => task.IsDeletion).Select(task => task.Hsm);
+        return [.. all.Except(leaving).Order()];
+    }
 }

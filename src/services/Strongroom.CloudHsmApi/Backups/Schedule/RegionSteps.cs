@@ -9,7 +9,6 @@ namespace Strongroom.CloudHsmApi.Backups.Schedule;
 
 /// <summary>Moves backups to the backup repository, and adds the backups that other deployments have put there to the API's records.</summary>
 /// <param name="account">The account that owns backups of other deployments.</param>
-/// <param name="log">Receives why a backup can't be used.</param>
 internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, PassedTime passed, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
@@ -62,8 +61,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         }
 
         _troubles.Forget(region);
-
-        StoreFault(region, null);
+        StoreFault(region, fault: null);
         if (snapshot.Found.Length > 0 || snapshot.Gone.Length > 0)
         {
             var found = snapshot.Found.Select(backup => backup with { Account = account });
@@ -87,7 +85,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         }
     }
 
-    // The next round reads the newest backups that have no date of a check.
+    // Clears the dates of the last checks, so that the next round reads the newest backups back again.
     private void ForgetChecks(string region) =>
         records.Change(record =>
             record
@@ -95,7 +93,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
                 .Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Checked = null }))
         );
 
-    // Commands read the result of the last attempt from the API's record.
+    // Stores the region's fault in the API's record, where commands read it. Null removes it.
     private void StoreFault(string region, RepositoryFault? fault) =>
         records.Change(record =>
         {
