@@ -41,7 +41,4 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     /// <summary>Whether systemd's units differ from those at the supervisor's start. Only set after a reload.</summary>
     public bool HaveUnitsChanged { get; init; }
-
-    /// <summary>Whether the servers have reported their parts, and all of them serve.</summary>
-    public static bool DoServersServe(ChildReport[]? parts) => parts is [_, ..] && parts.All(part => part.State == ChildState.Running);
 }

@@ -231,10 +231,13 @@ public sealed class MachineServer(
         // An HSM without its store can take longer to answer than the other machine waits.
         await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), backup => backup.Cluster == cluster);
+        var answer = reports.IsCompletedSuccessfully ? await reports : null;
+        var serversReader = new ServersReader(layout);
+        var hasApis = new EndpointFiles(layout).Exist;
         var state = new MachineState(
             InstalledPrograms.Version,
             MachineState.WithoutStore,
-            MachineState.Failing,
+            hasApis ? MachineState.Failing : MachineState.NoApis,
             Trust: "",
             IsBusy: false,
             backups?.LastOfAnyMachine,
@@ -243,13 +246,13 @@ public sealed class MachineServer(
         if (!hsms.IsCompletedSuccessfully)
         {
             // The servers may use the HSMs of other machines.
-            var doServersServe = reports.IsCompletedSuccessfully && ChildReport.DoServersServe(await reports);
-            return doServersServe ? state with { Apis = MachineState.Ok } : state;
+            var withoutHsms = serversReader.Add(new(layout.Root, SupervisorPid: 0, Hsms: []), answer);
+            return hasApis && withoutHsms.ServersServe ? state with { Apis = MachineState.Ok } : state;
         }
 
         var status = await hsms;
         status = status with { Hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster), Backups = backups is null ? [] : [backups] };
-        var findings = diagnose(new ServersReader(layout).Add(status, reports.IsCompletedSuccessfully ? await reports : null));
-        return OwnState.Of(new EndpointFiles(layout).Exist ? state : state with { Apis = MachineState.NoApis }, status.Hsms, findings);
+        var findings = diagnose(serversReader.Add(status, answer));
+        return OwnState.Of(state, status.Hsms, findings);
     }
 }

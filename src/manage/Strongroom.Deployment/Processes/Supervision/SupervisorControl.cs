@@ -268,24 +268,48 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
     }
 
-    // A new supervisor replaces the servers. If they served before, the command must not end until they serve again.
+    // A new supervisor replaces the servers. The command must not end until each one that ran before runs again.
     private async Task ReplaceServersAsync(Func<Task> replaceSupervisor, CancellationToken cancel)
     {
-        var wereServing = await DoServersServeAsync(cancel);
+        var before = await AskServersAsync(cancel) ?? [];
+        var awaited = before.Where(part => part.State == ChildState.Running).Select(part => part.Name).ToHashSet();
         await replaceSupervisor();
-        if (wereServing && !await new PollTimer(StartWithin, _time).WaitUntilAsync(() => DoServersServeAsync(cancel), cancel))
+        if (awaited.Count == 0)
         {
-            throw new RefusalException($"The servers of {layout.Root} don't serve after their restart.", Procedures.Reporting.OwnCommand.In(layout, "status"));
+            return;
+        }
+
+        var poll = new PollTimer(StartWithin, _time);
+        while (await FindOutageAsync(awaited, cancel) is { } cause)
+        {
+            if (poll.IsOver)
+            {
+                var status = Procedures.Reporting.OwnCommand.In(layout, "status");
+                throw new RefusalException($"The servers don't serve after their restart: {cause}", status);
+            }
+
+            await poll.PauseAsync(cancel);
         }
     }
 
-    // Only servers that the running supervisor has started count.
-    private async Task<bool> DoServersServeAsync(CancellationToken cancel)
+    // Returns why one of these servers does not run, or null. One that is no longer reported may have been disabled.
+    private async Task<string?> FindOutageAsync(HashSet<string> names, CancellationToken cancel)
+    {
+        if (await AskServersAsync(cancel) is not { } parts)
+        {
+            return "they have not answered";
+        }
+
+        var down = Array.Find(parts, part => names.Contains(part.Name) && part.State != ChildState.Running);
+        return down is null ? null : $"{down.Name}: {down.Cause}";
+    }
+
+    // Returns null unless the servers answer, and the running supervisor has started them.
+    private async Task<ChildReport[]?> AskServersAsync(CancellationToken cancel)
     {
         var children = await AskForReportAsync(cancel) ?? [];
-        var socket = layout.ServersSocket;
-        return children.Any(child => child is { Name: ServersProgram.Name, Starts: > 0 })
-            && ChildReport.DoServersServe(await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel));
+        var areStarted = children.Any(child => child is { Name: ServersProgram.Name, Starts: > 0 });
+        return areStarted ? await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) : null;
     }
 
     private async Task AwaitRenewalAsync(ChildReport former, CancellationToken cancel)

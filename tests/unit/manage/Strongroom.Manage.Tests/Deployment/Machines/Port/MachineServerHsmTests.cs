@@ -96,9 +96,7 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
     {
         if (hasEndpoint)
         {
-            var endpoint = new EndpointFiles(_hsms.Layout);
-            endpoint.CreateFolder();
-            endpoint.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
+            AddEndpoint();
         }
 
         var state = await ServerWith([new("part", ChildState.Running, 0, 0, "")]).ReadStateAsync(Cancel);
@@ -112,11 +110,18 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(true, "ok")]
-    [InlineData(false, "failing")]
-    public async Task State_still_has_the_servers_when_the_time_for_the_hsm_is_over(bool doServersServe, string apis)
+    [InlineData(true, ChildReport.EndpointName, ChildState.Running, "ok")]
+    [InlineData(true, ChildReport.EndpointName, ChildState.Waiting, "failing")]
+    [InlineData(true, ChildReport.KmsName, ChildState.Running, "failing")]
+    [InlineData(false, ChildReport.KmsName, ChildState.Waiting, "none")]
+    public async Task State_has_the_servers_when_the_hsm_is_late(bool hasApis, string part, ChildState its, string apis)
     {
-        var server = ServerWith([new("part", doServersServe ? ChildState.Running : ChildState.Waiting, 0, 0, "")]);
+        if (hasApis)
+        {
+            AddEndpoint();
+        }
+
+        var server = ServerWith([new(part, its, 0, 0, "")]);
         using var late = new CancellationTokenSource();
         await late.CancelAsync();
 
@@ -124,6 +129,13 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
 
         Assert.Equal(("no store", apis), (state!.Hsm, state.Apis));
         Assert.Null(state.Faults);
+    }
+
+    private void AddEndpoint()
+    {
+        var endpoint = new EndpointFiles(_hsms.Layout);
+        endpoint.CreateFolder();
+        endpoint.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
     }
 
     private MachineServer ServerWith(ChildReport[]? reports) =>

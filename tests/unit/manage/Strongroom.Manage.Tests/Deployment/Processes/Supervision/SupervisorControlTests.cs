@@ -224,7 +224,10 @@ public sealed class SupervisorControlTests : IDisposable
             bool Serve() => scenario != "never served" && (areLeftOver || !IsInOutage());
             supervisor.Children = () =>
                 [Waits(supervisor.Verbs.Last() == SupervisorVerb.Renew ? "hsm" : "servers") with { Starts = areLeftOver && IsInOutage() ? 0 : 1 }];
-            servers.Children = () => [Waits("kms") with { State = Serve() ? ChildState.Running : ChildState.Waiting }];
+
+            // The servers also report a KMS that the deployment does not have. It must not be awaited.
+            ChildState State() => Serve() ? ChildState.Running : ChildState.Waiting;
+            servers.Children = () => [Waits("kms"), Waits("endpoint") with { State = State() }];
             var control = new SupervisorControl(_machine.Layout, clock);
 
             var replacing = command == "start" ? control.StartAsync(Cancel) : control.RenewIfOutdatedAsync(Cancel);
@@ -240,6 +243,7 @@ public sealed class SupervisorControlTests : IDisposable
 
             var failure = await Record.ExceptionAsync(() => replacing.WaitAsync(Waiting.Limit, Cancel));
             Assert.Equal(scenario == "stay down" ? typeof(RefusalException) : null, failure?.GetType());
+            Assert.True(failure is null || failure.Message.EndsWith("endpoint: ended", StringComparison.Ordinal));
             Assert.Equal(command == "renew", supervisor.Verbs.Contains(SupervisorVerb.Renew));
         }
         finally
