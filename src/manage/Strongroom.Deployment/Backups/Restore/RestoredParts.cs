@@ -52,6 +52,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             SetAside("KMS and endpoint");
 
             // The running KMS has the old records in memory, and would write them into the restored files. It may also have created its folders again.
+            // The new servers can't serve before the cluster is accepted, so KmsReturn waits for them later.
             await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
             _kms.SetAside(time);
         }

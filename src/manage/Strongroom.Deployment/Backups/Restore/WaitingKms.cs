@@ -2,8 +2,10 @@ using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Kms.Enrolling;
 
 namespace Strongroom.Deployment.Backups.Restore;
 
@@ -11,7 +13,28 @@ namespace Strongroom.Deployment.Backups.Restore;
 public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress, TimeProvider time, RestoreOptions options)
 {
     /// <summary>Finishes a restore that the CloudHSM API or an earlier run began. Returns the missing parts.</summary>
+    /// <exception cref="RefusalException">The cluster serves, but its restored KMS stays down.</exception>
     public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
+    {
+        var cluster = new KmsInBackups(layout).WaitingCluster;
+        var missing = await InstallAsync(cancel);
+
+        // The KMS can't serve before its cluster does. If admins must still accept that, `store accept` waits instead.
+        if (cluster is not null && missing.Count == 0 && await ServesAsync(cluster, cancel))
+        {
+            await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
+        }
+
+        return missing;
+    }
+
+    private async Task<bool> ServesAsync(string cluster, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+        return status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing);
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> InstallAsync(CancellationToken cancel)
     {
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         if (new KmsInBackups(layout).WaitingCluster is not { } waiting)

@@ -31,7 +31,7 @@ internal sealed class SupervisedHsms : IAsyncDisposable
     {
         _pidFile = PidFile.TryTake(Layout, TimeProvider.System)!;
         _supervisor = new(Layout.SupervisorSocket) { Children = ListChildren };
-        _servers = new(Layout.ServersSocket) { Children = () => [new(ChildReport.KmsName, ChildState.Running, 0, 1, "ready")] };
+        _servers = new(Layout.ServersSocket) { Children = () => [KmsReport] };
         _kms = new(Layout.KmsSocket, backlog: 4);
         _serving = _kms.ServeAsync(AnswerAsync, 4, _ => { }, _stop.Token);
 
@@ -52,6 +52,8 @@ internal sealed class SupervisedHsms : IAsyncDisposable
     public PausingClock Time { get; } = new();
 
     public Func<MaintenanceRequest, MaintenanceReport> AnswerKms { get; set; } = _ => Healthy;
+
+    public ChildReport KmsReport { get; set; } = new(ChildReport.KmsName, ChildState.Running, 0, 1, "ready");
 
     public int Reloads => _supervisor.Verbs.Count(verb => verb == SupervisorVerb.Reload);
 

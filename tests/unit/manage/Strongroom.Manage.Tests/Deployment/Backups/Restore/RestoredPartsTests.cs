@@ -4,6 +4,7 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Wire;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
@@ -269,6 +270,25 @@ public sealed class RestoredPartsTests : IDisposable
         var endpoint = new EndpointFiles(site.Layout).Read()!;
         Assert.Equal((chosen, true), (endpoint.Listens.Address, endpoint.IsOfDrill));
         Assert.True(File.Exists(Path.Combine(site.Layout.Root, "restored-settings")));
+    }
+
+    [Theory]
+    [InlineData(true, "The KMS does not serve: its cause")]
+    [InlineData(false, null)]
+    public async Task Waiting_KMS_must_serve_afterwards_if_its_cluster_is_accepted(bool isAccepted, string? refusal)
+    {
+        await using var site = new SupervisedHsms();
+        site.Add(isAccepted ? HsmState.Active : HsmState.Unaccepted);
+        site.KmsReport = site.KmsReport with { State = ChildState.Waiting, Cause = "its cause" };
+        new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        SupervisedHsms.AddKms(site.Layout.RestoredKms);
+        var options = new RestoreOptions(null, null, false, WithoutRegionStore: true, ReplaceEndpoint: true);
+        var waiting = new WaitingKms(site.Layout, site.Folder, site.Time, options);
+
+        var failure = await Record.ExceptionAsync(() => waiting.ReplaceEndpointAsync(Cancel));
+
+        Assert.Equal(refusal, failure?.Message);
     }
 
     [Fact]
