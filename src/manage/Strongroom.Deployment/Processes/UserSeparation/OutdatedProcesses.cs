@@ -103,13 +103,13 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     }
 
     // Quickstart's etcd has three members on this machine. Each must vote again before the next one restarts.
-    private async Task AwaitOwnEtcdAsync(string name, CancellationToken cancel)
+    internal async Task AwaitOwnEtcdAsync(string name, CancellationToken cancel)
     {
-        foreach (var etcd in OwnEtcd.Of(layout, DeploymentFile.Read(layout)))
+        foreach (var etcd in OwnEtcd.Of(layout, DeploymentFile.Read(layout), time))
         {
             if (etcd.Members.FirstOrDefault(member => member.Name == name) is { } restarted)
             {
-                await new PollTimer(TimeSpan.FromMinutes(1), time).WaitUntilAsync(() => etcd.IsHealthyAsync(restarted, cancel), cancel);
+                await etcd.WaitForMemberAsync(restarted, cancel);
             }
         }
     }

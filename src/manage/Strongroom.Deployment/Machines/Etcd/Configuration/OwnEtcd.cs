@@ -30,8 +30,10 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     public IReadOnlyList<EtcdMember> Members => members;
 
     /// <summary>The etcds that <c>up</c> runs for the clusters of a DIR.</summary>
-    public static IEnumerable<OwnEtcd> Of(Layout layout, DeploymentRecord deployment) =>
-        deployment.Clusters.Where(cluster => cluster.Etcd is not null).Select(cluster => new OwnEtcd(layout, cluster.Id, cluster.Etcd!));
+    public static IEnumerable<OwnEtcd> Of(Layout layout, DeploymentRecord deployment, TimeProvider? time = null) =>
+        from cluster in deployment.Clusters
+        where cluster.Etcd is not null
+        select new OwnEtcd(layout, cluster.Id, cluster.Etcd!, time);
 
     /// <summary>How the HSMs of this machine connect to it.</summary>
     public EtcdAccess Access => _files.AccessTo(members);
@@ -107,13 +109,20 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(IsAnyHealthyAsync, cancel))
         {
-            var log = LogFile(members[0]);
-            throw new RefusalException(
-                $"etcd was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 5))}"
-            );
+            throw NotReady("etcd", LogFile(members[0]));
         }
 
         async Task<bool> IsAnyHealthyAsync() => (await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Contains(true);
+    }
+
+    /// <summary>Waits until one member is connected to a majority.</summary>
+    /// <exception cref="RefusalException">It is not after a minute. The message has the end of its log.</exception>
+    internal async Task WaitForMemberAsync(EtcdMember member, CancellationToken cancel)
+    {
+        if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(() => IsHealthyAsync(member, cancel), cancel))
+        {
+            throw NotReady(member.Name, LogFile(member));
+        }
     }
 
     /// <summary>Whether a member answers and is connected to a majority of the members.</summary>
@@ -188,6 +197,12 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
             "--election-timeout",
             "500", // all members are on one machine: a lost leader is replaced within a second
         ];
+    }
+
+    private static RefusalException NotReady(string name, string log)
+    {
+        var lastLines = string.Join('\n', LogTail.Read(log, 5));
+        return new($"{name} was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {log}:\n{lastLines}");
     }
 
     private static string PeerUrl(EtcdMember member) => $"https://{member.Address}:{Ports.EtcdPeer}";

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Processes.UserSeparation;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Etcd.Configuration;
 
@@ -108,6 +109,22 @@ public sealed class OwnEtcdTests : IDisposable
             restarts.Add($"{name} {(EtcdCertificates.ReadAuthority(Own.Access) == old ? "old" : "new")}");
             return Task.CompletedTask;
         }
+    }
+
+    [Fact]
+    public async Task Restart_of_outdated_members_stops_with_the_log_of_one_that_does_not_return()
+    {
+        CreateCertificates();
+        _machine.Save(_machine.Cluster with { Etcd = _members });
+        await File.WriteAllTextAsync(Files.LogOf("etcd-b"), "the cause\n", Cancel);
+
+        var waiting = new OutdatedProcesses(_machine.Layout, _clock).AwaitOwnEtcdAsync("etcd-b", Cancel);
+        await Task.WhenAny(waiting, _clock.NextWaitAsync());
+        _clock.Advance(TimeSpan.FromSeconds(61));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => waiting.WaitAsync(Waiting.Limit, Cancel));
+
+        Assert.StartsWith("etcd-b was not ready", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith("the cause", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
