@@ -51,6 +51,12 @@ public static class RepositoryJob
 
         run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
+        if (former == shared)
+        {
+            AdviseAfterSwitch(run, repository);
+            return;
+        }
+
         if (PlaceOf(former) == PlaceOf(repository))
         {
             return;
@@ -66,7 +72,7 @@ public static class RepositoryJob
     internal static async Task CloseAsync(JobRun run, Job job, CancellationToken cancel)
     {
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
-        AdviseChecklist(run, ArgumentsOf(job).Store);
+        AdviseAfterSwitch(run, ArgumentsOf(job).Store);
     }
 
     internal static ProcedureStep[] Probe(JobTurn turn)
@@ -149,6 +155,13 @@ public static class RepositoryJob
                 );
             }
         }
+    }
+
+    // For a command that begins after this machine has switched. It no longer knows the former repository.
+    private static void AdviseAfterSwitch(JobRun run, RegionRecord repository)
+    {
+        AdviseChecklist(run, repository);
+        run.Progress.Line("Backups of lost or removed machines are not copied. Keep any former repository for them.");
     }
 
     private static void AdviseChecklist(JobRun run, RegionRecord repository) =>

@@ -71,6 +71,7 @@ public sealed class JobProceduresTests
             var printed = string.Join('\n', progress.Reports.Select(report => report.Text));
             var advice = $"Correct your checklist: a restore now needs --repository {next.Store}.\n{former} gets no new backups.";
             Assert.Contains($"every machine stores the backups of {region} in {next.Store},", printed, StringComparison.Ordinal);
+            Assert.Contains("of lost or removed machines are not copied. Keep", printed, StringComparison.Ordinal);
             Assert.True(!isInOneRun || printed.Contains(advice, StringComparison.Ordinal), printed);
             Assert.Equal($"{next.Store}\n", await File.ReadAllTextAsync(Path.Combine(former, $"{machine.Cluster.Cluster}.moved"), Cancel));
             var copy = Path.Combine(next.Store, Path.GetFileName(earlier.File));
@@ -97,8 +98,15 @@ public sealed class JobProceduresTests
             Assert.Contains("not the same folder", stopped.Message, StringComparison.Ordinal);
 
             var progress = await RunJobAsync(site, machine, run => run.ContinueAsync(name: null, Cancel));
+            var repeated = await RunJobAsync(site, machine, run => RepositoryJob.RunAsync(run, region, next, Cancel));
 
-            Assert.Equal($"Correct your checklist: a restore now needs --repository {next.Store}.", progress.Reports.Last().Text);
+            string[] advice =
+            [
+                $"Correct your checklist: a restore now needs --repository {next.Store}.",
+                "Backups of lost or removed machines are not copied. Keep any former repository for them.",
+            ];
+            Assert.Equal(advice, progress.Reports.TakeLast(2).Select(report => report.Text));
+            Assert.Equal(advice, repeated.Reports.TakeLast(2).Select(report => report.Text));
             Assert.Contains(progress.Reports, report => report.Text == "backing up");
             Assert.True(Directory.Exists(site["next/.strongroom-store"]));
             Assert.False(Directory.Exists(site["below/.strongroom-store"]));
