@@ -93,7 +93,12 @@ internal static class StatusTables
             _ => new(hsm.State.ToText(), Tone.Waiting),
         };
 
-    private static Cell[] ServiceRow(HsmStatus hsm) => [hsm.Hsm, hsm.Cluster, StateOf(hsm), hsm.Address, Duration(TimeSpan.FromSeconds(hsm.UptimeSeconds))];
+    private static Cell[] ServiceRow(HsmStatus hsm) => [hsm.Hsm, hsm.Cluster, StateOf(hsm), hsm.Address, UptimeOf(hsm)];
+
+    private static string UptimeOf(HsmStatus hsm) => IfAnswered(hsm, Duration(TimeSpan.FromSeconds(hsm.UptimeSeconds)));
+
+    // Only the HSM itself knows these values. Without its answer, the status has zeros in their place.
+    private static string IfAnswered(HsmStatus hsm, string value) => hsm.Report.Version is null ? "-" : value;
 
     private static Cell[] EtcdRow(EtcdStatus member) =>
         [
@@ -111,8 +116,8 @@ internal static class StatusTables
             Number(hsm.Report.Module.Users),
             Number(hsm.Report.Module.Keys),
             Number(hsm.Report.Module.Sessions),
-            Number(hsm.Report.Version is null ? null : hsm.Report.Module.Signatures),
-            $"{hsm.Epoch}/{hsm.Sequence}",
+            IfAnswered(hsm, Number(hsm.Report.Module.Signatures)),
+            IfAnswered(hsm, $"{hsm.Epoch}/{hsm.Sequence}"),
             hsm.Starts.ToString(CultureInfo.InvariantCulture),
         ];
 

@@ -80,10 +80,10 @@ public sealed class StatusTablesTests
             vault: not serving: its port is taken
             HSM cluster state address up
             hsm-a cluster-a active 10.0.0.1 2 min
-            hsm-b cluster-a sealed 10.0.0.2 9 s
+            hsm-b cluster-a sealed 10.0.0.2 -
             HSM users keys sessions signatures epoch/seq starts
             hsm-a 21 22 23 24 13/19 12
-            hsm-b - - - - 33/14 32
+            hsm-b - - - - - 32
             etcd state address starts
             one healthy 10.0.0.1:2379 52
             two cut off 10.0.0.3:2379 -
@@ -110,9 +110,9 @@ public sealed class StatusTablesTests
             """
             /srv: no supervisor runs
             HSM cluster state address up
-            hsm-b cluster-a no answer 10.0.0.2 9 s
+            hsm-b cluster-a no answer 10.0.0.2 -
             HSM users keys sessions signatures epoch/seq starts
-            hsm-b - - - - 33/14 32
+            hsm-b - - - - - 32
             """,
             (await Printed.OfAsync(() => StatusTables.Show(silent, new([])))).Text
         );
