@@ -41,6 +41,9 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Tests replace this to choose how etcd ends.</summary>
+    internal string EtcdProgram { get; init; } = "etcd";
+
     /// <summary>Runs until it is stopped. It waits until the owner has shared the folder, also after DIR was replaced.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -139,7 +142,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     {
         var data = LaunchedEtcd.DataIn(arguments);
         var owner = UnixUser.OfPeer(caller.Socket);
-        var running = RunAsync(LauncherUnit.EtcdPart, StartInfo(["etcd", .. arguments], OwnEtcd.Environment), caller, callerLeft);
+        var start = StartInfo([EtcdProgram, .. arguments], OwnEtcd.Environment);
+        var running = RunAsync(LauncherUnit.EtcdPart, start, caller, callerLeft);
         await LaunchedEtcd.KeepSharedAsync(() => SharedFolder.Share(data, owner, UnixUser.Own, canWrite: true), Interval, running, log);
         if (await running == 0)
         {

@@ -51,6 +51,34 @@ public sealed class LauncherTests : EmptyDeployment
     }
 
     [Theory]
+    [InlineData("exit 0", true)]
+    [InlineData("exit 1", false)]
+    [InlineData("kill -KILL $$", false)]
+    public async Task Launcher_reports_success_only_when_etcd_exits_with_0(string ending, bool isSuccess)
+    {
+        Guest.SkipWithoutAcls();
+        using var stop = new CancellationTokenSource();
+        using var output = new MemoryStream();
+        var unit = LauncherUnit.OfEtcd(Layout);
+        Directory.CreateDirectory(unit.Folder);
+        SharedFolder.Share(unit.Folder, UnixUser.Own, Guest.Id, canWrite: true);
+        var arguments = LaunchedProgram.WithArguments(["-c", $"echo started; {ending}", "--data-dir", At("data")]);
+        var running = new Launcher(Layout, unit, NullLogger.Instance) { EtcdProgram = "/bin/sh" }.RunAsync(stop.Token);
+        try
+        {
+            var launched = LaunchedProgram.RunAsync(Layout, unit, "etcd", () => [arguments], output, Cancel);
+
+            Assert.Equal(isSuccess, await launched.WaitAsync(Waiting.Limit, Cancel));
+            Assert.StartsWith("started\n", Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Waiting.Limit, Cancel);
+        }
+    }
+
+    [Theory]
     [InlineData("servers", "echo $GIVEN; echo error >&2; exit 3", false, 3, "value\nerror\n")]
     [InlineData("servers", "exec sleep 200", true, 128 + 15, "the process of the servers was ended by signal 15\n")]
     [InlineData("etcd", "exec sleep 200", true, NamedShell.Killed, "")]
