@@ -181,18 +181,39 @@ public sealed class LogShippingTests : IAsyncDisposable
     public async Task Signed_calls_reach_the_repository()
     {
         AddRepository("store");
-        using var log = new TrailLog(new TrailFolders(_machine.Layout).Present, long.MaxValue, _clock);
-        var head = new AuditHead("cluster", "trail-a", 0, 1, default, _clock.Now, new byte[1]);
-        var marker = new TrailMarker(log, (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), _clock) { Writer = () => ("a", "") };
-        var line = Encoding.UTF8.GetBytes("""{"readOnly":true}""");
-        log.Append(line, [line.Length]);
-        await marker.RunAsync(isLast: true, Cancel);
+        await LogSignedCallAsync();
 
         await _shipping.SendCallsAsync(Cancel);
 
         var source = Assert.Single(await Store.ListSourcesAsync(Cancel));
         await new LogFetcher(Store, _machine["copies"]).FetchAsync(source, Cancel);
         Assert.Single(TrailSearch.All.Read(_machine[$"copies/{source}"]));
+    }
+
+    [Fact]
+    public async Task Trail_may_delete_a_part_once_it_was_read_back()
+    {
+        const long Limit = 1L << 30;
+        _machine.AddKms(trailGigabytes: 1);
+        AddRepository("store");
+        await LogSignedCallAsync();
+        var newest = Assert.Single(TrailPart.In(new TrailFolders(_machine.Layout).Present));
+        var older = newest with { Day = newest.Day.AddDays(-1), Form = PartForm.Compressed };
+        await File.WriteAllTextAsync(older.File, "calls", Cancel);
+        await File.WriteAllTextAsync(older.Marks, "marks\n", Cancel);
+
+        // The newest half of the limit is not read back. A sparse file fills it, and only its marked lines are sent.
+        await using (var sparse = File.OpenWrite(newest.File))
+        {
+            sparse.SetLength(Limit / 2);
+        }
+
+        Assert.False(_shipping.IsTrailTooLarge(Limit + 1));
+
+        await _shipping.SendCallsAsync(Cancel);
+
+        Assert.Equal(older.Name, Assert.Single(_shipping.StoredParts));
+        Assert.True(_shipping.IsTrailTooLarge(Limit + 1));
     }
 
     [Theory]
@@ -383,6 +404,16 @@ public sealed class LogShippingTests : IAsyncDisposable
         Assert.Equal(1u, StoredReceipt.Read(_audit));
         Assert.Equal(1u, StoredReceipt.Read(audit));
         Assert.Equal(2, (await Store.ListSourcesAsync(Cancel)).Length);
+    }
+
+    private async Task LogSignedCallAsync()
+    {
+        using var log = new TrailLog(new TrailFolders(_machine.Layout).Present, long.MaxValue, _clock);
+        var head = new AuditHead("cluster", "trail-a", 0, 1, default, _clock.Now, new byte[1]);
+        var marker = new TrailMarker(log, (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), _clock) { Writer = () => ("a", "") };
+        var line = Encoding.UTF8.GetBytes("""{"readOnly":true}""");
+        log.Append(line, [line.Length]);
+        await marker.RunAsync(isLast: true, Cancel);
     }
 
     private void Write(string name, string text) => File.WriteAllText(Path.Combine(_audit, name), text);
