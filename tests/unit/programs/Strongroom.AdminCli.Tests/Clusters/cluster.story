@@ -168,6 +168,20 @@ No HSM is sealed.
 $ strongroom app show app $ADMIN
 kept app
 
+# With two clusters, an admin logs in to the one that --cluster names.
+$ strongroom cluster create --ceremony safe
+ok {SECOND} is created in
+$ strongroom setting list $ADMIN
+2> There are several clusters
+[exit 1]
+$ strongroom setting list --cluster $CLUSTER $ADMIN
+wrap-with-trusted
+$ strongroom setting list --cluster $SECOND $ADMIN
+2> $SECOND is not initialised yet
+[exit 1]
+$ strongroom cluster delete $SECOND --yes
+ok $SECOND is deleted
+
 $ strongroom cluster delete
 2> This deletes $CLUSTER for good: users (2), keys (1)
 2> The passphrase of $HSM opens its backups
