@@ -27,6 +27,10 @@ $ openssl s_client -connect $ADDRESS:18443 -tls1_2 -brief -cert $SITE/xks.crt -k
 $ openssl s_client -connect $ADDRESS:18443 -tls1_2 -brief
 [exit 1]
 
+# An empty text turns client certificates off.
+$ strongroom xks enable $PROXY --listen $ADDRESS:18443 --password-file $PASSWORD --client-authority ''
+$ until openssl s_client -connect $ADDRESS:18443 -tls1_2 -brief
+
 $ strongroom xks store create team
 2> A key store needs a key
 [exit 1]
