@@ -98,7 +98,8 @@ public sealed class JobProceduresTests
             Assert.Contains("not the same folder", stopped.Message, StringComparison.Ordinal);
 
             var progress = await RunJobAsync(site, machine, run => run.ContinueAsync(name: null, Cancel));
-            var repeated = await RunJobAsync(site, machine, run => RepositoryJob.RunAsync(run, region, next, Cancel));
+            var repeated = new Interruptions(machine.Layout, false, _ => { });
+            await RepositoryJob.RunAsync(new(machine.Layout, machine.Cluster, machine, repeated), region, next, Cancel);
 
             string[] advice =
             [
