@@ -140,8 +140,18 @@ internal sealed class Template
         return template;
     }
 
-    private static bool EqualsFirstOfItsType(ReadOnlySpan<RawAttribute> attributes, RawAttribute repeated) =>
-        IsSame(attributes.ToArray().First(attribute => attribute.Type == repeated.Type), repeated);
+    private static bool EqualsFirstOfItsType(ReadOnlySpan<RawAttribute> attributes, RawAttribute repeated)
+    {
+        foreach (RawAttribute first in attributes)
+        {
+            if (first.Type == repeated.Type)
+            {
+                return IsSame(first, repeated);
+            }
+        }
+
+        return false;
+    }
 
     private static bool IsSame(RawAttribute one, RawAttribute other) =>
         one.Type == other.Type
