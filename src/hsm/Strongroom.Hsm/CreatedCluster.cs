@@ -34,7 +34,7 @@ public sealed record CreatedCluster(Module Module, string Code)
     private static string DrawCode()
     {
         Span<byte> bytes = stackalloc byte[CodeLength];
-        RandomSource.Fill(bytes);
+        RandomSource.FillSecret(bytes);
         Span<char> code = stackalloc char[CodeLength];
         for (int i = 0; i < CodeLength; i++)
         {

@@ -14,8 +14,8 @@ public static unsafe partial class RandomSource
     public static void Fill(Span<byte> output) => Generate(LibCrypto.RAND_get0_public(LibCrypto.Context), output);
 
     /// <summary>
-    /// Generates bytes that must stay secret: keys. It uses a separate generator, so that public output reveals nothing about keys. SP
-    /// 800-90A 8.6.7 allows this.
+    /// Generates bytes that must stay secret: keys, seeds and one-time codes. It uses a separate generator, so that
+    /// public output reveals nothing about them. SP 800-90A 8.6.7 allows this.
     /// </summary>
     public static void FillSecret(Span<byte> output) => Generate(LibCrypto.RAND_get0_private(LibCrypto.Context), output);
 

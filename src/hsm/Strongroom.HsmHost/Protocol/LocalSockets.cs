@@ -36,7 +36,7 @@ internal static class LocalSockets
         }
 
         var secret = new byte[SecretSize];
-        RandomSource.Fill(secret);
+        RandomSource.FillSecret(secret);
         return peer.Socket.TryConnectLocally(request.Name.Span, secret) ? new ConnectLocalSocketReply(secret, LocalSocket.OwnUser()) : Unreachable;
     }
 

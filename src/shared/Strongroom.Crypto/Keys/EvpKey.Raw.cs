@@ -14,7 +14,7 @@ public sealed unsafe partial class EvpKey
     public static EvpKey GenerateRaw(RawCurve curve)
     {
         using var seed = SecretBuffer.Allocate(RawCurve.KeySize);
-        RandomSource.Fill(seed.Span);
+        RandomSource.FillSecret(seed.Span);
         var generated = OpenRawPrivate(curve, seed.Span);
         PairwiseConsistency.Test(generated);
         return generated;

@@ -75,7 +75,7 @@ public static class PairwiseConsistency
     private static bool Agrees(EvpKey privateHalf, EvpKey publicHalf, RawCurve curve)
     {
         Span<byte> secret = stackalloc byte[RawCurve.KeySize];
-        RandomSource.Fill(secret);
+        RandomSource.FillSecret(secret);
         using var other = EvpKey.OpenRawPrivate(curve, secret);
         using var otherPublic = EvpKey.OpenRawPublic(curve, other.ReadRawPublic());
         using var mine = privateHalf.Agree(otherPublic);
