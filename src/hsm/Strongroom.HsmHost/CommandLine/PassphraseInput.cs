@@ -18,7 +18,7 @@ internal static class PassphraseInput
     /// differ, or the text is not secret.</exception>
     public static Memory<byte> ReadNew(string hsm, bool fromPipe)
     {
-        var passphrase = fromPipe ? FromPipe(isNew: true)[0] : AskTwice(hsm);
+        Memory<byte> passphrase = fromPipe ? NewFromPipe() : AskTwice(hsm, FromTerminal);
         if (PublicText.Describe(passphrase.Span) is not { } what)
         {
             return passphrase;
@@ -31,14 +31,19 @@ internal static class PassphraseInput
         );
     }
 
-    private static Memory<byte> AskTwice(string hsm)
+    /// <summary>Returns the normalised form of a new passphrase, and clears both entries.</summary>
+    /// <param name="ask">Shows a prompt, and returns the entry.</param>
+    internal static byte[] AskTwice(string hsm, Func<string, Memory<byte>> ask)
     {
         Console.Error.WriteLine($"Choose a passphrase for {hsm}. It is needed after every start; without it the keys are lost.");
-        var first = FromTerminal("New passphrase: ");
-        var second = FromTerminal("The same again: ");
-        var isSame = CryptographicOperations.FixedTimeEquals(first.Span, second.Span);
-        CryptographicOperations.ZeroMemory(second.Span);
-        return isSame ? Forms(first.Span)[0] : throw new PassphraseException("the two passphrases differ");
+        using var first = new ClearedBytes(ask("New passphrase: "));
+        using var second = new ClearedBytes(ask("The same again: "));
+        if (!CryptographicOperations.FixedTimeEquals(first.Bytes.Span, second.Bytes.Span))
+        {
+            throw new PassphraseException("the two passphrases differ");
+        }
+
+        return TypedText.Normalize(first.Bytes.Span);
     }
 
     /// <summary>
@@ -46,7 +51,16 @@ internal static class PassphraseInput
     /// because passphrases set with earlier releases are the text as typed, not normalised. Those set with the first release are the exact bytes
     /// of the line, including a byte-order mark and a carriage return.
     /// </summary>
-    public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt) => fromPipe ? FromPipe(isNew: false) : Forms(FromTerminal(prompt).Span);
+    public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt)
+    {
+        if (fromPipe)
+        {
+            return ExistingFromPipe();
+        }
+
+        using var typed = new ClearedBytes(FromTerminal(prompt));
+        return Forms(typed.Bytes.Span);
+    }
 
     /// <summary>Sends the forms of a passphrase until one is accepted, and clears them. Use it only where refusals are not counted.</summary>
     /// <returns>Null if a form was accepted, otherwise the cause of the first refusal.</returns>
@@ -71,22 +85,37 @@ internal static class PassphraseInput
         }
     }
 
-    private static Memory<byte>[] FromPipe(bool isNew)
+    private static byte[] NewFromPipe()
     {
-        using var line = SecretLine.Read(SecretPipe.Shared, MaxLength) ?? throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
-        if (line.Text.IsEmpty)
-        {
-            throw new PassphraseException("no passphrase was given");
-        }
-
-        if (isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
+        using var line = ReadLine();
+        if (SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
         {
             throw new PassphraseException($"the passphrase can't be read: {fault}");
         }
 
+        return TypedText.Normalize(line.Text.Span);
+    }
+
+    private static Memory<byte>[] ExistingFromPipe()
+    {
+        using var line = ReadLine();
         var isUnchanged = line.Text.Span.SequenceEqual(line.SavedBytes.Span);
         return isUnchanged ? Forms(line.Text.Span) : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
     }
+
+    private static SecretLine ReadLine()
+    {
+        var line = SecretLine.Read(SecretPipe.Shared, MaxLength) ?? throw TooLong();
+        if (line.Text.IsEmpty)
+        {
+            line.Dispose();
+            throw new PassphraseException("no passphrase was given");
+        }
+
+        return line;
+    }
+
+    private static PassphraseException TooLong() => new($"a passphrase can have at most {MaxLength} bytes");
 
     // FormsOf would drop a byte-order mark. But the file's own is already removed, so this one is part of the secret.
     private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
@@ -100,7 +129,7 @@ internal static class PassphraseInput
         return copy;
     }
 
-    /// <summary>Reads a line from the terminal without showing it. The line can be empty.</summary>
+    /// <summary>Reads a line from the terminal without showing it. The caller must clear it. It can be empty.</summary>
     /// <param name="what">Names the secret in messages.</param>
     public static Memory<byte> ReadHidden(string prompt, string what)
     {
@@ -110,8 +139,9 @@ internal static class PassphraseInput
         }
 
         var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true); // Room for one more UTF-8 character.
+        using var clearedOnExit = new ClearedBytes(bytes); // It also contains characters that Backspace has removed.
         var length = ReadKeys(bytes, prompt);
-        return length <= MaxLength ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
+        return length <= MaxLength ? Pinned(bytes.AsSpan(0, length)) : throw TooLong();
     }
 
     private static Memory<byte> FromTerminal(string prompt) =>

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 
@@ -110,18 +109,9 @@ internal static class RootsOption
     /// </summary>
     public static byte[] ReadPassphrase(ParseResult parsed, string folder)
     {
+        var file = parsed.GetValue(PassphraseFile);
         var roots = new CeremonyRoots(folder);
-        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs")) : [];
-        try
-        {
-            roots.Check(passphrase);
-            return passphrase;
-        }
-        catch
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
-            throw;
-        }
+        return roots.ReadPassphrase(() => SecretInput.ReadExisting(file, "Passphrase of the identity CAs"));
     }
 
     /// <summary>Returns the given options for the identity CAs, for a command that continues this one.</summary>

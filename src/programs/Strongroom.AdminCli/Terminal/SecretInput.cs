@@ -17,7 +17,11 @@ internal static class SecretInput
     /// <param name="prompt">The text of the prompt, such as "Password of admin".</param>
     /// <param name="confirm">Whether the user has to type the secret twice, because it is new.</param>
     /// <returns>The secret in UTF-8, without the end of the line.</returns>
-    public static byte[] Read(string? file, string prompt, bool confirm = false) => ReadAll(file, prompt, confirm)[0];
+    public static byte[] Read(string? file, string prompt, bool confirm = false)
+    {
+        var forms = ReadAll(file, prompt, confirm);
+        return TypedText.KeepFirstForm(forms);
+    }
 
     /// <summary>
     /// Reads a secret that was set earlier. Returns the forms in which different releases stored it: converted to one Unicode form, as it was typed, and, if
@@ -58,27 +62,17 @@ internal static class SecretInput
             return FirstLine(Console.OpenStandardInput(), "standard input", prompt, isNew: confirm);
         }
 
-        var secret = ReadTyped(prompt);
+        using var secret = new ClearedBytes(ReadTyped(prompt));
         if (confirm)
         {
-            var repeated = ReadTyped(prompt + ", again");
-            var areEqual = CryptographicOperations.FixedTimeEquals(secret, repeated);
-            CryptographicOperations.ZeroMemory(repeated);
-            if (!areEqual)
+            using var repeated = new ClearedBytes(ReadTyped(prompt + ", again"));
+            if (!CryptographicOperations.FixedTimeEquals(secret.Bytes.Span, repeated.Bytes.Span))
             {
-                CryptographicOperations.ZeroMemory(secret);
                 throw new RefusalException("The two entries differ.", "Nothing was changed; try again.");
             }
         }
 
-        return ToFormsAndClear(secret);
-    }
-
-    private static byte[][] ToFormsAndClear(byte[] text)
-    {
-        var forms = TypedText.FormsOf(text);
-        CryptographicOperations.ZeroMemory(text);
-        return forms;
+        return TypedText.FormsOf(secret.Bytes.Span);
     }
 
     private static FileStream Open(string file)
@@ -119,10 +113,10 @@ internal static class SecretInput
             throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {publicKind}.", "Put the secret on that line.");
         }
 
-        var text = line.Text.ToArray();
+        var forms = TypedText.FormsOf(line.Text.Span);
         var saved = line.SavedBytes.Span;
         saved = saved.EndsWith("\r"u8) ? saved[..^1] : saved;
-        return saved.SequenceEqual(text) ? ToFormsAndClear(text) : [.. ToFormsAndClear(text), saved.ToArray()];
+        return saved.SequenceEqual(line.Text.Span) ? forms : [.. forms, saved.ToArray()];
     }
 
     private static byte[] ReadTyped(string prompt)

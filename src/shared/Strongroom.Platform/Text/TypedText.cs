@@ -63,6 +63,25 @@ public static class TypedText
         return [.. forms];
     }
 
+    /// <summary>Returns the first form of a secret, which the caller clears. Clears the other forms.</summary>
+    public static byte[] KeepFirstForm(byte[][] forms)
+    {
+        ArgumentNullException.ThrowIfNull(forms);
+        ClearForms(forms, except: forms[0]);
+        return forms[0];
+    }
+
+    /// <summary>Clears the forms of a secret.</summary>
+    /// <param name="except">the form that is still needed, or null</param>
+    public static void ClearForms(byte[][] forms, byte[]? except)
+    {
+        ArgumentNullException.ThrowIfNull(forms);
+        foreach (var form in forms.Where(other => !ReferenceEquals(other, except)))
+        {
+            CryptographicOperations.ZeroMemory(form);
+        }
+    }
+
     /// <summary>Whether UTF-8 has U+FFFD for wrongly encoded letters. That would make passwords equal.</summary>
     public static bool HasLostLetters(ReadOnlySpan<byte> secret) => secret.IndexOf("\uFFFD"u8) >= 0;
 

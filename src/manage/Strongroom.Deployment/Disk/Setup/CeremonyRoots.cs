@@ -163,9 +163,41 @@ public sealed class CeremonyRoots(string folder)
     private IdentityCertificates Certify(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now) =>
         new(Issue(RootKind.Owner, request, passphrase, now), Issue(RootKind.Manufacturer, request, passphrase, now));
 
-    /// <summary>Returns the first passphrase that opens the roots. The last one is returned without a test.</summary>
+    /// <summary>Returns the checked passphrase, which the caller clears. Empty if the keys are not encrypted.</summary>
+    /// <param name="ask">Returns the forms of the passphrase. Only called if the keys are encrypted.</param>
+    public byte[] ReadPassphrase(Func<byte[][]> ask)
+    {
+        var passphrase = AreEncrypted ? Choose(ask()) : [];
+        try
+        {
+            Check(passphrase);
+            return passphrase;
+        }
+        catch
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Returns the first passphrase that opens the roots, and clears the others. The last one is returned without a
+    /// test.
+    /// </summary>
     /// <param name="passphrases">At least one passphrase.</param>
-    public byte[] Choose(byte[][] passphrases) => passphrases[..^1].FirstOrDefault(Opens) ?? passphrases[^1];
+    public byte[] Choose(byte[][] passphrases)
+    {
+        byte[]? chosen = null;
+        try
+        {
+            chosen = passphrases[..^1].FirstOrDefault(Opens) ?? passphrases[^1];
+            return chosen;
+        }
+        finally
+        {
+            TypedText.ClearForms(passphrases, except: chosen);
+        }
+    }
 
     private bool Opens(byte[] passphrase)
     {

@@ -141,8 +141,9 @@ internal sealed class ClusterAdmins(
         if (!_passwords.TryGetValue(admin, out var forms))
         {
             var file = answers.PasswordFiles.GetValueOrDefault(admin);
+            var promptForNew = $"New password of the admin {admin}, 8 to 32 characters";
             forms = isNew
-                ? [readSecret(file, $"New password of the admin {admin}, 8 to 32 characters", isNew: true)[0]]
+                ? [TypedText.KeepFirstForm(readSecret(file, promptForNew, isNew: true))]
                 : readSecret(file, $"Password of the admin {admin}", isNew: false);
             _passwords.Add(admin, forms);
         }

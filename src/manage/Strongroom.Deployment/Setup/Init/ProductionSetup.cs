@@ -142,14 +142,9 @@ public sealed class ProductionSetup(
 
     public override byte[] ReadRootsPassphrase()
     {
-        if (_rootsPassphrase is null)
-        {
-            _rootsPassphrase = Roots.AreEncrypted
-                ? Roots.Choose(readSecret(answers.CeremonyPassphraseFile, "Passphrase of the identity CAs and the cluster's CA", isNew: false))
-                : [];
-            Roots.Check(_rootsPassphrase);
-        }
-
+        var prompt = "Passphrase of the identity CAs and the cluster's CA";
+        var file = answers.CeremonyPassphraseFile;
+        _rootsPassphrase ??= Roots.ReadPassphrase(() => readSecret(file, prompt, isNew: false));
         return _rootsPassphrase;
     }
 
@@ -278,7 +273,8 @@ public sealed class ProductionSetup(
 
     private void CreateRoots()
     {
-        _rootsPassphrase = readSecret(answers.CeremonyPassphraseFile, "New passphrase of the identity CAs and the cluster's CA", isNew: true)[0];
+        var prompt = "New passphrase of the identity CAs and the cluster's CA";
+        _rootsPassphrase = TypedText.KeepFirstForm(readSecret(answers.CeremonyPassphraseFile, prompt, isNew: true));
         Roots.Create(answers.Organisation!, _rootsPassphrase, time.GetUtcNow());
         progress.Done($"made two identity CAs in {answers.Ceremony}");
     }

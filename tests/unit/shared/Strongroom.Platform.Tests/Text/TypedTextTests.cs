@@ -31,6 +31,15 @@ public sealed class TypedTextTests
         Assert.Contains(Encoding.UTF8.GetBytes(stored), TypedText.FormsOf(Encoding.UTF8.GetBytes(typed)));
 
     [Fact]
+    public void KeepFirstForm_clears_the_other_forms()
+    {
+        var forms = TypedText.FormsOf("u\u0308"u8);
+
+        Assert.Equal("\u00FC"u8.ToArray(), TypedText.KeepFirstForm(forms));
+        Assert.Equal(new byte[3], forms[1]);
+    }
+
+    [Fact]
     public void Bytes_that_are_not_text_are_unchanged() => Assert.Equal([0x50, 0xFC, 0x66], TypedText.Normalize([0x50, 0xFC, 0x66]));
 
     [Fact]

@@ -107,14 +107,17 @@ public sealed class CeremonyRootsTests : EmptyDeployment
     }
 
     [Fact]
-    public void Choose_takes_the_last_passphrase_only_when_no_other_opens_both_roots()
+    public void Choose_takes_the_last_passphrase_only_when_no_other_opens_both_roots_and_clears_the_rest()
     {
         Roots.Create("Example", [], Now);
         byte[][] passphrases = ["first"u8.ToArray(), "last"u8.ToArray()];
         Assert.Same(passphrases[0], Roots.Choose(passphrases));
+        Assert.Equal("first"u8.ToArray(), passphrases[0]);
+        Assert.Equal(new byte[4], passphrases[1]);
 
         Put("ceremony/manufacturer-root.key", Text("ceremony/owner-root.key"));
         Assert.Same(passphrases[1], Roots.Choose(passphrases));
+        Assert.Equal(new byte[5], passphrases[0]);
         Refused("can't be opened", () => Roots.Check([]));
 
         File.Delete(At("ceremony/manufacturer-root.key"));
