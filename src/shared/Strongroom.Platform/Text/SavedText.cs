@@ -10,6 +10,7 @@ namespace Strongroom.Files;
 public static class SavedText
 {
     private const int MaxPemLength = 16 << 20;
+    private const int PieceLength = 4096;
     private static readonly Encoding Utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>Converts a text to UTF-8 without a byte-order mark.</summary>
@@ -59,25 +60,31 @@ public static class SavedText
     /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
     public static byte[] ReadPemOrDerFile(string path)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        using var file = OpenUnbuffered(path);
         using var content = new MemoryStream();
-        var piece = new byte[4096];
+        var piece = new byte[PieceLength];
         for (var count = file.Read(piece); count > 0; count = file.Read(piece))
         {
-            if (content.Length + count > MaxPemLength)
-            {
-                throw new IOException($"Cannot read {path}: a PEM file can have at most 16 MiB.");
-            }
-
-            content.Write(piece, 0, count);
+            AppendWithinLimit(content, piece.AsSpan(0, count), path);
         }
 
         return content.ToArray();
     }
 
     /// <inheritdoc cref="ReadPemFile"/>
-    public static async Task<string> ReadPemFileAsync(string path, CancellationToken cancel) =>
-        Decode(await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false));
+    public static async Task<string> ReadPemFileAsync(string path, CancellationToken cancel)
+    {
+        using var file = OpenUnbuffered(path);
+        using var content = new MemoryStream();
+        var piece = new byte[PieceLength];
+        int count;
+        while ((count = await file.ReadAsync(piece, cancel).ConfigureAwait(false)) > 0)
+        {
+            AppendWithinLimit(content, piece.AsSpan(0, count), path);
+        }
+
+        return Decode(content.ToArray());
+    }
 
     /// <summary>Returns why a text is neither UTF-8 nor UTF-16, or null if it is one of them.</summary>
     public static string? FaultOf(ReadOnlySpan<byte> saved) => TextFault.Find(saved);
@@ -98,6 +105,19 @@ public static class SavedText
     {
         var (encoding, mark) = EncodingOf(saved);
         return encoding.GetString(saved.AsSpan(mark));
+    }
+
+    private static FileStream OpenUnbuffered(string path) => File.Open(path, new FileStreamOptions { BufferSize = 0 });
+
+    // A pipe or a device has no length that could be checked first.
+    private static void AppendWithinLimit(MemoryStream content, ReadOnlySpan<byte> piece, string path)
+    {
+        if (content.Length + piece.Length > MaxPemLength)
+        {
+            throw new IOException($"Cannot read {path}: a PEM file can have at most 16 MiB.");
+        }
+
+        content.Write(piece);
     }
 
     private static string ToText(string path, byte[] saved) =>

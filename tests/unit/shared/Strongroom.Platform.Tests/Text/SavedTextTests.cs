@@ -118,6 +118,24 @@ public sealed class SavedTextTests
         File.Delete(path);
     }
 
+    [Fact]
+    public async Task Pem_file_is_refused_when_it_has_more_than_16_MiB()
+    {
+        const int MaxLength = 16 << 20;
+        var cancel = TestContext.Current.CancellationToken;
+        using var folder = new TemporaryDirectory();
+        var path = folder["long.pem"];
+        await File.WriteAllBytesAsync(path, new byte[MaxLength], cancel);
+        var longest = await SavedText.ReadPemFileAsync(path, cancel);
+        Assert.Equal(MaxLength, longest.Length);
+
+        await File.AppendAllTextAsync(path, "x", cancel);
+
+        var refusal = await Assert.ThrowsAsync<IOException>(() => SavedText.ReadPemFileAsync(path, cancel));
+        Assert.Equal($"Cannot read {path}: a PEM file can have at most 16 MiB.", refusal.Message);
+        Assert.Throws<IOException>(() => SavedText.ReadPemFile(path));
+    }
+
     private static string Name(Encoding encoding) => $"{encoding.WebName}{(encoding.Preamble.Length > 0 ? " with a mark" : "")}";
 
     private static byte[] Save(string encoding, string text)
