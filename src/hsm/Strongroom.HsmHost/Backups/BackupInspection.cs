@@ -1,4 +1,3 @@
-using Strongroom.HsmHost.Lifecycle;
 using Strongroom.Store;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
@@ -47,7 +46,7 @@ internal static class BackupInspection
                 throw new IdentityException(failed.Message);
             }
 
-            return new InspectBackupReply(StepRunner.Shorten(failed.Message), Epoch: 0, Sequence: 0, KmsSequence: 0);
+            return new InspectBackupReply(ProtocolText.Cut(failed.Message), Epoch: 0, Sequence: 0, KmsSequence: 0);
         }
     }
 

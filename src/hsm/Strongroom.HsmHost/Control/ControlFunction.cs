@@ -48,7 +48,8 @@ internal abstract class ControlFunction
             }
             else
             {
-                writer.Refusal(output, id, (ulong)outcome.Rv, epoch: 0, sequence: 0, outcome.Cause.ToString());
+                var cause = ProtocolText.Cut(outcome.Cause.ToString());
+                writer.Refusal(output, id, (ulong)outcome.Rv, epoch: 0, sequence: 0, cause);
             }
         }
     }

@@ -193,7 +193,7 @@ internal sealed class ControlListener : IAsyncDisposable
                 Log.ControlRefused(_logger, head.Function, cause.Text);
             }
 
-            writer.Refusal(output, head.Id, (ulong)cause.Rv, epoch: 0, sequence: 0, cause.Text);
+            writer.Refusal(output, head.Id, (ulong)cause.Rv, epoch: 0, sequence: 0, ProtocolText.Cut(cause.Text));
         }
     }
 }

@@ -27,7 +27,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
         if (await module.FindStoreTroubleAsync(cancel) is { } trouble)
         {
-            return WithoutRecords(StepRunner.Shorten($"the HSM can't read the cluster's store: {trouble}"));
+            return WithoutRecords(ProtocolText.Cut($"the HSM can't read the cluster's store: {trouble}"));
         }
 
         var (version, age, records) = module.SharedRecords.Read();

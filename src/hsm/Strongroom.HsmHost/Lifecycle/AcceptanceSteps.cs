@@ -102,7 +102,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException or StateException or StoreException)
         {
             // A fault of the caller's file must not stop the HSM.
-            throw new NotNowException(StepRunner.Shorten(failed.Message));
+            throw new NotNowException(failed.Message);
         }
 
         if (IsWrongAdmin(result.Cause, credentials.Count))

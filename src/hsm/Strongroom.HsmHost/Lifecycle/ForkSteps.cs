@@ -86,7 +86,7 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
                 }
                 catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException or StateException or StoreException)
                 {
-                    throw new NotNowException(StepRunner.Shorten(failed.Message));
+                    throw new NotNowException(failed.Message);
                 }
             },
             cancel

@@ -248,7 +248,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             {
                 HsmState.Failed => Failed.Result,
                 HsmState.Sealed or HsmState.Unaccepted => waitsFor.Text,
-                _ => storeTrouble is null ? "" : StepRunner.Shorten($"it can't read the cluster's store: {storeTrouble}"),
+                _ => storeTrouble is null ? "" : ProtocolText.Cut($"it can't read the cluster's store: {storeTrouble}"),
             },
             SealedReason = state == HsmState.Sealed ? waitsFor.Reason : SealedReason.None,
             IsRestarting = Handed is not null && state == HsmState.Sealed && !Unsealing.HasRefusedHandedKey,

@@ -35,7 +35,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         if (FindObstacle(request.Program) is { } obstacle)
         {
             await RequireStartAsync(request, cancel);
-            return StepRunner.Shorten(obstacle);
+            return ProtocolText.Cut(obstacle);
         }
 
         // This runs outside of a step, so that a slow start delays no other request.
@@ -75,7 +75,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     {
         if (FindObstacle(expected) is { } obstacle)
         {
-            return StepRunner.Shorten(obstacle);
+            return ProtocolText.Cut(obstacle);
         }
 
         if (!Program.IsStill(pinned) || Planned.IsCompleted)
@@ -108,7 +108,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         }
         catch (StartRefusedException refused)
         {
-            throw new NotNowException(StepRunner.Shorten(refused.Message));
+            throw new NotNowException(refused.Message);
         }
     }
 

@@ -75,18 +75,18 @@ internal sealed class RootOfTrustSteps(
                     var remaining = await ChangeAsync(request, choice, change + choice, variables, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
                     var warnings = remaining.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
-                    return new SetRootOfTrustReply(choice.ToString(), StepRunner.Shorten(string.Join('\n', warnings)));
+                    return new SetRootOfTrustReply(choice.ToString(), ProtocolText.Cut(string.Join('\n', warnings)));
                 }
                 catch (Exception failed) when (state.IsBetweenKeys)
                 {
                     var cause = $"the new root of trust is installed, but the change is not complete: {failed.Message}. The next start completes it";
                     steps.Fail(new StateException(cause));
-                    throw new NotNowException(StepRunner.Shorten(cause));
+                    throw new NotNowException(cause);
                 }
                 catch (Exception refused)
                     when (refused is StateException or TpmException or ExternalKeyException or StoreException or IOException && IsInstalled(previous))
                 {
-                    throw new NotNowException(StepRunner.Shorten($"the root of trust was not changed: {refused.Message}"));
+                    throw new NotNowException($"the root of trust was not changed: {refused.Message}");
                 }
                 finally
                 {

@@ -227,7 +227,7 @@ internal sealed class RunningHsm(
             Log.Unaccepted(logger, cause);
         }
 
-        WaitsFor = new(SealedReason.Opening, StepRunner.Shorten(cause));
+        WaitsFor = new(SealedReason.Opening, ProtocolText.Cut(cause));
         _unaccepted = acceptable;
         _ = FollowAcceptanceAsync(acceptable, root);
     }

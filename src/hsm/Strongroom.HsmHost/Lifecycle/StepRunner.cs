@@ -93,7 +93,7 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
         // Log stack traces only for unexpected errors. If the store is damaged or a self-test failed, the message is sufficient.
         var isExpected = e is StateException or StoreException or CryptoException or IOException or AuditFailedException;
         Log.Failed(logger, e.Message, isExpected ? null : e);
-        if (TryFail(Shorten(e.Message)))
+        if (TryFail(ProtocolText.Cut(e.Message)))
         {
             stopServing();
         }
@@ -109,7 +109,4 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
         await _step.WaitAsync();
         _areOver = true;
     }
-
-    /// <summary>Shortens a cause to the maximum length in the protocol, which is 1024 bytes.</summary>
-    public static string Shorten(string cause) => cause.Length <= 1000 ? cause : cause[..1000];
 }

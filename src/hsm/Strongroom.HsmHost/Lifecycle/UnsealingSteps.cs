@@ -280,7 +280,7 @@ internal sealed class UnsealingSteps(
             root.Dispose();
             var (reason, text) = SealedCause();
             text += $". It was unsealed, but could not open the cluster: {PassingFault.Describe(passing)}";
-            running.WaitsFor = new(reason, StepRunner.Shorten(text));
+            running.WaitsFor = new(reason, ProtocolText.Cut(text));
             throw new NotNowException($"{PassingFault.Describe(passing)}. Unseal this HSM again then");
         }
     }
@@ -309,12 +309,12 @@ internal sealed class UnsealingSteps(
         var shares = _shares is null ? set.Summary : $"{set.Summary}; given so far by {string.Join(", ", _shares.Holders)}";
         if (!trust.Current.Kind.HasRecoveryShares())
         {
-            return new(SealedReason.Shares, StepRunner.Shorten($"waits for shares of {shares}"));
+            return new(SealedReason.Shares, ProtocolText.Cut($"waits for shares of {shares}"));
         }
 
         var text = trust.Trouble is null
             ? $"waits for recovery shares of {shares}"
             : $"{trust.Trouble}. To start without the {trust.Current.Kind.Unsealer()}, enter recovery shares of {shares}: strongroom unseal --shares";
-        return new(SealedReason.RecoveryShares, StepRunner.Shorten(text));
+        return new(SealedReason.RecoveryShares, ProtocolText.Cut(text));
     }
 }

@@ -64,7 +64,7 @@ internal static class Certificates
         }
         catch (IdentityException e)
         {
-            return new Cause(Rv.ArgumentsBad, e.Message.Length <= MaxCauseLength ? e.Message : e.Message[..MaxCauseLength]);
+            return new Cause(Rv.ArgumentsBad, ProtocolText.Cut(e.Message, MaxCauseLength));
         }
         catch (StateException e) when (e.IsFullDisk)
         {

@@ -93,7 +93,7 @@ internal static class Health
         var members = exchange.Module.StoreMembers.Take(MaxMembers);
         return new GetStoreMembersReply([.. members.Select(member => new WireStoreMember(Shorten(member.Name), member.Trouble is null))]);
 
-        static string Shorten(string name) => name.Length > MaxNameLength ? name[..MaxNameLength] : name;
+        static string Shorten(string name) => ProtocolText.Cut(name, MaxNameLength);
     }
 
     /// <summary>Returns whether the store can be read, and other information about the whole cluster.</summary>

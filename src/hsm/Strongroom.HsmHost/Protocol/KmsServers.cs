@@ -42,7 +42,7 @@ internal static class KmsServers
     private static string JoinNames(IReadOnlyList<string> names)
     {
         var joined = string.Join(", ", names);
-        return joined.Length > MaxNamesLength ? joined[..MaxNamesLength] : joined;
+        return ProtocolText.Cut(joined, MaxNamesLength);
     }
 
     public static async ValueTask<Outcome<PermitRightsReply>> PermitRightsAsync(Exchange exchange, PermitRightsRequest request, CancellationToken cancel) =>

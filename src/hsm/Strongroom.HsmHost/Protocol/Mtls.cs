@@ -33,7 +33,7 @@ internal static class Mtls
         catch (IdentityException e)
         {
             // Certificates are public, so the caller can see what is wrong with them.
-            return new Cause(Rv.ArgumentsBad, e.Message.Length <= 200 ? e.Message : e.Message[..200]);
+            return new Cause(Rv.ArgumentsBad, ProtocolText.Cut(e.Message, maxBytes: 200));
         }
     }
 
