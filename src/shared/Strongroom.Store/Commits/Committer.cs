@@ -156,7 +156,9 @@ public sealed class Committer : IAsyncDisposable
             {
                 Blocking.Wait(Follower.ReadAsync());
             }
-            for (var unansweredInRow = 0; TryCommit(writeLock) is { } failed; unansweredInRow++)
+
+            var unansweredInRow = 0;
+            while (TryCommit(writeLock) is { } failed)
             {
                 _queue.PutBack(failed.Batch.Members); // before reading the store, which may fail
                 if (failed.Status == CommitStatus.Conflict)
@@ -166,7 +168,12 @@ public sealed class Committer : IAsyncDisposable
                     continue;
                 }
 
-                Thread.Sleep(unansweredInRow == 0 ? TimeSpan.Zero : UnknownPause);
+                unansweredInRow++;
+                if (unansweredInRow > 1) // One lost answer does not show that the store is in trouble.
+                {
+                    Thread.Sleep(UnknownPause);
+                }
+
                 Blocking.Wait(Follower.ReadAsync());
                 if (unansweredInRow >= MaxUnknown)
                 {
