@@ -83,7 +83,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
                 var der = file.Blocks is [var first, ..] ? first.Der : throw new CryptographicException();
                 Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true); // throws if it is not PKCS#8
                 using var edwards = statedSpec == Ed25519 ? FileKey.FromPkcs8("", der) : null;
-                var hasStatedType = statedSpec != Ed25519 || edwards?.Type is Ckk.EcEdwards or Ckk.EcMontgomery;
+                var hasStatedType = statedSpec != Ed25519 || edwards?.Type is Ckk.EcEdwards;
                 return hasStatedType ? new(statedSpec, usage, [.. der], edwards?.PublicKey) : throw new CryptographicException();
             }
 

@@ -44,4 +44,24 @@ public sealed class LocalKeyTests
         Assert.Equal(("RSA_2048", "SIGN_VERIFY"), (key.Spec, key.Usage));
         Assert.Equal(rsa.ExportSubjectPublicKeyInfo(), key.PublicKey);
     }
+
+    [Fact]
+    public void Read_refuses_an_X25519_key_when_the_spec_is_Ed25519()
+    {
+        const string Spec = "ECC_NIST_EDWARDS25519";
+        const string Ed25519Oid = "2B6570";
+        const string X25519Oid = "2B656E";
+
+        Assert.Equal(Spec, LocalKey.Read(EntryOf(Ed25519Oid))!.Spec);
+        var refusal = Assert.Throws<FormatException>(() => LocalKey.Read(EntryOf(X25519Oid)));
+        Assert.Equal($"PrivateKeyPem is not a private key of the kind {Spec}", refusal.Message);
+
+        static SeedEntry EntryOf(string oid)
+        {
+            var pkcs8 = Convert.FromHexString($"302E02010030050603{oid}04220420{Secret}"); // RFC 8410 7
+            var entry = new JsonObject { ["Metadata"] = new JsonObject { ["KeySpec"] = Spec } };
+            entry["PrivateKeyPem"] = PemEncoding.WriteString("PRIVATE KEY", pkcs8);
+            return new("", entry);
+        }
+    }
 }
