@@ -32,7 +32,12 @@ public sealed class SegmentEntries
         }
     }
 
-    /// <summary>Returns a folder's entries in order. Skips deleted segments, and the rest of a damaged one.</summary>
+    /// <summary>
+    /// Returns a folder's entries in order. Skips deleted segments. A segment ends at the first bytes that are not a
+    /// complete record, such as an interrupted write.
+    /// </summary>
+    /// <exception cref="AuditFormatException">A complete record is unreadable or at the wrong place. Skipping it would
+    /// hide from the caller that entries are missing.</exception>
     public static IEnumerable<AuditEntry> Of(string directory)
     {
         foreach (var file in LogFiles.Segments(directory))
