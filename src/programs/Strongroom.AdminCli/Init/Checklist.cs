@@ -29,7 +29,9 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         }
 
         Item(
-            $"The admins' passwords: a restore needs those of {answers.Approvals} admins, as they were at the time of the backup. Their keys are not enough. After a change, keep the old password until all earlier backups have expired."
+            $"The admins' passwords: a restore needs those of {Plural.Of(answers.Approvals, "admin")}, "
+                + "as they were at the time of the backup. Their keys are not enough. "
+                + "After a change, keep the old password until all earlier backups have expired."
         );
         ShowBackups();
         var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";

@@ -47,10 +47,9 @@ internal static class AdminCredentialsInput
         var files = parsed.GetValue(AsPasswordFile) ?? [];
         if (files.Length > 0 && files.Length != admins.Length)
         {
-            throw new RefusalException(
-                $"There are {admins.Length} admins and {files.Length} password files.",
-                "Give one --as-password-file for each --as, or none to be asked."
-            );
+            var counts = $"{Plural.Of(admins.Length, "admin")} and {Plural.Of(files.Length, "password file")}";
+            var remedy = "Give one --as-password-file for each --as, or none to be asked.";
+            throw new RefusalException($"The command names {counts}.", remedy);
         }
 
         var signatures = new Dictionary<string, byte[]>();

@@ -133,8 +133,9 @@ internal static class VerifyTrailCommand
         if (fault is not null)
         {
             var mayStillExist = broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable);
+            var callsAre = Plural.Of(broken?.Calls ?? 0, "call before that is", "calls before that are");
             throw new RefusalException(
-                broken is null ? fault : $"The trail is not intact: {broken.Break}. The {broken.Calls} calls before that are intact.",
+                broken is null ? fault : $"The trail is not intact: {broken.Break}. The {callsAre} intact.",
                 mayStillExist
                     ? "These calls may still exist. Run `strongroom status`, repair what it reports, and verify again."
                     : "To verify only later days, add --since."
@@ -144,7 +145,8 @@ internal static class VerifyTrailCommand
         foreach (var (folder, verdict) in logs)
         {
             var machine = verdict.Newest is { } newest ? $" of {Printable.Text(newest.Mark.Machine)}" : "";
-            var unsigned = verdict.Unsigned > 0 ? $". The newest {verdict.Unsigned} are not signed yet" : "";
+            var newestAre = Plural.Of(verdict.Unsigned, "is", "are");
+            var unsigned = verdict.Unsigned > 0 ? $". The newest {newestAre} not signed yet" : "";
             var deleted = verdict switch
             {
                 { UsesDeletedUntil: { } until } => $". Uses of keys until {until:u} were deleted to make room",

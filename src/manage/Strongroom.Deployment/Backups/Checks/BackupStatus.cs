@@ -21,7 +21,7 @@ public sealed record BackupStatus(string Cluster, string Region, string? Store, 
         {
             if (NewKeys > 0)
             {
-                var keys = NewKeys == 1 ? "1 key is" : $"{NewKeys} keys are";
+                var keys = Plural.Of(NewKeys, "key is", "keys are");
                 return $"{Cluster}: {keys} newer than the last backup, or re-encrypted since then.";
             }
 

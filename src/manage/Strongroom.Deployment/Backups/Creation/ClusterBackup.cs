@@ -26,7 +26,8 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
             try
             {
                 var hsmReport = await clusters.ReportAsync(hsm, cancel);
-                report($"backing up: {hsmReport.CopiedRecords} records; the cluster has {hsmReport.Module.Keys ?? 0} keys");
+                var keys = Plural.Of(hsmReport.Module.Keys ?? 0, "key");
+                report($"backing up: {Plural.Of(hsmReport.CopiedRecords, "record")}; the cluster has {keys}");
             }
             catch (HsmUnreachableException)
             {

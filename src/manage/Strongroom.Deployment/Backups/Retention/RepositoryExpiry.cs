@@ -55,7 +55,9 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         if (early > 0)
         {
             progress.Warning(
-                $"The deletion of {early} of the backups is announced, but they stay until they are {keptDays} days old. If nobody has asked for that, a machine may be compromised."
+                $"The deletion of {early} of the backups is announced, "
+                    + $"but they stay until they are {Plural.Of(keptDays, "day")} old. "
+                    + "If nobody has asked for that, a machine may be compromised."
             );
         }
 
@@ -74,7 +76,9 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             else if (MayBeReplacedByJunk(backup))
             {
                 progress.Line(
-                    $"{backup.Id} stays, because its deletion was announced early, and no backup of its cluster has arrived {keptDays} days after it. To give it up, add --including-last-of {backup.Entry!.Content}."
+                    $"{backup.Id} stays, because its deletion was announced early, "
+                        + $"and no backup of its cluster has arrived {Plural.Of(keptDays, "day")} after it. "
+                        + $"To give it up, add --including-last-of {backup.Entry!.Content}."
                 );
             }
             else if (isDryRun)

@@ -34,7 +34,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             return needsRoots ? $"{subject} the admin who has the identity CAs" : null;
         }
 
-        var admins = request.Missing == 1 ? "1 admin" : $"{request.Missing} admins";
+        var admins = Plural.Of(request.Missing, "admin");
         return needsRoots ? $"{subject} {admins} and for the identity CAs" : $"{subject} {admins}";
     }
 

@@ -75,7 +75,8 @@ public sealed class ClusterKeyRotation(
         await approve(new(ApprovedOperation.ScheduleClusterRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
             admin.CallAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(new((ulong)(days ?? 0)), cancel)
         );
-        progress.Done(days is null ? $"{cluster} has no schedule for rotations" : $"the HSMs replace the key of {cluster} every {days} days");
+        var schedule = $"the HSMs replace the key of {cluster} every {Plural.Of(days ?? 0, "day")}";
+        progress.Done(days is null ? $"{cluster} has no schedule for rotations" : schedule);
         ClusterKeyStatus.ReportNext(cluster, (await ReadAsync(cancel)).Next, progress);
     }
 
@@ -104,7 +105,8 @@ public sealed class ClusterKeyRotation(
                 return;
             }
 
-            var remaining = status.RecordsLeft > 0 ? $"{status.RecordsLeft} records are left to encrypt" : "the KMS's new domain key has not reached every HSM";
+            var recordsLeft = $"{Plural.Of(status.RecordsLeft, "record is", "records are")} left to encrypt";
+            var remaining = status.RecordsLeft > 0 ? recordsLeft : "the KMS's new domain key has not reached every HSM";
             if (remaining != shown)
             {
                 progress.Working(remaining);

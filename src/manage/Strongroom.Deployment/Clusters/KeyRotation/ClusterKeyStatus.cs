@@ -15,7 +15,8 @@ public static class ClusterKeyStatus
             var rotation = hsm.Report.Module.Rotation;
             if (rotation.RecordsLeft > 0)
             {
-                progress.Line($"{hsm.Cluster}: {rotation.RecordsLeft} records are not yet encrypted under the newest cluster key.");
+                var recordsAre = Plural.Of(rotation.RecordsLeft, "record is", "records are");
+                progress.Line($"{hsm.Cluster}: {recordsAre} not yet encrypted under the newest cluster key.");
             }
 
             if (rotation.OldKeys > 0 && AwaitedBy(hsm) is "")

@@ -49,7 +49,8 @@ public static class RuleCheck
             }
             else if (now - since > TimeSpan.FromDays(days))
             {
-                yield return Violation(KeyRule.RotationName, $"its material is {(now - since).Days} days old, and the limit is {days}");
+                var reason = $"its material is {Plural.Of((now - since).Days, "day")} old, and the limit is {days}";
+                yield return Violation(KeyRule.RotationName, reason);
             }
         }
 

@@ -63,7 +63,8 @@ internal static class CapacityRules
             yield return new(
                 FindingKind.FewApprovers,
                 hsm.Cluster,
-                $"only {approvers} admins of {hsm.Cluster} can approve, and changes need {needed}. If one approval key is lost, nobody can make those changes"
+                $"only {Plural.Of(approvers ?? 0, "admin")} of {hsm.Cluster} can approve, and changes need {needed}. "
+                    + "If one approval key is lost, nobody can make those changes"
             );
         }
     }

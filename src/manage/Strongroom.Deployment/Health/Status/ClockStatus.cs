@@ -14,7 +14,8 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
         get
         {
             var cause = Jumped is { } jump ? $"the machine's clock jumped ahead on {jump.UtcDateTime:yyyy-MM-dd}" : "the machine was off";
-            var delay = Late < TimeSpan.FromDays(2) ? $"{Math.Ceiling(Late.TotalHours)} hours" : $"{Math.Ceiling(Late.TotalDays)} days";
+            var hours = Plural.Of(Math.Ceiling(Late.TotalHours), "hour");
+            var delay = Late < TimeSpan.FromDays(2) ? hours : $"{Math.Ceiling(Late.TotalDays)} days";
             return $"{cause}, so what is to be deleted waits up to {delay} longer than its date says: KMS keys, imported key material, backups";
         }
     }

@@ -110,7 +110,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
         if (Days is { } days && LifetimeInDays(certificate) != days)
         {
-            throw new RefusalException($"{folder.Root} already has a certificate for {LifetimeInDays(certificate)} days.", OtherFolder);
+            var lifetime = Plural.Of(LifetimeInDays(certificate), "day");
+            throw new RefusalException($"{folder.Root} already has a certificate for {lifetime}.", OtherFolder);
         }
 
         request["ClientName"] = name;

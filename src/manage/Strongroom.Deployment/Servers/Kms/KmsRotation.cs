@@ -59,7 +59,7 @@ public sealed class KmsRotation(
         var days = (await ReadRotationAsync(cancel)).Days;
         if (days > 0)
         {
-            progress.Line($"The schedule repeats this in {days} days.");
+            progress.Line($"The schedule repeats this in {Plural.Of(days, "day")}.");
         }
 
         progress.Line("To see when the HSMs destroy the older keys:");
@@ -117,13 +117,18 @@ public sealed class KmsRotation(
         await approve(new(ApprovedOperation.ScheduleKmsRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
             admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new((ulong)(days ?? 0)), cancel)
         );
-        progress.Done(days is null ? "the KMS has no schedule for rotations" : $"each KMS server replaces its identity and the metadata key every {days} days");
+        var interval = Plural.Of(days ?? 0, "day");
+        var schedule = $"each KMS server replaces its identity and the metadata key every {interval}";
+        progress.Done(days is null ? "the KMS has no schedule for rotations" : schedule);
     }
 
     internal static bool UsesNewKey(GetKmsRotationReply rotation, RotationProgress done) =>
         rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted;
 
-    internal static string? DescribeLeft(RotationProgress done) => done.Left == 0 ? null : $"the KMS to re-encrypt {done.Left} records";
+    internal static string? DescribeLeft(RotationProgress done)
+    {
+        return done.Left == 0 ? null : $"the KMS to re-encrypt {Plural.Of(done.Left, "record")}";
+    }
 
     private async Task RequireEnrolledAsync(CancellationToken cancel)
     {

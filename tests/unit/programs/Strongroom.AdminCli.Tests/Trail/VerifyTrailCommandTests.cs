@@ -33,7 +33,7 @@ public sealed class VerifyTrailCommandTests
     public async Task Intact_logs_are_listed_with_what_they_lack() =>
         Assert.Equal(
             """
-            ok 10 calls in one are as they were written. The newest 1 are not signed yet
+            ok 10 calls in one are as they were written. The newest 1 is not signed yet
             ok 20 calls in two are as they were written. Older calls were deleted
             ok 30 calls in three are as they were written. The newest 3 are not signed yet. Uses of keys until 1970-01-01 00:00:00Z were deleted to make room
             2> Expired.

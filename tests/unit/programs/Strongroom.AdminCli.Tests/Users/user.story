@@ -23,7 +23,7 @@ $ strongroom user delete bob --as eve --as-password-file eve
 [exit 1]
 
 $ strongroom user create carl --as admin --as alice --as-password-file $PASSWORD
-2> There are 2 admins and 1 password files.
+2> The command names 2 admins and 1 password file.
 [exit 1]
 $ strongroom user create carl --password-file eve $ADMIN --as alice --as-password-file eve
 2> alice

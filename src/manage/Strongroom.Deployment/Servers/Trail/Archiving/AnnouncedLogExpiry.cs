@@ -48,7 +48,9 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         if (keepsYoungParts)
         {
             progress.Warning(
-                $"Parts of the log {name} are announced as expired, but stay until they are {keptDays} days old. If the retention is shorter, set --keep-log-days. If not, a machine may be compromised."
+                $"Parts of the log {name} are announced as expired, "
+                    + $"but stay until they are {Plural.Of(keptDays, "day")} old. "
+                    + "If the retention is shorter, set --keep-log-days. If not, a machine may be compromised."
             );
         }
 

@@ -37,7 +37,7 @@ public sealed class ClusterKeyStatusTests
 
         Assert.Equal(
             """
-            a: 1 records are not yet encrypted under the newest cluster key.
+            a: 1 record is not yet encrypted under the newest cluster key.
             a: the old cluster keys are kept until 1970-01-02, for older copies of the store.
             a: the next rotation of the cluster key is due on 1970-01-03.
             """,

@@ -31,8 +31,7 @@ public sealed class KmsRotationTests
     {
         var found = KmsRotation.DescribeLeft(new(Epoch: 5, Left: left));
 
-        Assert.Equal(remaining is null, found is null);
-        Assert.StartsWith(remaining ?? "", found ?? "", StringComparison.Ordinal);
+        Assert.Equal(remaining, found);
     }
 
     [Theory]
