@@ -111,9 +111,8 @@ internal static class KmsPartnerCommands
         await KmsCommand.ChangeAsync(approvals, admin, change, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
         var enrolled = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
         Screen.Done($"multi-Region keys may be sent to {name} and taken from it");
-        Screen.Line(
-            $"It signs with the key {Convert.ToHexStringLower(enrolled.PublicKey.Span)}. Compare this with what `strongroom kms partner list` shows there."
-        );
+        Screen.Line($"It signs with the key {Convert.ToHexStringLower(enrolled.PublicKey.Span)}.");
+        Screen.Line("Run `strongroom kms partner list` in the other cluster. It must show this key as its own.");
     }
 
     private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)

@@ -28,6 +28,7 @@ $ strongroom kms partner create first --address-file mail $ADMINS
 $ strongroom kms partner create paris --address-file paris.address --dir $FIRST $ADMINS
 ok multi-Region keys may be sent to paris and taken from it
 It signs with the key $PARIS_KEY.
+Run `strongroom kms partner list` in the other cluster.
 $ strongroom kms partner list --dir $FIRST $ADMIN
 paris $PARIS_KEY
 $ strongroom kms partner list $ADMIN
