@@ -1,97 +1,27 @@
-using System.Buffers.Binary;
-using System.Collections.Concurrent;
-using System.Net.Sockets;
-using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Disk;
-using Strongroom.Files;
-using Strongroom.Metrics;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 
-/// <summary>Answers on an HSM's control socket. It refuses functions that have no answer, as an earlier release does.</summary>
-internal sealed class ScriptedHsmSocket : IAsyncDisposable
+/// <summary>A scripted HSM whose control.sock is a link to its socket.</summary>
+internal sealed class ScriptedHsmSocket : ScriptedControlSocket
 {
-    private readonly ConcurrentDictionary<Function, Action<FrameReader, ulong, FrameBuffer>> _answers = new();
-    private readonly CancellationTokenSource _stop = new();
-    private readonly UnixSocketServer _socket;
-    private readonly Task _serving;
-
     public ScriptedHsmSocket(HsmRecord deployed, string path, string link)
+        : base(deployed, path)
     {
-        (Deployed, Link) = (deployed, link);
-        Report = new()
-        {
-            Version = InstalledPrograms.Version,
-            State = (ulong)HsmState.Active,
-            RootOfTrust = deployed.RootOfTrust,
-            Address = $"{deployed.Address}:2223",
-        };
-        On<GetHsmReportRequest, GetHsmReportReply>(_ => new(HsmReport.Format, Report.Encode()));
-        On<DescribeHsmRequest, DescribeHsmReply>(_ => new(Name, deployed.Cluster, Report.State, "", Report.RootOfTrust, "", Report.Epoch, 0, 0, []));
-        _socket = new(path, backlog: 16);
-        _serving = _socket.ServeAsync(ServeAsync, 16, _ => { }, _stop.Token);
+        Link = link;
         File.CreateSymbolicLink(link, path);
     }
 
-    public HsmRecord Deployed { get; }
-
-    public string Name => Deployed.Hsm;
-
     /// <summary>The path of control.sock in the HSM's folder.</summary>
     public string Link { get; }
-
-    public HsmReport Report { get; set; }
 
     public void Enter(HsmState state) => Report = Report with { State = (ulong)state };
 
     public void Stop() => File.Delete(Link);
 
-    /// <param name="answer">Throws <see cref="HsmRefusedException"/> to refuse.</param>
-    public void On<TRequest, TReply>(Func<TRequest, TReply> answer)
-        where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> =>
-        _answers[TRequest.Function] = (reader, id, output) => new FrameWriter().Reply<TReply>(output, id, 0, 0, answer(reader.Fields<TRequest>()));
-
-    public void Refuse(Function function, ulong rv, string cause) => _answers[function] = (_, _, _) => throw new HsmRefusedException("", rv, cause);
-
-    public async ValueTask DisposeAsync()
+    protected override DescribeHsmReply Describe()
     {
-        await _stop.CancelAsync();
-        await _serving;
-        _socket.Dispose();
-        _stop.Dispose();
-    }
-
-    private async Task ServeAsync(Socket connection, CancellationToken stop)
-    {
-        await using var stream = new NetworkStream(connection);
-        var prefix = new byte[Frames.PrefixSize];
-        while (await stream.ReadAtLeastAsync(prefix, prefix.Length, throwOnEndOfStream: false, stop) == prefix.Length)
-        {
-            var frame = new byte[BinaryPrimitives.ReadInt32BigEndian(prefix)];
-            await stream.ReadExactlyAsync(frame, stop);
-            await stream.WriteAsync(Answer(frame), stop);
-        }
-    }
-
-    private ReadOnlyMemory<byte> Answer(byte[] frame)
-    {
-        var reader = new FrameReader();
-        var output = new FrameBuffer();
-        var head = reader.Request(frame);
-        try
-        {
-            var answer = _answers.GetValueOrDefault(head.Function) ?? throw new HsmRefusedException("", Ckr.FunctionNotSupported, "unknown function");
-            answer(reader, head.Id, output);
-        }
-        catch (HsmRefusedException refused)
-        {
-            new FrameWriter().Refusal(output, head.Id, refused.Rv, 0, 0, refused.Cause);
-        }
-
-        return output.Written;
+        return new(Name, Deployed.Cluster, Report.State, "", Report.RootOfTrust, "", Report.Epoch, 0, 0, []);
     }
 }
