@@ -12,7 +12,15 @@ internal sealed class XksRoutes(RecordSet records)
     /// <summary>Returns the first key store whose path is a prefix of the request's path.</summary>
     public XksStore? Find(string path)
     {
-        return Array.Find(_stores, store => path.StartsWith(store.Path + '/', StringComparison.Ordinal));
+        foreach (var store in _stores)
+        {
+            if (path.StartsWith(store.Path, StringComparison.Ordinal) && path.AsSpan(store.Path.Length) is ['/', ..])
+            {
+                return store;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>If several key stores have one path, the credential chooses among them.</summary>

@@ -3,13 +3,25 @@ using static Strongroom.Audit.Verification.FindingText;
 
 namespace Strongroom.Audit.Verification;
 
-/// <summary>Compares a log with heads from elsewhere (anchors). Only they reveal a truncated or replaced log.</summary>
+/// <summary>
+/// Compares a log with heads from other places (anchors). Only such heads can show that the end of the log was removed, or that the whole
+/// log was replaced.
+/// </summary>
 internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, IReadOnlyList<AuditHead> anchors)
 {
     private readonly HashSet<AuditHead> _matched = [];
 
     /// <summary>Called after each record. Notes the anchors whose hash chain value is the same as that of the log.</summary>
-    public void NoteMatches(AuditDigest chain) => _matched.UnionWith(anchors.Where(anchor => anchor.Chain == chain));
+    public void NoteMatches(AuditDigest chain)
+    {
+        for (var i = 0; i < anchors.Count; i++)
+        {
+            if (anchors[i].Chain == chain)
+            {
+                _matched.Add(anchors[i]);
+            }
+        }
+    }
 
     /// <summary>Called after the last record. Reports anchors that do not match the log.</summary>
     public void Report(VerifierState state)
@@ -72,7 +84,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
         return Invariant($"the anchor (event {anchor.Sequence}, signed at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}) matches this log");
     }
 
-    // Whether the anchor is older than the log's first event. LogVerifier checks that a cut explains this.
+    // The anchor is for an event before the first one of the log. A cut record must explain this, which is checked elsewhere.
     private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.Missing is not null && anchor.Sequence < state.Missing.Through;
 
     private static bool WasLost(AuditHead anchor, VerifierState state) => state.Lost.Any(range => anchor.Sequence >= range.From && anchor.Sequence <= range.To);
