@@ -165,11 +165,13 @@ hidden_certificate() { # the service has its own /tmp
         refused "service can't read /tmp/b.crt" inside strongroom console enable --dir /var/lib/strongroom-b --certificate /tmp/b.crt --certificate-key /tmp/b.key
 }
 
-restored_service() { # which is still enabled
+restored_service() { # which is not enabled, as on a new machine
     local home=/var/lib/strongroom-b
-    inside systemctl stop strongroom@b && inside find $home -mindepth 1 -delete || return
+    inside systemctl stop strongroom@b && inside systemctl disable strongroom@b &&
+        inside find $home -mindepth 1 -delete || return
     inside strongroom restore --dir $home --from "/mnt/b backups" --ceremony /media/b/roots --ceremony-passphrase-file /media/b/secret \
         --as alice --as bob --as-password-file /media/b/secret --as-password-file /media/b/secret <<<"$secret" &&
+        inside systemctl is-enabled strongroom@b &&
         inside systemctl is-active strongroom@b && closed $home sr-servers-b /media/b/secret
 }
 

@@ -94,6 +94,8 @@ internal static class RestoreCommand
             ]
         );
 
+    public static bool IsDryRun(ParseResult parsed) => parsed.GetValue(DryRun);
+
     /// <param name="pod">The pod whose ceremony supplies the secrets. Null on a machine.</param>
     public static async Task<int> RunAsync(ParseResult parsed, PodContext? pod, CancellationToken cancel)
     {

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Strongroom.AdminCli.Backups;
+using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
@@ -8,7 +10,8 @@ namespace Strongroom.AdminCli.Init;
 
 /// <summary>
 /// The last step of <c>strongroom init</c> in the folder of an installed systemd service: lets the service run the deployment, and makes the first backup
-/// through it. <c>join</c>, and a <c>restore</c> that creates an etcd or finds the service enabled, end with it too, but without the backup. Only root can do that, so root's process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
+/// through it. <c>join</c> and <c>restore</c> end with it too, but without the backup. Only root can do that, so root's
+/// process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
 /// </summary>
 internal sealed class ServiceHandOver(Layout layout, string service)
 {
@@ -20,6 +23,8 @@ internal sealed class ServiceHandOver(Layout layout, string service)
 
     internal bool IsOfInit { get; init; }
 
+    internal bool IsOfDryRun { get; init; }
+
     /// <summary>Whether the command is the top-level init, join or restore, which end with the hand-over.</summary>
     public static bool Ends(Command command) => command.Name is InitCommand.Name or "join" or "restore" && command.Parents.All(parent => parent is RootCommand);
 
@@ -28,8 +33,9 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     {
         var command = parsed.CommandResult.Command;
         var setsMachineUp = Ends(command) && parsed.Action == command.Action; // not for --help
+        var isInit = command.Name == InitCommand.Name;
         return setsMachineUp && ServiceUnit.Installed(parsed.Layout()) is { } service
-            ? new(parsed.Layout(), service) { IsOfInit = command.Name == InitCommand.Name }
+            ? new(parsed.Layout(), service) { IsOfInit = isInit, IsOfDryRun = RestoreCommand.IsDryRun(parsed) }
             : null;
     }
 
@@ -58,7 +64,10 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     public async Task<int> RunAsync(CancellationToken cancel)
     {
         var isMachine = MachineList.Find(layout) is not null;
-        if (!IsOfInit && !isMachine && ServiceUnit.Enabled(layout) is null)
+
+        // A drill's copy starts at boot only if it has its own etcd, or if the service is already enabled.
+        var mustStartAtBoot = IsOfInit || isMachine || ClusterRestore.HasReplacedLostSite(layout);
+        if (IsOfDryRun || (!mustStartAtBoot && ServiceUnit.Enabled(layout) is null))
         {
             return 0;
         }

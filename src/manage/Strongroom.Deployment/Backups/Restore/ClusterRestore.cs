@@ -102,6 +102,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     public static bool HasBegun(Layout layout) =>
         DeploymentFile.Exists(layout) && new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
 
+    /// <summary>Whether DIR has an HSM from a restore that is neither a drill nor without the KMS.</summary>
+    public static bool HasReplacedLostSite(Layout layout) =>
+        DeploymentFile.Read(layout).Hsms.Any(hsm => new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite);
+
     /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
     public static string? FindEarlierMachine(Layout layout) =>
         DeploymentFile

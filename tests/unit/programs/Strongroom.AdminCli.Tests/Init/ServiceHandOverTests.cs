@@ -7,6 +7,7 @@ using Strongroom.AdminCli.Tests.Supervision;
 using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;
 
@@ -110,6 +111,30 @@ public sealed class ServiceHandOverTests : IDisposable
             printed.Text.Replace(Layout.Root, "DIR", StringComparison.Ordinal)
         );
         Assert.Equal(Calls, programs.Calls);
+    }
+
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task Restore_enables_the_service_except_in_a_drill_or_dry_run(bool isDrill, bool isDry, bool enables)
+    {
+        using var programs = new ScriptedPrograms();
+        await programs.AddAsync("install");
+        await programs.AddAsync("systemctl", "exit 1");
+        var cluster = new DeployedCluster("cluster-aaaaaaaaaaa", "FIPS", DateTimeOffset.UnixEpoch);
+        var hsm = new HsmRecord("hsm-aaaaaaaaaaa", cluster.Cluster, "127.0.0.1", "file", "a");
+        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [cluster], Hsms = [hsm] });
+        Directory.CreateDirectory(Layout.Hsm(hsm.Id));
+        if (!isDrill)
+        {
+            new HsmClusterFiles(Layout, hsm.Id).NoteReplacesLostSite();
+        }
+
+        var handOver = new ServiceHandOver(Layout, "unit") { IsOfDryRun = isDry };
+        var printed = await PrintedPart.WithCodeAsync(Layout.Root, handOver.RunAsync);
+
+        Assert.Equal(enables, printed.Text.Contains("systemctl enable", StringComparison.Ordinal));
     }
 
     [Fact]
