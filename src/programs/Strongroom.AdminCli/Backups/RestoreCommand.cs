@@ -168,6 +168,13 @@ internal static class RestoreCommand
         {
             var ceremony = RootsOption.Find(parsed);
             backupOptions.Check(path, backup);
+            if (!isDrill && ClusterRestore.BeganAsDrill(layout, backup.Cluster))
+            {
+                Screen.Progress.Warning("This restore began as a drill. For a real restore, use an empty --dir.");
+                backupOptions = backupOptions with { WithoutRegionStore = true };
+            }
+
+            string[] drillOption = backupOptions.WithoutRegionStore ? [ReleasedDrillOption] : [];
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
             passphrase ??=
                 pod is null || RootsOption.HasPassphraseFile(parsed) ? RootsOption.ReadPassphrase(parsed, ceremony) : pod.Typed.ReadRootsPassphrase();
@@ -179,7 +186,7 @@ internal static class RestoreCommand
             var input = new RestoreInput(path, backup, newHsm, backupOptions)
             {
                 RootsPassphrase = [.. passphrase],
-                OptionsToContinue = [.. OptionsToContinue(parsed, path), .. isDrill ? [ReleasedDrillOption] : Array.Empty<string>()],
+                OptionsToContinue = [.. OptionsToContinue(parsed, path), .. drillOption],
                 AskAdmins = () => approvals.AskAdmins("to accept this"),
                 WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
                 ShowMissing = ShowMissing,

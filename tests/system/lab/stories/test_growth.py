@@ -110,8 +110,7 @@ def test_repeated_restore_refuses_changed_options(lab: Lab, snapshots: Snapshots
 
     for option in ("--store etcd", f"--address {x.address}", "--zone b", "--root-of-trust passphrase"):
         assert "empty --dir" in x.assert_refuses(f"{drill} {option}", f"can't apply {option}", lab.shares)
-    x.assert_refuses(restore, "add --drill", lab.shares)
-    x.run(drill, lab.shares)
+    x.run(restore, lab.shares)  # stays a drill
 
     assert json.loads(x.file("strongroom.json").read_text())["hsms"][0]["zone"] == "c"
     assert not any("/media/offsite" in file.read_text() for file in x.files("regions/*/region.json"))
@@ -129,9 +128,11 @@ def test_killed_drill_keeps_its_options(scene: Scene, trial: str) -> None:
     restore = f"strongroom restore --repository /media/offsite --address {x.address} {ROOTS} {ADMINS}"
     kill_at(lab, x, f"{restore} {trial} --zone c", "create the HSM")
 
-    x.assert_refuses(f"{restore} --zone c", f"add {trial}", lab.shares)
-    x.assert_refuses(f"{restore} {trial}", "began with --zone", lab.shares)
-    x.run(f"{restore} {trial} --zone c", lab.shares)
+    if trial == "--without-kms":
+        x.assert_refuses(f"{restore} --zone c", f"add {trial}", lab.shares)
+        restore += f" {trial}"
+    x.assert_refuses(restore, "began with --zone", lab.shares)
+    x.run(f"{restore} --zone c", lab.shares)
 
     assert not any("/media/offsite" in file.read_text() for file in x.files("regions/*/region.json"))
 

@@ -102,6 +102,13 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     public static bool HasBegun(Layout layout) =>
         DeploymentFile.Exists(layout) && new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
 
+    /// <summary>Whether an unfinished restore of this cluster began as a drill.</summary>
+    public static bool BeganAsDrill(Layout layout, string cluster)
+    {
+        var earlierRun = HasBegun(layout) ? new Journal(layout).Find(LoadedBackup.Command, cluster) : null;
+        return earlierRun is not null && RestoreChecks.IsDrill(earlierRun);
+    }
+
     /// <summary>Whether DIR has an HSM from a restore that is neither a drill nor without the KMS.</summary>
     public static bool HasReplacedLostSite(Layout layout) =>
         DeploymentFile.Read(layout).Hsms.Any(hsm => new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite);

@@ -72,6 +72,10 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
     }
 
+    // The journal stores --drill under its former name.
+    public static bool IsDrill(JournalEntry restore) =>
+        restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains("--without-region-store");
+
     /// <summary>Only warns if the CAs differ: their loss must not lose the keys, and manifests can be forged.</summary>
     public static void CompareIdentityCas(string ceremony, string? ofBackup, IProgress<ProgressReport> progress)
     {
@@ -172,8 +176,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             return null;
         }
 
-        // The journal stores --drill under its former name.
-        if (earlier.Backup is { WithoutRegionStore: true } || earlier.Options.Contains("--without-region-store"))
+        if (IsDrill(earlier))
         {
             return "--drill";
         }

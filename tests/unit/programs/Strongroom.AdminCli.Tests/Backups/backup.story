@@ -166,6 +166,9 @@ Applications keep their keys and passwords
 ! other identity CAs
 ! without a KMS server
 ! No KMS was restored
+$ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony safe --zone d
+2> This restore began as a drill.
+2> Its backups stay on this machine
 $ strongroom status
 unaccepted
 [exit 1]
