@@ -48,6 +48,9 @@ internal static partial class Log
     [LoggerMessage(1233, LogLevel.Warning, "the records were an older copy, and got {Count} newer users, tokens and settings from this machine")]
     public static partial void BroughtForward(this ILogger log, int count);
 
+    [LoggerMessage(1234, LogLevel.Warning, "the accepted records undo a policy change of {Holder}. Repeat that change")]
+    public static partial void ReplacedPolicyIsBack(this ILogger log, string holder);
+
     [LoggerMessage(1210, LogLevel.Warning, "the KMS serves, but {Advice}")]
     public static partial void MustAct(this ILogger log, string advice);
 

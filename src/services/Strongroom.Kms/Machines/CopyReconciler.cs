@@ -83,6 +83,11 @@ internal sealed class CopyReconciler(
             return null;
         }
 
+        foreach (var holder in withdrawals.FindReplacedPolicies(stored.Records))
+        {
+            log.ReplacedPolicyIsBack(holder);
+        }
+
         withdrawals.RecordRevokedRights(local.Committed, stored.Records);
         var copied = records.Update(latest => latest.Version == local.Version ? CopyOf(stored, latest, home) : latest);
         return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;

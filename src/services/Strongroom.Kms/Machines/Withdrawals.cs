@@ -9,13 +9,31 @@ namespace Strongroom.Kms.Machines;
 /// <summary>
 /// Remembers the rights whose deletion this server has seen. If admins give up that history, the server deletes these rights again, however late it
 /// starts. A right is a record such as a user or a token, or an entry of its lists, such as an access key, a policy or a group's member.
+/// That an access key is enabled is a right too, and so is the text of a policy. A replaced text can only be reported.
 /// Each line of the file has the hash of a right, and the head at which it was gone. Not thread-safe.
 /// </summary>
 internal sealed class Withdrawals(RecordStore store, string folder)
 {
     private const int MaxKept = 10_000;
+    private const string Users = "users";
+    private const string ManagedPolicies = "managed-policies";
+    private const string XksStores = "xks-stores";
 
-    private static readonly string[] Folders = ["users", "roles", "groups", "oidc-providers", "vault-tokens", "xks-stores"];
+    // Matches no caller's ARN.
+    private const string NoPrincipal = "nobody";
+
+    private static readonly string[] Folders =
+    [
+        Users,
+        "roles",
+        "groups",
+        ManagedPolicies,
+        "oidc-providers",
+        "console-logins",
+        "console-addresses",
+        "vault-tokens",
+        XksStores,
+    ];
 
     private readonly string _file = Path.Combine(folder, "withdrawn");
     private (string Right, HeadId Head)[]? _deleted;
@@ -71,14 +89,16 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {
             var record = Parse(stored.Content!);
-            var revoked = PartsOf(stored.Path, record).Where(part => Undone.Contains(part.Right)).Select(part => part.Node).ToList();
+            var revoked = UndoneAmong(PartsOf(stored.Path, record));
+            var disabledKeys = UndoneAmong(EnabledKeysOf(stored.Path, record));
             if (revoked.Contains(record))
             {
                 writes.Add(new(stored.Path, null)); // Deletes the whole record.
             }
-            else if (revoked.Count > 0)
+            else if (revoked.Count > 0 || disabledKeys.Count > 0)
             {
-                revoked.ForEach(entry => entry.Parent!.AsArray().Remove(entry));
+                disabledKeys.ForEach(key => key["is_disabled"] = true);
+                revoked.ForEach(entry => Remove(stored.Path, record, entry));
                 writes.Add(new(stored.Path, Encoding.UTF8.GetBytes(record.ToJsonString())));
             }
         }
@@ -86,17 +106,71 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return [.. writes];
     }
 
-    private static bool HasRights(RecordWrite write) => Folders.Contains(write.Path.Split('/')[0]);
+    /// <summary>Names the records that have a replaced policy text again, until the next recording.</summary>
+    public string[] FindReplacedPolicies(RecordSet records)
+    {
+        if (Undone.Count == 0)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from stored in RecordSet.Empty.WritesTo(records).Where(HasRights)
+            let record = Parse(stored.Content!)
+            where PolicyTextsOf(stored.Path, record).Any(Undone.Contains)
+            select $"{FolderOf(stored.Path)}/{record["Account"]}/{record["Name"]}",
+        ];
+    }
+
+    private List<JsonNode> UndoneAmong(IEnumerable<(string Right, JsonNode Node)> parts)
+    {
+        return [.. parts.Where(part => Undone.Contains(part.Right)).Select(part => part.Node)];
+    }
+
+    private static void Remove(string path, JsonObject record, JsonNode entry)
+    {
+        var list = entry.Parent!.AsArray();
+        list.Remove(entry);
+
+        // An XKS store without principals would admit all callers.
+        if (FolderOf(path) == XksStores && list.Count == 0 && ReferenceEquals(list, record["Principals"]))
+        {
+            record["Principals"] = new JsonArray(NoPrincipal);
+        }
+    }
+
+    private static string FolderOf(string path) => path.Split('/')[0];
+
+    private static bool HasRights(RecordWrite write) => Folders.Contains(FolderOf(write.Path));
 
     private static JsonObject Parse(byte[] content) => JsonNode.Parse(content, new() { PropertyNameCaseInsensitive = true })!.AsObject();
 
-    internal static IEnumerable<string> RightsIn(string path, byte[]? content) =>
-        content is null ? [] : PartsOf(path, Parse(content)).Select(part => part.Right);
+    internal static IEnumerable<string> RightsIn(string path, byte[]? content)
+    {
+        if (content is null)
+        {
+            return [];
+        }
 
-    // Returns the record's rights: itself and each list entry. Its unique id tells a user from a later namesake.
+        var record = Parse(content);
+        var parts = PartsOf(path, record).Concat(EnabledKeysOf(path, record));
+        return parts.Select(part => part.Right).Concat(PolicyTextsOf(path, record));
+    }
+
+    // The unique id tells a user from a later namesake. The random salt tells a console password from a later one.
+    private static string OwnerOf(string path, JsonObject record) => $"{path}\n{record["Id"] ?? record["Salt"]}";
+
+    // Returns the rights that a deletion revokes: the record itself and each list entry.
     private static IEnumerable<(string Right, JsonNode Node)> PartsOf(string path, JsonObject record)
     {
-        var owner = $"{path}\n{record["Id"]}";
+        // Only its attachments give rights. Deleting the policy would break a user who has got it since the acceptance.
+        if (FolderOf(path) == ManagedPolicies)
+        {
+            yield break;
+        }
+
+        var owner = OwnerOf(path, record);
         yield return (Hash(owner), record);
 
         // The entries of Role.NoLongerTrusted are not rights. Deleting one again would admit its principal.
@@ -104,13 +178,41 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         {
             foreach (var entry in value as JsonArray ?? [])
             {
-                var name = entry is JsonObject ? entry["Id"] ?? entry["Name"] : entry;
+                var name = entry is JsonObject ? entry["Id"] ?? entry["Name"] ?? entry["AccessKeyId"] : entry;
                 if (name is not null)
                 {
                     yield return (Hash($"{owner}\n{list}\n{name}"), entry!);
                 }
             }
         }
+    }
+
+    private static IEnumerable<(string Right, JsonNode Node)> EnabledKeysOf(string path, JsonObject record)
+    {
+        if (FolderOf(path) != Users)
+        {
+            yield break;
+        }
+
+        foreach (var key in EntriesOf(record, "Keys").Where(entry => (bool?)entry["is_disabled"] != true))
+        {
+            yield return (Hash($"{OwnerOf(path, record)}\nenabled key\n{key["Id"]}"), key);
+        }
+    }
+
+    // Returns a right for each text in effect: inline policies, a trust policy, a managed policy's default version.
+    private static IEnumerable<string> PolicyTextsOf(string path, JsonObject record)
+    {
+        var defaultId = (string?)record["default_version"];
+        var versions = EntriesOf(record, "Versions").Where(version => (string?)version["Id"] == defaultId);
+        var texts = EntriesOf(record, "Policies").Concat(versions).Select(policy => policy["Document"]);
+        var owner = OwnerOf(path, record);
+        return texts.Append(record["Trust"]).OfType<JsonNode>().Select(text => Hash($"{owner}\npolicy text\n{text}"));
+    }
+
+    private static IEnumerable<JsonObject> EntriesOf(JsonObject record, string list)
+    {
+        return (record[list] as JsonArray ?? []).OfType<JsonObject>();
     }
 
     private static string Hash(string right) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(right)).AsSpan(0, 12));
