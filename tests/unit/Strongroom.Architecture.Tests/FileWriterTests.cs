@@ -21,7 +21,7 @@ public sealed partial class FileWriterTests
         "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
         "ScopeFile ApiRecordFile MergeFiles PriceList WholeFileSetting",
         // This machine's copies of the store, and what it knows of a fork.
-        "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals",
+        "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals SeenKmsServers",
         // Backups, and the steps of a restore.
         "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerRepositoryFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRepository",
         "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups RepositoriesInBackups Transfers",

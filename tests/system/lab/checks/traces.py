@@ -21,6 +21,7 @@ BOOKKEEPING = re.compile(
             r"/(time|usage|audit-forward-[^/]+|cloudhsm-api|etcd-members|members|machines|last-used|key-uses|had-records)\.json$",
             r"/(last-contact(\.next)?|last-backup|backup-check|backup-epoch|common-settings|withdrawn|trusted\.loaded|etcd\.version|kmip-scopes|kmip-certificates|db-at-start)$",
             r"/(records|last-members|members|kms-keys)\.sealed$|/clusters/[^/]+/identity-ca$",
+            r"/clusters/[^/]+/seen-kms-servers$",
             r"/check-request$",  # only makes the servers check the backup repository before the regular time
         ]
     )

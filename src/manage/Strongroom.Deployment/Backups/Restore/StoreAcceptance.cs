@@ -11,6 +11,7 @@ using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Kms.Records;
 using Strongroom.Wire;
@@ -64,6 +65,8 @@ public sealed class StoreAcceptance(
             progress.Warning($"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}");
         }
 
+        // This comes before the wait for the KMS, which fails if the store lacks this machine's present server.
+        ReturnedKmsServers.Warn(layout, cluster, hsms, progress);
         if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
         {
             await RequireClientCertificateAsync(hsms, cancel);

@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines.Speed;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Health.Rules;
 
@@ -111,7 +112,9 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     {
         try
         {
-            return (await ReadAsync(cancel)).Diagnose();
+            var facts = await ReadAsync(cancel);
+            ReturnedKmsServers.NoteEnrolled(layout, facts.Status.Hsms);
+            return facts.Diagnose();
         }
 #pragma warning disable CA1031 // Whatever stops the checks, an alert must say so.
         catch (Exception failed) when (!cancel.IsCancellationRequested)

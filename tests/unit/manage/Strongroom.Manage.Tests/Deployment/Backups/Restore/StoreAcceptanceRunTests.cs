@@ -7,9 +7,11 @@ using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.Kms.Records;
 using Strongroom.Manage.Tests.Deployment.Hsms;
@@ -198,6 +200,44 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         Assert.Equal(calls, string.Join(", ", _calls));
         Assert.True(_site.Says("the KMS serves: ready"));
         Assert.Equal(isUnaccepted, _site.Says("are enrolled again"));
+    }
+
+    [Fact]
+    public async Task Withdrawn_KMS_server_that_the_store_enrols_again_is_named_until_it_is_withdrawn()
+    {
+        var hsm = AddUnaccepted();
+        Serve(hsm);
+        await SeeAsync("kms-kept", "kms-stolen");
+        await SeeAsync("kms-kept");
+
+        // An HSM that does not serve lists no servers. That is not a withdrawal.
+        hsm.Enter(HsmState.Unaccepted);
+        await SeeAsync();
+        Enrol("kms-kept", "kms-stolen", "kms-unseen");
+        await RunAsync();
+
+        var command = OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, "kms-stolen");
+        Assert.True(_site.Says(command));
+        Assert.False(_site.Says("kms-kept") || _site.Says("kms-unseen"));
+
+        await SeeAsync("kms-kept", "kms-stolen");
+        await RunAsync();
+        Enrol("kms-kept");
+        await RunAsync();
+        Assert.Equal(2, _site.Folder.Reports.Count(report => report.Text == command));
+
+        void Enrol(params string[] servers)
+        {
+            var lags = servers.ToDictionary(server => server, _ => 0UL);
+            hsm.Report = hsm.Report with { Module = new() { Users = 1, KmsLagSeconds = lags } };
+        }
+
+        async Task SeeAsync(params string[] servers)
+        {
+            Enrol(servers);
+            var status = await new StatusReader(_site.Layout, _site.Time).ReadHsmsAsync(BackupSite.Cancel);
+            ReturnedKmsServers.NoteEnrolled(_site.Layout, status.Hsms);
+        }
     }
 
     [Theory]

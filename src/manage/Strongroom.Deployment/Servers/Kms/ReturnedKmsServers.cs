@@ -1,0 +1,48 @@
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Servers.Kms;
+
+/// <summary>Finds withdrawn KMS servers that an older store of the cluster enrols again.</summary>
+internal static class ReturnedKmsServers
+{
+    /// <summary>Remembers the servers that this machine's HSMs list now, to notice withdrawals.</summary>
+    public static void NoteEnrolled(Layout layout, HsmStatus[] hsms)
+    {
+        foreach (var ofCluster in hsms.Where(ListsServers).GroupBy(hsm => hsm.Cluster))
+        {
+            try
+            {
+                new SeenKmsServers(layout, ClusterId.Parse(ofCluster.Key)).Update(EnrolledAt(ofCluster));
+            }
+            catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
+            {
+                // A full disk must not stop the health checks. The next check tries again.
+            }
+        }
+    }
+
+    /// <summary>Names each returned server, with the command that withdraws it.</summary>
+    /// <param name="hsms">The cluster's HSMs on this machine.</param>
+    public static void Warn(Layout layout, DeployedCluster cluster, HsmStatus[] hsms, IProgress<ProgressReport> output)
+    {
+        var withdrawn = new SeenKmsServers(layout, cluster.Id).ReadWithdrawn();
+        foreach (var name in withdrawn.Intersect(EnrolledAt(hsms.Where(ListsServers))))
+        {
+            // The server may also have vanished in an earlier rollback. So the admin decides.
+            output.Warning($"The KMS server {name} had lost its enrolment, but can use all KMS keys again.");
+            output.Line("If it was withdrawn, withdraw it again:");
+            output.Command(OwnCommand.In(layout, "kms server delete", "--cluster", cluster.Cluster, name));
+        }
+    }
+
+    // An active cluster always has an admin. A report without users comes from an HSM that is just closing its store.
+    private static bool ListsServers(HsmStatus hsm) => hsm.IsServing && hsm.Report.Module.Users > 0;
+
+    // Uses the servers of all HSMs, because one HSM may not have read a new enrolment yet.
+    private static string[] EnrolledAt(IEnumerable<HsmStatus> hsms)
+    {
+        return [.. hsms.SelectMany(hsm => hsm.Report.Module.KmsLagSeconds.Keys).Distinct()];
+    }
+}
