@@ -50,7 +50,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
         }
 
         var task = new HsmTask(HsmId.New().Value, dead.Zone, IsDeletion: false, time.GetUtcNow());
-        records.Change(record =>
+        var changed = records.Change(record =>
         {
             if (record.Find(cluster.Cluster) is not { IsDeleting: false, Tasks: [] } entry)
             {
@@ -60,6 +60,11 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
             var stillListed = entry.Replaced.Where(old => snapshot.Hsms.Any(hsm => hsm.Hsm == old));
             return record.With(entry with { Tasks = [task], Replaced = [.. stillListed, dead.Hsm] });
         });
+        if (changed.Find(cluster.Cluster) is not { } current || !current.Tasks.Contains(task))
+        {
+            return; // A caller has changed the cluster meanwhile. The timer keeps running for the next check.
+        }
+
         log.HsmReplaced(dead.Hsm, cluster.Cluster, dead.Cause);
         _dead.TryRemove(dead.Hsm, out _);
     }

@@ -70,6 +70,8 @@ internal sealed class ApiWorld : IDisposable
         _api = Open();
     }
 
+    public ClusterEntry EntryOf(string cluster) => ApiFile.ReadFrom(new Layout(_folder.Path)).Find(cluster)!;
+
     /// <summary>Runs the background work, including the checks that run every 5 s.</summary>
     public Task SettleAsync()
     {

@@ -1,3 +1,7 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Disk;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Tests;
@@ -40,6 +44,33 @@ public sealed class ReplacementTests
         await PassAsync(world, minutes: 30);
         Assert.Contains(world.Fleet.Read().Hsms, hsm => hsm.Hsm == second);
         Assert.Equal("DEGRADED", await world.StateAsync(cluster));
+    }
+
+    [Fact]
+    public async Task Dead_HSM_is_replaced_at_the_next_check_when_a_callers_change_came_first()
+    {
+        using var world = new ApiWorld();
+        var (cluster, second) = await TwoHsmsAsync(world);
+        var idle = world.EntryOf(cluster);
+        using var folder = new TemporaryDirectory();
+        using var records = ApiFile.Open(new Layout(folder.Path));
+        var deadHsms = new DeadHsms(records, world.Fleet, world.Clock, NullLogger.Instance);
+        world.Fleet.SetOne(second, null);
+        await CheckAfterAsync(minutes: 1);
+
+        records.Change(record => record.With(idle with { IsDeleting = true }));
+        await CheckAfterAsync(minutes: 11);
+        Assert.Empty(records.Current.Find(cluster)!.Replaced);
+
+        records.Change(record => record.With(idle));
+        await CheckAfterAsync(minutes: 2);
+        Assert.Equal(second, Assert.Single(records.Current.Find(cluster)!.Replaced));
+
+        Task CheckAfterAsync(int minutes)
+        {
+            world.Clock.Advance(TimeSpan.FromMinutes(minutes));
+            return deadHsms.Next(idle)!(TestContext.Current.CancellationToken);
+        }
     }
 
     private static async Task<(string Cluster, string Second)> TwoHsmsAsync(ApiWorld world)
