@@ -1,4 +1,5 @@
 using System.Net;
+using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Deployment.Hsms;
 
@@ -21,4 +22,7 @@ public sealed record NewHsm(string? RootOfTrust, string Zone, string Ceremony, I
 
     /// <summary>The options that a person has typed, without defaults. A repeated command refuses those that contradict its earlier run.</summary>
     public IReadOnlyList<(string Name, string Value)> Given { get; init; } = [];
+
+    /// <summary>The HSM has this mark before strongroom.json lists it. Null for no mark.</summary>
+    public UnfinishedCommand? Mark { get; init; }
 }

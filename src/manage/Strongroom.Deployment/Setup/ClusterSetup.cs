@@ -80,7 +80,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         if (choices is UnclaimedCluster)
         {
             var earlier = new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault());
-            earlier.Require(choices.ChooseHsm(_cluster, 0).Given, "To create another cluster, leave out --cluster.");
+            earlier.Require(choices.ChooseHsm(_cluster, 0).Given, HowToCreateAnother());
         }
 
         if (Hsms is [var first, ..])
@@ -88,6 +88,12 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
             FipsFiles.Require(layout, first, choices.ChooseHsm(_cluster, 0).Options);
         }
     }
+
+    // Without --cluster, the command would continue the same unfinished cluster.
+    private string HowToCreateAnother() =>
+        UnclaimedCluster.FindUnfinished(layout)?.Cluster == _cluster.Cluster
+            ? $"To begin again, first run: {OwnCommand.In(layout, "cluster delete", _cluster.Cluster)}"
+            : "To create another cluster, leave out --cluster.";
 
     private async Task CreateHsmAsync(CancellationToken cancel) => await provisioner.CreateAsync(_cluster, choices.ChooseHsm(_cluster, 0), cancel);
 

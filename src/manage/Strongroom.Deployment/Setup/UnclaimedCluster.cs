@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 
@@ -10,6 +12,22 @@ public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, stri
     public override string Command => "cluster create";
 
     public string Again => again;
+
+    /// <summary>Returns the cluster whose <c>cluster create</c> ended before it showed the code, or null.</summary>
+    /// <remarks>An initialized cluster does not count, because somebody has claimed it in spite of its mark.</remarks>
+    public static DeployedCluster? FindUnfinished(Layout layout)
+    {
+        var deployment = DeploymentFile.Read(layout);
+        var folders = new HsmStateFolders(layout);
+        var markedClusters = deployment
+            .Hsms.Where(hsm => folders.IsMarked(hsm.Id, UnfinishedCommand.ClusterCreate))
+            .Select(hsm => hsm.Cluster)
+            .ToHashSet();
+        return Array.Find(deployment.Clusters, IsUnfinished);
+
+        bool IsUnfinished(DeployedCluster listed) =>
+            markedClusters.Contains(listed.Cluster) && !new ClusterFolder(layout, listed.Id).HasTrustAnchor;
+    }
 
     public override Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel) => Task.FromResult(cluster);
 

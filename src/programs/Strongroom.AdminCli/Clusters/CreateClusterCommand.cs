@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
@@ -19,7 +20,7 @@ internal static class CreateClusterCommand
     public static Command Create() =>
         DeploymentCommand.Create(
             "create",
-            "Create a cluster and its first HSM, certify the HSM, and show the one-time activation code. With --cluster, continue an interrupted creation.",
+            "Create a cluster and its first HSM, certify the HSM, and show the one-time activation code. After an interruption, repeat the command.",
             "strongroom cluster create --root-of-trust passphrase --ceremony /media/vault/roots",
             RunAsync,
             [
@@ -38,10 +39,9 @@ internal static class CreateClusterCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var clusters = new ClusterControl(layout);
         var ceremony = RootsOption.Find(parsed, isForNewCluster: true);
         using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
-        var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
+        var cluster = ChooseCluster(parsed);
         var etcd = StoreOption.Find(parsed);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         var rootOfTrust = parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile;
@@ -50,6 +50,7 @@ internal static class CreateClusterCommand
         {
             Options = NewHsmOptions.Given(parsed),
             Given = NewHsmOptions.ListTyped(parsed),
+            Mark = UnfinishedCommand.ClusterCreate,
         };
         var commandToContinue = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
@@ -57,6 +58,29 @@ internal static class CreateClusterCommand
         var setup = new ClusterSetup(layout, choices, provisioner, Screen.Progress, TimeProvider.System);
         await setup.RunAsync(cancel);
         var created = setup.Created!;
+        Print(parsed, created);
+        new HsmStateFolders(layout).Unmark(HsmId.Parse(created.Hsm), UnfinishedCommand.ClusterCreate);
+    }
+
+    private static DeployedCluster ChooseCluster(ParseResult parsed)
+    {
+        if (parsed.GetValue(ClusterCommand.Cluster) is { } id)
+        {
+            return new ClusterControl(parsed.Layout()).Find(id);
+        }
+
+        if (UnclaimedCluster.FindUnfinished(parsed.Layout()) is { } unfinished)
+        {
+            Screen.Note($"An earlier run did not finish creating {unfinished.Cluster}. This run continues it.");
+            return unfinished;
+        }
+
+        return ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
+    }
+
+    private static void Print(ParseResult parsed, CreatedCluster created)
+    {
+        var layout = parsed.Layout();
         if (parsed.WantsJson())
         {
             Results.Print(created, PrintedJson.Default.CreatedCluster);

@@ -146,8 +146,7 @@ public sealed class SealedHsmTests : IDisposable
         {
             waits.MustFail("strongroom unseal --dir");
             Unseal(Passphrase).MustSucceed();
-            var cluster = _deployment.OnlyHsm().GetProperty("cluster").GetString()!;
-            waits = _deployment.Strongroom([.. create, "--cluster", cluster]);
+            waits = _deployment.Strongroom(create);
         }
 
         using var birth = System.Text.Json.JsonDocument.Parse(waits.MustSucceed().Output);

@@ -51,6 +51,26 @@ public sealed class HsmStateFolders(Layout layout)
 
     private static string MarkIn(string folder) => Path.Combine(folder, "unfinished");
 
+    public static void Mark(string folder, UnfinishedCommand command) => PrivateFile.Write(PathOf(folder, command), "");
+
+    public bool IsMarked(HsmId hsm, UnfinishedCommand command) => File.Exists(PathOf(layout.Hsm(hsm), command));
+
+    /// <summary>Deletes the mark durably, so that the next command is not taken for a repetition.</summary>
+    public void Unmark(HsmId hsm, UnfinishedCommand command)
+    {
+        if (IsMarked(hsm, command))
+        {
+            File.Delete(PathOf(layout.Hsm(hsm), command));
+            DiskSync.Directory(layout.Hsm(hsm));
+        }
+    }
+
+    private static string PathOf(string folder, UnfinishedCommand command)
+    {
+        var name = command == UnfinishedCommand.ClusterCreate ? "creating-cluster" : "joining-cluster";
+        return Path.Combine(folder, name);
+    }
+
     /// <summary>Deletes what an interrupted creation has left. Call this only for an HSM that strongroom.json does not list.</summary>
     public void DeleteUnfinished(HsmId hsm) => IfPresent.DeleteFolder(layout.Hsm(hsm));
 

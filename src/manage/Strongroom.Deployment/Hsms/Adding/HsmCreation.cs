@@ -68,6 +68,11 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
             }
 
+            if (wanted.Mark is { } mark)
+            {
+                HsmStateFolders.Mark(draft.Path, mark);
+            }
+
             draft.Place(clusterId);
             DeploymentFile.Change(layout, deployment =>
                 deployment with

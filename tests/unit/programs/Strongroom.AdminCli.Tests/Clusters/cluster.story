@@ -16,10 +16,26 @@ $ strongroom cluster create --ceremony safe --root-of-trust passphrase --zone c 
 2> --cluster {CLUSTER} --ceremony $PWD/safe
 [exit 1]
 $ strongroom unseal
-$ strongroom cluster create --ceremony safe --cluster $CLUSTER
+
+# A repeated command continues with the same cluster, but only with the same choices.
+$ strongroom cluster create --ceremony safe --zone b
+2> --zone b (earlier: c)
+2> cluster delete --dir $PWD/a $CLUSTER
+[exit 1]
+$ strongroom cluster create --ceremony safe
 ok $CLUSTER is created in {HSM}
 Activation code, shown this once: {CODE}
 cluster csr show --dir $PWD/a --cluster $CLUSTER --out cluster.csr
+2> An earlier run did not finish creating $CLUSTER.
+$ strongroom cluster create --ceremony safe --cluster $CLUSTER --zone b
+2> To create another cluster, leave out --cluster.
+[exit 1]
+
+# A run that is killed before it shows the code leaves its mark. The mark has no effect after the initialization.
+$ touch a/hsms/$HSM/creating-cluster
+$ strongroom cluster create --ceremony safe
+2> $CLUSTER already exists. Its activation code was shown once
+[exit 1]
 $ strongroom cluster list
 $CLUSTER UNINITIALIZED NON_FIPS
 $HSM $CLUSTER ACTIVE $MACHINE_ADDRESS c
@@ -48,6 +64,10 @@ $ strongroom cluster initialize --signed-cert cluster.crt --trust-anchor safe/ow
 $ strongroom cluster initialize --signed-cert cluster.crt --trust-anchor safe/customerCA.crt
 ok $CLUSTER is initialised
 cluster activate --dir $PWD/a --cluster $CLUSTER
+$ strongroom cluster create --ceremony safe --address $MACHINE_ADDRESS
+2> $MACHINE_ADDRESS is the address of another HSM
+! An earlier run
+[exit 1]
 $ strongroom cluster csr show
 2> has no certificate request
 [exit 1]
