@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Removing;
@@ -24,7 +25,7 @@ internal static class HsmActs
             ),
             new("unseal-hsms", 12, 40, (site, _) => site.Model.LeftSealed.Count > 0 ? new("unseal all HSMs", _ => UnsealAllAsync(site)) : null),
             new("zeroize-hsm", 2, 20, (site, number) => Act.On(Removable(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
-            new("replace-hsms", 1, 0, (site, _) => HasRoom(site) && !site.IsAnyAway ? ReplaceAll(site) : null),
+            new("replace-hsms", 1, 0, (site, _) => CanReplaceAll(site) ? ReplaceAll(site) : null),
             new("make-audit-durable", 3, 0, (site, _) => !site.HasSharedStores && site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
         ];
 
@@ -80,6 +81,14 @@ internal static class HsmActs
     }
 
     private static bool HasRoom(Site site) => site.Hsms.Length < (site.HasSharedStores ? 2 : 3);
+
+    // After an unfinished addition, the next one only finishes it, so no new HSM would remain.
+    private static bool CanReplaceAll(Site site)
+    {
+        var folders = new HsmStateFolders(site.Layout);
+        var isAdding = site.Hsms.Any(hsm => folders.IsMarked(hsm.Id, UnfinishedCommand.HsmCreate));
+        return HasRoom(site) && !site.IsAnyAway && !isAdding;
+    }
 
     // The HSMs without which another one of this machine still serves.
     private static IEnumerable<HsmRecord> Spare(Site site) => site.Hsms.Where(hsm => site.UnsealedHsms.Any(other => other.Hsm != hsm.Hsm));

@@ -41,9 +41,10 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         }
 
         var commandToContinue = OwnCommand.In(layout, "hsm create", ["--cluster", cluster.Cluster, .. rootsOptions]);
+        var marked = wanted with { Mark = UnfinishedCommand.HsmCreate };
         try
         {
-            await _provisioner.AddAsync(cluster, wanted, passphrase, credentials, commandToContinue, cancel);
+            await _provisioner.AddAsync(cluster, marked, passphrase, credentials, commandToContinue, cancel);
         }
         catch (HsmRefusedException refusal) when (credentials.Length == 0 && refusal.Rv == Ckr.FunctionRejected)
         {

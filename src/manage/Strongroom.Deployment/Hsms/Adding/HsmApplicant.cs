@@ -90,9 +90,16 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
         }
 
         var cluster = DeploymentFile.Change(layout, _clusters.Find(hsm.Cluster), record => record with { Mode = admission.Mode, Created = admission.Created });
+        await FinishAsync(cluster, hsm, cancel);
+        return cluster;
+    }
+
+    /// <summary>Runs the steps that remain after the HSM has joined.</summary>
+    internal async Task FinishAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    {
+        await using var control = new ControlClient(_clusters.ControlSocket(hsm));
         _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
         ClientFiles.FollowHsms(layout, cluster);
         await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
-        return cluster;
     }
 }

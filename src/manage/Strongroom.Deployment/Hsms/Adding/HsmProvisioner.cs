@@ -21,6 +21,7 @@ namespace Strongroom.Deployment.Hsms.Adding;
 public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
+    private readonly HsmStateFolders _folders = new(layout);
 
     /// <summary>Whether the supervisor runs the caller. Such a caller must not start a supervisor, and other HSMs that don't start must not delay it.</summary>
     public bool IsInServer { get; init; }
@@ -101,17 +102,32 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         CancellationToken cancel
     )
     {
-        var hsm = await FindUnjoinedAsync(cluster, cancel);
+        var hsm = FindMarked(cluster, wanted) ?? await FindUnjoinedAsync(cluster, cancel);
         if (hsm is not null)
         {
             var remove = OwnCommand.In(layout, "hsm delete", "--cluster", cluster.Cluster, hsm.Hsm);
             new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"To begin again, first run: {remove}");
             FipsFiles.Require(layout, hsm, wanted.Options);
+            if (wanted.Mark is { } mark)
+            {
+                HsmStateFolders.Mark(layout.Hsm(hsm.Id), mark); // Another command may have created the HSM.
+            }
         }
 
         hsm ??= await CreateAsync(cluster, wanted, cancel);
-        await StartAsync(hsm, again, cancel, unsealsFromPipe: true);
-        await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
+        var state = await StartAsync(hsm, again, cancel, unsealsFromPipe: true);
+        if (state != HsmRunState.Blank && layout.HasJoined(hsm.Id))
+        {
+            progress.Note($"{hsm.Hsm} joined in a run that did not finish. This run finishes it, and adds no HSM.");
+            await new HsmApplicant(layout, time).FinishAsync(cluster, hsm, cancel);
+            progress.Done(DescribeJoined(hsm));
+        }
+        else
+        {
+            await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
+        }
+
+        _folders.Unmark(hsm.Id, UnfinishedCommand.HsmCreate);
     }
 
     /// <summary>Certifies a running, blank HSM and joins it to its cluster.</summary>
@@ -135,7 +151,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
                 await applicant.JoinAsync(hsm, admission, cancel);
                 return hsm;
             },
-            joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"
+            DescribeJoined
         );
 
     /// <summary>Starts the HSM's process, and waits until it answers or keeps failing.</summary>
@@ -148,6 +164,24 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         }
 
         return (await readiness.StartAsync(cancel)).Hsms.Single(status => status.Hsm == hsm.Hsm);
+    }
+
+    private static string DescribeJoined(HsmRecord hsm) =>
+        $"{hsm.Hsm} has joined {hsm.Cluster}; it runs on {hsm.Address} in zone {hsm.Zone}";
+
+    // Callers without a mark count the HSMs themselves, so they do want another one.
+    private HsmRecord? FindMarked(DeployedCluster cluster, NewHsm wanted)
+    {
+        if (wanted.Mark is not { } mark)
+        {
+            return null;
+        }
+
+        // The oldest HSM's mark is outdated: the HSM that admitted it is gone. A zeroized HSM never starts again.
+        return _clusters
+            .Hsms(cluster)
+            .Skip(1)
+            .FirstOrDefault(hsm => _folders.IsMarked(hsm.Id, mark) && !RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)));
     }
 
     // The API's callers see a server's message, so it must not name this machine's processes and sockets.

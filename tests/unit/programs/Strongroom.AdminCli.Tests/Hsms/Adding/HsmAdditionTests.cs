@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
@@ -59,6 +60,43 @@ public sealed class HsmAdditionTests : IAsyncDisposable
         Assert.Equal("certify; admit True True True alice; join 7", string.Join("; ", _calls));
         Assert.EndsWith($"{hsm.Name} joins {ClusterName}|{hsm.Name} has joined {ClusterName}; it runs on 127.0.0.1 in zone a", _machine.Printed);
         Assert.Empty(_machine.Commands);
+    }
+
+    [Fact]
+    public async Task Add_finishes_the_joined_hsm_of_an_unfinished_run_before_it_creates_another()
+    {
+        Directory.CreateDirectory(Wanted.Ceremony);
+        new CeremonyRoots(Wanted.Ceremony).Create("Example", [], DateTimeOffset.UtcNow);
+        _machine.Add().On((AdmitRemoteHsmRequest _) => new AdmitRemoteHsmReply(new byte[] { 7 }));
+        var hsm = AddBlank("file");
+        hsm.Report = hsm.Report with { Module = new() { LacksKmsKeys = true } };
+        var lacking = await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+        Assert.Contains("lacks the KMS's domain keys", lacking.Message);
+        File.WriteAllText(Path.Combine(hsm.Folder, "cluster.sealed"), "");
+        hsm.Report = hsm.Report with { Module = new() { LacksKmsKeys = false } };
+
+        await AddAsync(Wanted, []);
+
+        Assert.Equal("certify; join 7", string.Join("; ", _calls));
+        Assert.EndsWith($"{hsm.Name} has joined {ClusterName}; it runs on 127.0.0.1 in zone a", _machine.Printed);
+        Assert.Empty(_machine.Commands);
+
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+        Assert.StartsWith("create --state ", _machine.Commands);
+    }
+
+    [Fact]
+    public async Task Add_ignores_the_marks_of_the_oldest_hsm_and_of_a_zeroized_one()
+    {
+        var oldest = _machine.Add();
+        var zeroized = _machine.Add(state: HsmState.Failed);
+        File.WriteAllText(Path.Combine(zeroized.Folder, "zeroized"), "");
+        HsmStateFolders.Mark(oldest.Folder, UnfinishedCommand.HsmCreate);
+        HsmStateFolders.Mark(zeroized.Folder, UnfinishedCommand.HsmCreate);
+
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+
+        Assert.StartsWith("create --state ", _machine.Commands);
     }
 
     [Theory]
