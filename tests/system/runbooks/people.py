@@ -43,6 +43,7 @@ def approve_request(code, needs_cas):
 
 ANSWERS = {
     r"Set up the cluster\? \[y/N\] ?": lambda: "y",
+    r"Remove it as lost\? \[y/N\] ?": lambda: "y",
     r"Is this a drill.*\[yes/no\] ?": lambda: os.environ.get("IS_DRILL", "n"),
     r"When (\S+) is signed, press Enter: ": approve,
     r"New password of (\w+).*: ": lambda user: last_line(path(user, True)),

@@ -80,11 +80,22 @@ internal static class HsmMembersCommand
     private static async Task RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        _ = parsed.FindCluster(); // Refuses an unknown cluster before any password is asked for.
+        var cluster = parsed.FindCluster(); // Refuses an unknown cluster before any password is asked for.
         var id = HsmId.Parse(parsed.GetValue(Hsm)!).Value;
+        var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
+
+        // Released scripts remove lost HSMs without a question.
+        if (!Console.IsInputRedirected)
+        {
+            var warning = await removal.WarnOfLossAsync(cluster, id, parsed.GetValue(Receipt) is not null, cancel);
+            if (warning is not null && !Question.Confirm($"{warning}\nRemove it as lost?", noTerminal: ""))
+            {
+                throw new RefusalException("Nothing was removed.");
+            }
+        }
+
         using var approvals = new CommandApprovals(parsed);
         var credentials = approvals.AskAdmins($"to take out {id}");
-        var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
         await approvals.RunAsync(() => removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), credentials, cancel), cancel);
     }
 

@@ -12,6 +12,7 @@ namespace Strongroom.Deployment.Hsms.Removing;
 public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private const string NotErased = "so it may still have the old keys. Logins go on, but programs that connect again must log in again";
+    private const string EndsTickets = "If you remove it as lost, programs that connect again must log in again.";
 
     /// <param name="receiptFile">For an HSM on another machine: its proof that it has destroyed its keys.</param>
     /// <param name="credentials">The admins who approve this, at least one.</param>
@@ -42,6 +43,49 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
             ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
             progress.Line($"The audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}.");
         }
+    }
+
+    /// <summary>Says why an HSM would be removed as lost, and how to avoid that.</summary>
+    /// <returns>Null if it would not be lost, or if the person has no other choice.</returns>
+    public async Task<string?> WarnOfLossAsync(
+        DeployedCluster cluster,
+        string id,
+        bool hasReceipt,
+        CancellationToken cancel
+    )
+    {
+        var clusters = new ClusterControl(layout);
+        if (Array.Find(clusters.Hsms(cluster), listed => listed.Hsm == id) is { } hsm)
+        {
+            return await WarnOfLocalLossAsync(hsm, cancel);
+        }
+
+        if (hasReceipt || (await clusters.DescribeAsync(cluster, cancel)).Hsms.All(member => member.Hsm != id))
+        {
+            return null;
+        }
+
+        return $"{id} is on another machine, so its keys would stay on its disk. {EndsTickets} "
+            + "To avoid that, run `strongroom hsm host leave` there, and add --receipt here.";
+    }
+
+    private async Task<string?> WarnOfLocalLossAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var hasReceipt = new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm)).Exists;
+        if (hasReceipt || !layout.HasJoined(hsm.Id) || RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)))
+        {
+            return null;
+        }
+
+        var status = await new StatusReader(layout, time) { WaitsForBusyHsms = true }.ReadHsmAsync(hsm.Hsm, cancel);
+        if (status.State is HsmRunState.Active or HsmRunState.Initialized)
+        {
+            return null;
+        }
+
+        var remedy = status.State == HsmRunState.Sealed ? "unseal it first" : "repair it first";
+        return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. "
+            + $"{EndsTickets} To avoid that, {remedy}.";
     }
 
     private async Task RemoveRemoteAsync(

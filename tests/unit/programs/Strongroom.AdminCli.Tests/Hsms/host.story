@@ -70,6 +70,12 @@ $OWN ACTIVE NON_FIPS
 $ machine a
 $ until strongroom hsm list
 $NEW d $NEW_ADDRESS ACTIVE
+$ strongroom hsm delete $NEW $ADMINS
+? no
+2> $NEW is on another machine, so its keys would stay on its disk.
+2> Remove it as lost?
+2> Nothing was removed.
+[exit 1]
 
 $ machine b
 $ strongroom hsm host leave hsm-zzzzzzzzzzz

@@ -48,6 +48,25 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         Assert.True(Directory.Exists(_hsms.Layout.LostAudit(leaving.Deployed.Id)));
     }
 
+    [Theory]
+    [InlineData(HsmState.Sealed, "other", "unseal it first.")]
+    [InlineData(HsmState.Failed, "other", "repair it first.")]
+    [InlineData(HsmState.Active, "other", null)]
+    [InlineData(HsmState.Failed, "erased.receipt", null)]
+    [InlineData(HsmState.Failed, "zeroized", null)]
+    public async Task Warning_is_given_only_when_the_loss_can_be_avoided(HsmState state, string file, string? remedy)
+    {
+        var hsm = _hsms.Add("passphrase");
+        hsm.Enter(state);
+        hsm.Report = hsm.Report with { RootOfTrust = "passphrase" };
+        File.WriteAllText(Path.Combine(_hsms.Layout.Hsm(hsm.Deployed.Id), file), "");
+        var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System);
+
+        var warning = await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
+
+        Assert.Equal(remedy, warning?.Split("To avoid that, ")[^1]);
+    }
+
     [Fact]
     public async Task Removal_says_when_the_epoch_stays()
     {
