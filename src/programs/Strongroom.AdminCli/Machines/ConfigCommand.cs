@@ -35,7 +35,7 @@ internal static class ConfigCommand
 
     private static async Task ShowPrometheusAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var configuration = await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel);
-        Console.Out.Write(configuration.OfPrometheus());
+        var targets = await new PrometheusTargets(parsed.Layout()).ReadAsync(cancel);
+        Console.Out.Write(targets);
     }
 }
