@@ -55,6 +55,7 @@ internal sealed partial class FolderMove(Layout layout)
         {
             new LentFiles(layout).Move(file => Relocate(file, formerRoot));
             FollowInApplications(formerRoot);
+            FollowInRepositories(hsms, formerRoot);
 
             // hsm.json and DIR/env come last, because they show where DIR was.
             foreach (var file in Settings.Select(name => Path.Combine(layout.Root, name)).Concat(hsms.Select(hsm => Path.Combine(hsm, "hsm.json"))))
@@ -127,6 +128,23 @@ internal sealed partial class FolderMove(Layout layout)
             {
                 Replace(file, Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => (line == before ? now : line) + "\n"))));
             }
+        }
+    }
+
+    // The settings of the present and the former backup repositories can name a file with S3's access key.
+    private void FollowInRepositories(string[] hsms, string formerRoot)
+    {
+        // All machines share these settings, and the other machines' folders have not moved.
+        var members = hsms.SelectMany(HsmPlace.Read);
+        var hasOtherMachines = members.Any(member => !hsms.Contains(Path.Combine(layout.Hsms, member.Hsm)));
+        if (hasOtherMachines || !Directory.Exists(layout.Regions))
+        {
+            return;
+        }
+
+        foreach (var file in Directory.GetFiles(layout.Regions, "*.json", SearchOption.AllDirectories))
+        {
+            FollowInJson(file, formerRoot);
         }
     }
 

@@ -4,12 +4,14 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk;
 
 public sealed class FolderMoveTests : IDisposable
 {
     private const string Cluster = "cluster-aaaaaaaaaaa";
+    private const string RegionFile = "regions/xx-central-1/region.json";
 
     private readonly TemporaryDirectory _folder = new();
 
@@ -63,6 +65,21 @@ public sealed class FolderMoveTests : IDisposable
 
         Assert.Equal("{,", File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
         Assert.Contains(layout.Root, File.ReadAllText(Path.Combine(layout.Root, "xks/xks.json")), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hsm-aaaaaaaaaaa", "new")]
+    [InlineData("hsm-zzzzzzzzzzz", "old")]
+    public void Repository_follows_only_when_no_other_machine_shares_it(string member, string expectedFolder)
+    {
+        var layout = new Layout(_folder["new"]);
+        Write(layout, Files(new(_folder["old"]), "store.db"));
+        HsmPlace.Keep(Path.Combine(layout.Hsms, "hsm-aaaaaaaaaaa"), [new(member, "192.0.2.1", 2223, "a")]);
+
+        new FolderMove(layout).Follow();
+
+        var expected = Files(new(_folder[expectedFolder]), "store.db")[RegionFile];
+        Assert.Equal(expected, File.ReadAllText(Path.Combine(layout.Root, RegionFile)));
     }
 
     [Fact]
@@ -126,6 +143,9 @@ public sealed class FolderMoveTests : IDisposable
             ["console/console.json"] = settings,
             ["init.json"] = settings,
             ["fips.json"] = settings,
+            [RegionFile] = settings,
+            ["regions/xx-central-1/former-01234567.json"] = settings,
+            ["regions/xx-central-1/former-logs-aaaaaaaaaaa/region.json"] = settings,
         };
 
         static string Encode(string text) => JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
