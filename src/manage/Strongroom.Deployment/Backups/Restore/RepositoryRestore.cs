@@ -308,8 +308,7 @@ public sealed class RepositoryRestore(
             progress.Warning($"The deletion of {backup.Id} is scheduled. If nobody has asked for that, a machine may have been compromised.");
         }
 
-        var continuesDrill = backup.Entry is { } listed && ClusterRestore.BeganAsDrill(layout, listed.Content);
-        if (!options.WithoutRegionStore && !options.WithoutKms && !continuesDrill)
+        if (!options.WithoutRegionStore && !options.WithoutKms && !ClusterRestore.BeganAsDrill(layout, entry.Content))
         {
             progress.Line(
                 "The restored cluster will write its backups to the repository that it used at that time, unless this one has replaced it. For a drill, add --drill."
