@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Kms;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.AdminCli.KmipServing;
@@ -100,7 +100,7 @@ internal static class KmipCommand
             $"strongroom kmip {name} {example}".TrimEnd(),
             async (parsed, cancel) =>
             {
-                var access = EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable);
+                var access = OwnKms.AccessOf(parsed.Layout());
                 using var kms = new KmsConnection(access, retries: KmsRetries.Throttled);
                 await run(parsed, kms, cancel);
             },

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.SigV4;
-using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.AdminCli.Kms;
 
@@ -28,7 +27,7 @@ internal static class KmsAccessCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var access = EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable);
+        var access = OwnKms.AccessOf(parsed.Layout());
         var region = parsed.GetValue(Key)!.Split(':') is ["arn", _, "kms", var named, ..] && RegionName.IsValid(named) ? named : access.Region;
         using var kms = new KmsConnection(access with { Region = region }, retries: KmsRetries.Throttled);
         var report = await kms.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = parsed.GetValue(Key) }, cancel);

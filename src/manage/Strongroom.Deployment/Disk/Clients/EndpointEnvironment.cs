@@ -2,6 +2,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Disk.Clients;
@@ -17,6 +18,8 @@ public static class EndpointEnvironment
 
     // As in the names of the variables AWS_ENDPOINT_URL_….
     private static readonly string[] Services = ["STS", "CLOUDHSM_V2", "KMS"];
+
+    private static readonly string[] CredentialVariables = ["AWS_ACCESS_KEY_ID", "AWS_PROFILE", "AWS_DEFAULT_PROFILE"];
 
     // The AWS CLI in Debian 12 (2.9) does not know these variables. If the user also gives --endpoint-url, it comes later on the command line and is used.
     private const string Wrapper = """
@@ -134,14 +137,8 @@ public static class EndpointEnvironment
     {
         var files = new EndpointFiles(layout);
         var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
-        var identities = files.Identities;
-        var isForDeployment = shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id && (NamesEndpoint() || IsOwnKey(id));
-        var usesShell = isForDeployment || AdministratorKey(files) is null;
+        var usesShell = UsesShell(files, endpoint, shell);
         return KmsAccess.Read(usesShell ? OfShell : Variables(layout).GetValueOrDefault);
-
-        bool NamesEndpoint() => shell("AWS_ENDPOINT_URL") == endpoint.Url || shell("AWS_ENDPOINT_URL_KMS") == endpoint.Url;
-
-        bool IsOwnKey(string keyId) => identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == keyId));
 
         string? OfShell(string name) =>
             name switch
@@ -151,6 +148,48 @@ public static class EndpointEnvironment
                 "AWS_DEFAULT_REGION" => shell(name) ?? endpoint.Region,
                 _ => shell(name),
             };
+    }
+
+    /// <summary>Returns the shell's credential variable that <see cref="KmsAccessOf"/> ignores, or null.</summary>
+    public static string? FindIgnoredCredentials(Layout layout, Func<string, string?> shell)
+    {
+        var files = new EndpointFiles(layout);
+        if (files.Read() is not { } endpoint || UsesShell(files, endpoint, shell))
+        {
+            return null;
+        }
+
+        return Array.Find(CredentialVariables, name => !string.IsNullOrEmpty(shell(name)));
+    }
+
+    private static bool UsesShell(EndpointFiles files, EndpointRecord endpoint, Func<string, string?> shell)
+    {
+        if (AdministratorKey(files) is null)
+        {
+            return true;
+        }
+
+        if (shell("AWS_ACCESS_KEY_ID") is not { Length: > 0 } id)
+        {
+            return false;
+        }
+
+        string?[] urls = [shell("AWS_ENDPOINT_URL"), shell("AWS_ENDPOINT_URL_KMS")];
+        var ownKeys = files.Identities.Read().Record.Users.SelectMany(user => user.Keys);
+        return urls.Any(url => url == endpoint.Url || IsOtherName(endpoint, url)) || ownKeys.Any(key => key.Id == id);
+    }
+
+    // Whether the URL has one of the endpoint's other names, such as its load balancer's.
+    private static bool IsOtherName(EndpointRecord endpoint, string? url)
+    {
+        if (endpoint.IsOfDrill || !Uri.TryCreate(url, UriKind.Absolute, out var named))
+        {
+            return false;
+        }
+
+        // At any other port, a name such as localhost may lead to another KMS.
+        var isUsualPort = named.Port == endpoint.Port || named.IsDefaultPort;
+        return isUsualPort && endpoint.AllNames.Contains(named.IdnHost, StringComparer.OrdinalIgnoreCase);
     }
 
     // Null if the requests of all services go to the endpoint.

@@ -104,6 +104,15 @@ To undo the revocation too
 $ strongroom kmip object restore $ID --activate
 with the state Active
 
+$ strongroom kmip scope list
+! Ignoring
+$ export AWS_PROFILE=auditor
+$ strongroom kmip scope list
+2> Ignoring AWS_PROFILE, and acting as the IAM user admin.
+$ strongroom kms access show $KEY
+2> Ignoring AWS_PROFILE, and acting as the IAM user admin.
+$ unset AWS_PROFILE
+
 $ strongroom kmip scope move mysql --kms-key $KEY
 $ strongroom kmip scope list
 mysql 1 1 $KEY arn

@@ -128,6 +128,9 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     [InlineData("other", "https://127.0.0.1:7", null, true)]
     [InlineData("own", "https://127.0.0.1:8", "xx-shell-1", true)]
     [InlineData("other", "https://127.0.0.1:8", "xx-shell-1", false)]
+    [InlineData("other", "https://kms.test:7/", null, true)]
+    [InlineData("other", "https://kms.test", null, true)]
+    [InlineData("other", "https://kms.test:8", null, false)]
     [InlineData("", "https://127.0.0.1:7", null, false)]
     public void KmsAccessOf_takes_the_credentials_and_the_region_from_a_shell_of_this_deployment(string key, string url, string? region, bool isUsed)
     {
@@ -147,6 +150,8 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
         var ofFile = new KmsAccess(new("https://127.0.0.1:7"), "xx-test-1", id, secret, null, At("client/endpoint-ca.crt"));
         var ofShell = ofFile with { Region = region ?? ofFile.Region, AccessKeyId = shell["AWS_ACCESS_KEY_ID"]!, Secret = "typed", SessionToken = "token" };
         Assert.Equal(isUsed ? ofShell : ofFile, access);
+        var ignored = EndpointEnvironment.FindIgnoredCredentials(Layout, shell.GetValueOrDefault);
+        Assert.Equal(isUsed || key is "" ? null : "AWS_ACCESS_KEY_ID", ignored);
     }
 
     // The only other program on PATH is an aws that prints its arguments.
@@ -172,7 +177,7 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
 
     private (string Id, string Secret) CreateEndpoint()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1");
+        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
         var key = Assert.Single(Assert.Single(new EndpointFiles(Layout).Identities.Read().Record.Users).Keys);
         return (key.Id, key.Secret);
     }

@@ -1,0 +1,21 @@
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
+
+namespace Strongroom.AdminCli.Kms;
+
+/// <summary>Chooses the credentials with which a command calls the KMS of DIR.</summary>
+internal static class OwnKms
+{
+    /// <summary>Warns if the shell names other credentials, because the user then expects their permissions.</summary>
+    public static KmsAccess AccessOf(Layout layout)
+    {
+        if (EndpointEnvironment.FindIgnoredCredentials(layout, Environment.GetEnvironmentVariable) is { } variable)
+        {
+            Screen.Warning($"Ignoring {variable}, and acting as the IAM user {EndpointFiles.Administrator}.");
+            Screen.Note("To act as another user, export this deployment's AWS_ENDPOINT_URL and that user's key.");
+        }
+
+        return EndpointEnvironment.KmsAccessOf(layout, Environment.GetEnvironmentVariable);
+    }
+}
