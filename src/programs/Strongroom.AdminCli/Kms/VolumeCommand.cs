@@ -79,6 +79,7 @@ internal static class VolumeCommand
         var grantee = parsed.GetValue(Grantee);
         var (id, grant, hasRoom) = await new VolumeControl(kms).CreateAsync(path, size, kind, key, grantee, cancel);
         Screen.Done($"{id} in {path}{(grant is null ? "" : $", grant {grant}")}");
+        WarnOfWeakDefault(parsed.GetValue(Kind), kind);
         WarnOfMissingRoom(path, hasRoom);
         Screen.Line("Next, as root:");
         Screen.Command(OwnCommand.Of("volume attach", path, "--at", "/mnt"));
@@ -111,6 +112,17 @@ internal static class VolumeCommand
         var mountedAt = mounts.Length == 0 ? new Cell("-", Data: new JsonArray()) : Cell.List(mounts, " ");
         Cell[] row = [id, kind.ToString().ToLowerInvariant(), key, mountedAt];
         Results.Print(parsed, ["volume", "kind", "KMS key", "mounted at"], [row]);
+    }
+
+    // A volume keeps its kind for its whole life.
+    internal static void WarnOfWeakDefault(string? kindOption, VolumeKind kind)
+    {
+        if (kindOption is null && kind == VolumeKind.Ext4)
+        {
+            Screen.Warning("This machine has no device mapper, so the volume uses ext4's per-file encryption.");
+            Screen.Warning("File sizes, times and modes stay unencrypted.");
+            Screen.Note("To encrypt them too, create a volume with --kind luks2, and attach it on another machine.");
+        }
     }
 
     private static void WarnOfMissingRoom(string path, bool hasRoom)
