@@ -194,6 +194,12 @@ internal static class KmipCommand
         request["AllowGet"] = parsed.GetValue(AllowGet);
         request["KeepNames"] = !parsed.GetValue(WithoutTakenNames);
         var restored = await kms.CallJsonAsync("RestoreKmipObject", request, cancel);
+        if (restored.Flag("WasCompromised") && parsed.GetValue(Activate))
+        {
+            Screen.Warning("The object was compromised, and clients can now encrypt new data with it.");
+            Screen.Note("Let them rotate their key. Then revoke the object again, with --compromised.");
+        }
+
         if (!restored.Flag("ForbidsGet"))
         {
             Screen.Done($"{restored["ObjectId"]} is restored in the scope {restored["Scope"]}, with the state {restored["State"]}");
@@ -216,7 +222,7 @@ internal static class KmipCommand
             Screen.Warning($"It has lost these names, because other objects have them now: {Names(restored, "LostNames").Text}");
         }
 
-        if (restored.Text("State") is "Deactivated" or "Compromised")
+        if (restored.Text("State") is "Deactivated")
         {
             Screen.Line("Some clients accept only active keys. To undo the revocation too:");
             Screen.Command(OwnCommand.In(parsed.Layout(), "kmip object restore", restored.Text("ObjectId"), "--activate", "--scope", restored.Text("Scope")));

@@ -125,8 +125,10 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
 
         string[] lost = [];
+        var wasCompromised = false;
         var restored = Show(await rights.RunAsync(operation, () => ChangeAsync(call, Restore, cancel), cancel));
         restored["LostNames"] = Members.TextArray(lost);
+        restored["WasCompromised"] = wasCompromised;
         return restored;
 
         void Restore(KmipObject old, AttributeSet attributes)
@@ -134,6 +136,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
             attributes.RemoveNames(lost);
             attributes.Remove(KmipTag.DestroyDate);
+            wasCompromised = attributes.StateAt(time.GetUtcNow()) == ObjectState.Compromised;
             if (allowsGet)
             {
                 KmipAccess.RequireOperator(call, old.Scope, "UnlockKmipObject");

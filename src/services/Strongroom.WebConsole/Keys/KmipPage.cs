@@ -59,6 +59,12 @@ internal static class KmipPage
         };
         var restored = await visit.KmsAsync("RestoreKmipObject", input);
         var locked = restored.Flag("ForbidsGet") ? " Clients can't fetch it, because it is sensitive or not extractable." : "";
+        if (restored.Flag("WasCompromised") && visit.IsSet("activate"))
+        {
+            const string Warning = "The object was compromised, and is active again. Let its clients rotate their key.";
+            return new Done(ObjectsOf(restored), Warning + locked, "warn");
+        }
+
         return new Done(ObjectsOf(restored), "The object was restored." + locked);
     }
 

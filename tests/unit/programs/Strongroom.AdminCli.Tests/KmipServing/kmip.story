@@ -100,9 +100,13 @@ $ID
 
 $ strongroom kmip object restore $ID
 with the state Compromised
-To undo the revocation too
+! --activate
+! was compromised
 $ strongroom kmip object restore $ID --activate
 with the state Active
+2> The object was compromised
+$ strongroom kmip object restore $ID --activate
+! was compromised
 
 $ strongroom kmip scope list
 ! Ignoring

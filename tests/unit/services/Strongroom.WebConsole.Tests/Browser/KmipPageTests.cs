@@ -44,6 +44,7 @@ public sealed class KmipPageTests(ServedConsole console)
         await tab.FollowAsync("Next page");
         Assert.Equal(1, await tab.Page.Locator("main tbody tr").CountAsync());
 
+        await console.KmsAsync("admin", "RevokeKmipObject", new() { ["ObjectId"] = id, ["Compromised"] = true });
         await console.KmsAsync("admin", "DestroyKmipObject", new() { ["ObjectId"] = id });
         await tab.FillAsync(("Show", "destroyed"));
         await tab.SubmitAsync("Search");
@@ -53,6 +54,7 @@ public sealed class KmipPageTests(ServedConsole console)
         Assert.Matches($@"DestroyKmipObject\s+mysql/{id}", await tab.TextAsync());
         await tab.Page.GoBackAsync();
         await tab.DoAsync("Restore", null, ("Also activate", "yes"));
+        await tab.SeeAsync("The object was compromised");
         Assert.Empty((await console.KmsAsync("admin", "ListKmipObjects", new() { ["OnlyDestroyed"] = true })).Items("Objects"));
     }
 }
