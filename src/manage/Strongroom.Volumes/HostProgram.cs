@@ -17,6 +17,7 @@ internal static class HostProgram
         ["umount"] = "mount",
         ["blockdev"] = "util-linux",
         ["cp"] = "coreutils",
+        ["realpath"] = "coreutils",
     };
 
     /// <summary>Runs a program and waits until it ends.</summary>

@@ -40,6 +40,18 @@ internal static class LoopDevices
     /// <summary>Returns where a block device is mounted. The newest mount is first.</summary>
     public static string[] MountsOf(string device) => MountsIn(File.ReadLines("/proc/self/mountinfo"), device);
 
+    /// <summary>Whether a folder is one of these mount points, which the kernel lists without symbolic links.</summary>
+    public static async Task<bool> IsAmongAsync(string folder, string[] mounts)
+    {
+        if (!Directory.Exists(folder))
+        {
+            return false;
+        }
+
+        var resolved = await HostProgram.RunAsync("realpath", ["--", Path.GetFullPath(folder)]);
+        return mounts.Contains(resolved.TrimEnd('\n'));
+    }
+
     // proc(5): the mount point is the fifth field; type and source follow after a hyphen.
     internal static string[] MountsIn(IEnumerable<string> lines, string device)
     {

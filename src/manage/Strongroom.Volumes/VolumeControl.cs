@@ -71,23 +71,29 @@ public sealed class VolumeControl(VolumeKeys kms)
         return (id, grant, draft?.HasRoom ?? true);
     }
 
-    /// <summary>Decrypts the data key with the KMS, and mounts the volume.</summary>
-    /// <exception cref="VolumeException">The KMS refuses, the volume is already attached, or the machine can't mount it.</exception>
+    /// <summary>Decrypts the data key with the KMS, and mounts the volume unless it is mounted there.</summary>
+    /// <exception cref="VolumeException">The KMS refuses, it is attached elsewhere, or mounting fails.</exception>
     public async Task AttachAsync(string path, string at, CancellationToken cancel)
     {
         RequireRoot();
-        if (!Directory.Exists(at) || Directory.EnumerateFileSystemEntries(at).Any())
-        {
-            throw new VolumeException($"{at} is not an empty directory.");
-        }
-
         using var file = VolumeHeader.Lock(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
         var devices = await LoopDevices.OfAsync(path);
         if (devices.Length > 0)
         {
-            var location = FindMounts(devices, volume) is [var mount, ..] ? $", at {mount}" : "";
+            var mounts = FindMounts(devices, volume);
+            if (await LoopDevices.IsAmongAsync(at, mounts))
+            {
+                return;
+            }
+
+            var location = mounts is [var mount, ..] ? $", at {mount}" : "";
             throw new VolumeException($"{path} is already attached{location}.", "strongroom volume detach, which also cleans up after an interrupted attempt");
+        }
+
+        if (!Directory.Exists(at) || Directory.EnumerateFileSystemEntries(at).Any())
+        {
+            throw new VolumeException($"{at} is not an empty directory.");
         }
 
         var key = await kms.DecryptAsync(volume, cancel);
@@ -117,7 +123,7 @@ public sealed class VolumeControl(VolumeKeys kms)
     }
 
     /// <summary>Unmounts a volume. The kernel then forgets its key. It also cleans up after an interrupted attempt to attach the volume.</summary>
-    /// <exception cref="VolumeException">The volume is in use, or not attached.</exception>
+    /// <exception cref="VolumeException">The volume is in use.</exception>
     public static async Task DetachAsync(string path)
     {
         RequireRoot();
@@ -126,7 +132,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         var devices = await LoopDevices.OfAsync(path);
         if (devices.Length == 0)
         {
-            throw new VolumeException($"{path} is not attached.");
+            return; // A plain copy of the file has the same id, and its mounts must stay.
         }
 
         foreach (var mountPoint in FindMounts(devices, volume))

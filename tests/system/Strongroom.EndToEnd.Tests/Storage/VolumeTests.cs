@@ -40,7 +40,12 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume attach "$1" --at data; }
         fails attach other.volume
         attach one.volume
-        fails attach one.volume
+
+        # Both commands can be repeated. Another folder is not a repetition.
+        attach one.volume
+        mkdir elsewhere
+        fails strongroom volume attach one.volume --at elsewhere
+        strongroom volume detach one.volume
         strongroom volume detach one.volume
         aws kms revoke-grant --key-id "$id" --grant-id "$(sed -n 's/.*grant //p' made)"
         fails attach one.volume

@@ -100,6 +100,18 @@ public sealed class VolumeTests : IDisposable
         Assert.Equal(["/srv/my data", "/tmp/whole"], LoopDevices.MountsIn(lines, "/dev/loop0"));
     }
 
+    [Fact]
+    public async Task Mount_point_is_recognized_through_a_link()
+    {
+        var link = Path.Combine(_folder, "link");
+        Directory.CreateSymbolicLink(link, "/proc");
+
+        Assert.True(await LoopDevices.IsAmongAsync(link + "/", ["/sys", "/proc"]));
+        Assert.False(await LoopDevices.IsAmongAsync(link, ["/sys"]));
+        Assert.False(await LoopDevices.IsAmongAsync(Path.Combine(link, "missing"), ["/proc"]));
+        File.Delete(link);
+    }
+
     [Theory]
     [InlineData("""{"KeyId":"k","Plaintext":"+/8="}""")]
     [InlineData("""{"Plaintext":"\u002B\/8="}""")]
