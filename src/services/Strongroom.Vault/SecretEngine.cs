@@ -12,8 +12,6 @@ namespace Strongroom.Vault;
 /// <param name="ask">calls the KMS as the client's user</param>
 internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, Func<string, JsonObject, Task<JsonObject>> ask)
 {
-    private const string SizeOfKey = "AES_256";
-
     /// <summary>Returns which engine a mount has. Clients request this first.</summary>
     public static JsonObject Tune() =>
         new()
@@ -29,12 +27,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         var secret = Find(records.Read(), $"{mount}/{id}");
         if (secret.Ciphertext is null)
         {
-            var input = new JsonObject
-            {
-                ["KeyId"] = secret.Key,
-                ["KeySpec"] = SizeOfKey,
-                ["EncryptionContext"] = secret.ToEncryptionContext(),
-            };
+            var input = secret.ToDataKeyRequest();
             var ciphertext = (await ask("GenerateDataKeyWithoutPlaintext", input))["CiphertextBlob"]!.GetValue<string>();
 
             // If a request to any server has generated the secret meanwhile, that one is used.

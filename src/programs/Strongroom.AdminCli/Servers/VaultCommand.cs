@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Iam;
+using Strongroom.AdminCli.Kms;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Servers.VaultServing;
 using Strongroom.Kms.Databases;
@@ -57,7 +58,7 @@ internal static class VaultCommand
                 "Manage the data keys that programs read as secrets.",
                 DeploymentCommand.Create(
                     "create",
-                    "Add a data key that programs read as a secret (KV engine, version 2). It is generated when it is read for the first time.",
+                    "Add a data key that programs read as a secret (KV engine, version 2).",
                     "strongroom vault secret create 1 --mount mariadb --kms-key alias/databases",
                     AddSecretAsync,
                     Mount,
@@ -108,8 +109,18 @@ internal static class VaultCommand
     {
         var mount = parsed.GetValue(Mount)!;
         var id = parsed.GetValue(Id)!;
-        await Setup(parsed).AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
+        var setup = Setup(parsed);
+        await setup.AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
+        var obstacle = await setup.TryGenerateKeyAsync($"{mount}/{id}", () => OwnKms.AccessOf(parsed.Layout()), cancel);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
+        if (obstacle is null)
+        {
+            Screen.Warning("Back up the KMS before a program uses the secret: earlier backups lack its data key.");
+            return;
+        }
+
+        Screen.Warning($"The secret has no data key yet. {obstacle}");
+        Screen.Note("To generate the data key now, correct this and repeat the command.");
         Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
     }
 

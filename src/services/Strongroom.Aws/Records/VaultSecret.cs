@@ -6,8 +6,8 @@ namespace Strongroom.Aws.Records;
 /// <summary>A secret of Vault's API, which is a data key of 32 bytes. It is stored encrypted.</summary>
 /// <param name="Mount">the first part of its path</param>
 /// <param name="Id">the last part of its path</param>
-/// <param name="Key">the KMS key for the first read: id or alias. From then on, the ciphertext names the key</param>
-/// <param name="Ciphertext">base64; null until the secret is read for the first time</param>
+/// <param name="Key">id or alias of the KMS key that generates it. Afterwards, the ciphertext names the key</param>
+/// <param name="Ciphertext">base64; null if its creation has left the data key to the first read</param>
 /// <param name="Machine">the machine at which it was added. In release 0.1, several machines could have different secrets at one path</param>
 public sealed record VaultSecret(string Mount, string Id, string Key, string? Ciphertext, DateTimeOffset Created, string Machine)
 {
@@ -26,6 +26,15 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
     public DateTimeOffset? Separated { get; init; }
 
     public JsonObject ToEncryptionContext() => new() { ["vault:secret"] = FirstPath ?? Path };
+
+    /// <summary>Returns the input of GenerateDataKeyWithoutPlaintext.</summary>
+    public JsonObject ToDataKeyRequest() =>
+        new()
+        {
+            ["KeyId"] = Key,
+            ["KeySpec"] = "AES_256",
+            ["EncryptionContext"] = ToEncryptionContext(),
+        };
 
     /// <summary>Returns the different data keys at a path. If none was generated yet, returns the secret that will get one.</summary>
     public static VaultSecret[] At(RecordSet records, string path)

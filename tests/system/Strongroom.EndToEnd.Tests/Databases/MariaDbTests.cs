@@ -68,7 +68,7 @@ public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
             folder: _scratch.Folder
         );
         Assert.True(run.ExitCode == 0, $"{run.Errors}\n{(File.Exists(_scratch["errors"]) ? File.ReadAllText(_scratch["errors"]) : "")}");
-        Assert.Contains("Back up the KMS after that read", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("Back up the KMS", run.Errors, StringComparison.Ordinal);
         Assert.EndsWith("no key, no start\nfor our eyes only\n", run.Output, StringComparison.Ordinal);
     }
 

@@ -2,12 +2,16 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Strongroom.Aws;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Setup.Development;
+using Strongroom.Kms.Databases;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Servers.VaultServing;
@@ -107,7 +111,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         AddSecret(mount, id, kmsKey);
     }
 
-    /// <summary>Adds a secret. Its data key is generated when a program reads it for the first time.</summary>
+    /// <summary>Adds a secret without a data key. An existing data key under the same KMS key is kept.</summary>
     public void AddSecret(string mount, string id, string kmsKey)
     {
         if (mount == VaultSecret.RetiredMount)
@@ -115,7 +119,44 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             throw new RefusalException($"The mount {mount} is for secrets that no data needs, so their KMS keys can be deleted.", "Choose another --mount.");
         }
 
-        Change(all => Add(all, new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine)));
+        Change(all =>
+        {
+            var secret = new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine);
+            var isRepetition = VaultSecret.At(all, secret.Path).Any(other => HasDataKeyUnder(other, kmsKey));
+            return isRepetition ? all : Add(all, secret);
+        });
+    }
+
+    /// <summary>Gives a secret its data key now, unless it has one, so that every later backup contains it.</summary>
+    /// <param name="findAccess">Returns the operator's credentials. The KMS may allow only the secret's reader.</param>
+    /// <returns>Why the data key is left to the first read. Null if the secret has its data key.</returns>
+    public async Task<string?> TryGenerateKeyAsync(string path, Func<KmsAccess> findAccess, CancellationToken cancel)
+    {
+        var records = Records.ReadNewest();
+        if (VaultSecret.At(records, path) is not [{ Ciphertext: null } secret])
+        {
+            return null;
+        }
+
+        // A read looks the alias up in its token's account. The operator's account may have it for another key.
+        var isAlias = secret.Key.StartsWith("alias/", StringComparison.Ordinal);
+        if (isAlias && records.Identities() is { Accounts.Length: > 1 })
+        {
+            return $"Each account can have its own {secret.Key}. Name the KMS key by its id.";
+        }
+
+        try
+        {
+            var generated = secret with { Ciphertext = await GenerateAsync(secret, findAccess(), cancel) };
+
+            // If a read has generated a data key meanwhile, that one stays.
+            Change(all => VaultSecret.At(all, path).Contains(secret) ? all.With(VaultSecret.Kind, generated) : all);
+            return null;
+        }
+        catch (KmsClientException failed)
+        {
+            return failed.Message;
+        }
     }
 
     /// <summary>Gives a secret another path. Its data key stays the same.</summary>
@@ -147,6 +188,18 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             return renamed;
         });
 
+    private async Task<string> GenerateAsync(VaultSecret secret, KmsAccess access, CancellationToken cancel)
+    {
+        var region = ServiceSettings.Find(Records, ServiceSettings.Vault)?.Region ?? access.Region;
+        using var kms = new KmsConnection(access with { Region = region }, time, KmsRetries.Transient);
+        var answer = await kms.CallJsonAsync("GenerateDataKeyWithoutPlaintext", secret.ToDataKeyRequest(), cancel);
+        return answer.Text("CiphertextBlob");
+    }
+
+    // The key is named as at the secret's creation, or by the id that `vault list` shows.
+    private static bool HasDataKeyUnder(VaultSecret secret, string kmsKey) =>
+        secret.Ciphertext is not null && (secret.Key == kmsKey || SecretKeyUse.Of(secret)?.KeyId == kmsKey);
+
     private static void RequirePath(string mount, string id)
     {
         if (!PathPart().IsMatch(mount) || !PathPart().IsMatch(id) || mount is "transit" or "sys" or "auth")
@@ -160,7 +213,10 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         RequirePath(secret.Mount, secret.Id);
         if (VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..])
         {
-            throw new RefusalException($"The secret {secret.Path} already exists. It is not replaced, because data that is encrypted under it would be lost.");
+            throw new RefusalException(
+                $"The secret {secret.Path} already exists. Replacing it would lose the data that it encrypts.",
+                "If no data needs it, first move it to the mount retired, with `strongroom vault secret rename`."
+            );
         }
 
         return all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);

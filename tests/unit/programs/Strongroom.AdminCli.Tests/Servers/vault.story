@@ -16,7 +16,22 @@ $ strongroom vault secret create 1 --mount transit --kms-key $KEY
 [exit 1]
 $ strongroom vault secret create 1 --mount mariadb --kms-key $KEY
 ok programs read it at /v1/mariadb/data/1
+2> Back up the KMS before a program uses the secret
+! no data key yet
+
+# If the KMS refuses, the data key is left to the first read, and the secret can still be corrected.
+$ kms CreateKey '{"KeySpec": "ECC_NIST_P256", "KeyUsage": "SIGN_VERIFY"}'
+"KeyId": "{SIGNING_KEY}"
+$ strongroom vault secret create 1 --mount late --kms-key $SIGNING_KEY
+2> The secret has no data key yet. The KMS refused
 2> Back up the KMS after that read
+$ strongroom vault list
+late/1 $SIGNING_KEY not read yet
+$ strongroom vault secret create 1 --mount late --kms-key $KEY
+$ strongroom vault list
+late/1 $KEY in use
+$ strongroom vault secret rename 1 --mount late --new-mount retired --new-id late
+
 $ strongroom vault token create db1 --user admin --account 999999999999
 2> There is no account 999999999999.
 [exit 1]
@@ -33,7 +48,7 @@ token user created
 db1 admin
 db2 shop
 secret key state
-mariadb/1 $KEY not read yet
+mariadb/1 $KEY in use
 
 # A token has the permissions of its user.
 $ vault $VAULT/mariadb/data/1 $TOKEN_OF_SHOP
@@ -41,9 +56,12 @@ $ vault $VAULT/mariadb/data/1 $TOKEN_OF_SHOP
 [exit 1]
 $ until vault $VAULT/mariadb/data/1 $TOKEN
 "data":"{SECRET}"
-$ strongroom vault secret create 1 --mount mariadb --kms-key $KEY
+$ strongroom vault secret create 1 --mount mariadb --kms-key $SIGNING_KEY
 2> The secret mariadb/1 already exists.
 [exit 1]
+$ strongroom vault secret create 1 --mount mariadb --kms-key $KEY
+$ vault $VAULT/mariadb/data/1 $TOKEN
+"data":"$SECRET"
 
 $ strongroom vault secret rename 1 --mount mariadb
 2> Nothing would change

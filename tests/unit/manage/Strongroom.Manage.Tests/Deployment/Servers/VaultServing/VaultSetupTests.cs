@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -90,6 +92,35 @@ public sealed class VaultSetupTests : IAsyncDisposable
         Assert.Throws<RefusalException>(() => Setup.AddSecret("kv", "used", "new"));
 
         Assert.Equal(["unused new", "used key"], Describe(secret => $"{secret.Id} {secret.Key}"));
+    }
+
+    [Fact]
+    public async Task AddSecret_keeps_the_data_key_when_it_is_repeated()
+    {
+        await EnableAsync();
+        Put("used", "data key", "other");
+
+        Setup.AddSecret("kv", "used", "key");
+
+        Assert.Equal("data key", Assert.Single(Setup.Read().Secrets).Ciphertext);
+    }
+
+    [Theory]
+    [InlineData("alias/db", "Each account can have its own alias/db.")]
+    [InlineData("id", "no credentials")]
+    public async Task TryGenerateKey_says_why_it_leaves_the_data_key_to_the_first_read(string kmsKey, string reason)
+    {
+        await EnableAsync();
+        var identities = _machine.Files.Records.ReadNewest().Identities()!;
+        var withTwoAccounts = identities with { Accounts = [.. identities.Accounts, "444455556666"] };
+        _machine.Files.Records.Change(all => all.WithIdentities(withTwoAccounts));
+        Setup.AddSecret("kv", "a", kmsKey);
+        static KmsAccess FindAccess() => throw new KmsClientException("no credentials");
+
+        var obstacle = await Setup.TryGenerateKeyAsync("kv/a", FindAccess, Cancel);
+
+        Assert.StartsWith(reason, obstacle, StringComparison.Ordinal);
+        Assert.Null(Assert.Single(Setup.Read().Secrets).Ciphertext);
     }
 
     [Fact]
