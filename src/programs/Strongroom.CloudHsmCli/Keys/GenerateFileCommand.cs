@@ -59,7 +59,19 @@ internal static class GenerateFileCommand
             _ => await UriReferenceAsync(session, key, call.Cancel),
         };
         await File.WriteAllTextAsync(call.Need(Path), text, call.Cancel);
-        return Call.Message("Successfully generated key file");
+        return AnswerFor(encoding, text);
+    }
+
+    internal static JsonObject AnswerFor(string encoding, string pem)
+    {
+        var answer = Call.Message("Successfully generated key file");
+        if (encoding == LegacyReference && ReferencePem.IsEc(pem))
+        {
+            const string Note = "without the engine or provider, this file creates invalid signatures without an error";
+            answer["notes"] = new JsonArray(JsonValue.Create(Note));
+        }
+
+        return answer;
     }
 
     private static string PublicKeyPem(ReadOnlyMemory<byte> info) => PemEncoding.WriteString("PUBLIC KEY", info.Span) + "\n";

@@ -14,6 +14,7 @@ internal static class ReferencePem
 {
     private const string Rsa = "1.2.840.113549.1.1.1";
     private const string Ec = "1.2.840.10045.2.1";
+    private const string EcLabel = "EC PRIVATE KEY";
     private const int HandleOffset = 24;
     private const int FillerBits = 96 * 8;
 
@@ -30,12 +31,15 @@ internal static class ReferencePem
         {
             Rsa => Pem("RSA PRIVATE KEY", RsaKey(handle, publicKey)),
             Ec => Pem(
-                "EC PRIVATE KEY",
+                EcLabel,
                 EcKey(legacy ? Reference(handle) : UnusableScalar(handle, publicKeyInfo.Span), algorithm.ReadEncodedValue(), publicKey)
             ),
             _ => null,
         };
     }
+
+    /// <summary>Whether a result of <see cref="Write"/> is for an EC key.</summary>
+    public static bool IsEc(string pem) => pem[PemEncoding.Find(pem).Label] == EcLabel;
 
     private static AsnWriter RsaKey(ulong handle, byte[] publicKey)
     {
