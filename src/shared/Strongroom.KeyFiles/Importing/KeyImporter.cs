@@ -74,17 +74,15 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         async Task<WireAttribute> PrivateAttributeAsync(ulong type) => storedKey is { } stored ? new(type, await target.ReadAsync(stored, type)) : wanted[type];
     }
 
-    /// <summary>Names the stored keys that make an imported private key ambiguous, or that are copies of it with their own attributes.</summary>
+    /// <summary>Names the stored keys that make an imported key ambiguous, or that are copies of it.</summary>
     public async Task<List<string>> DescribeOthersAsync(ulong stored)
     {
         List<string> notes = [];
-        if (key.PublicKey is null)
-        {
-            return notes;
-        }
-
         WireAttribute[] ofClass = [Number(Cka.Class, key.Class), new(Cka.Token, new byte[] { 1 })];
-        var copies = await target.FindAsync([.. ofClass, .. _typeAndValues]);
+
+        // Copies are recognized by their public key, which a secret key does not have.
+        var isSecretKey = key.PublicKey is null;
+        IReadOnlyList<ulong> copies = isSecretKey ? [stored] : await target.FindAsync([.. ofClass, .. _typeAndValues]);
         foreach (var copy in copies.Where(copy => copy != stored))
         {
             var label = await ReadLabelAsync(copy);
@@ -96,7 +94,10 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         var withSameLabel = await target.FindAsync([.. ofClass, new(Cka.Label, ownLabel)]);
         if (withSameLabel.Except(copies).Any())
         {
-            notes.Add("another private key has this label, so programs that search by it can get either. Rename or delete one");
+            var kind = isSecretKey ? "secret" : "private";
+            notes.Add(
+                $"another {kind} key has this label, so programs that search by it can get either. Rename or delete one"
+            );
         }
 
         return notes;
