@@ -83,6 +83,12 @@ wrong_requests() {
     [ "$(status_of state/reset) $(status_of state/reset -X POST -H 'Origin: http://page.example') $(status_of 'users/a%20b' -X POST)" = "404 403 400" ]
 }
 
+killed_run_is_cleaned_up() {
+    start && kill -KILL "$pid" || return
+    wait "$pid"
+    eventually bash -c "! pgrep -f '$dir/[h]sms'" && [ -e "$dir" ] && strongroom dev -- true && [ ! -e "$dir" ]
+}
+
 keeps_data() {
     KMS_ACCOUNT_ID=111122223333 STRONGROOM_DEV_REGION=eu-west-2 start --dir kept --pin app:another-password &&
         unsigned CreateKey && status_of 'clock?days=30000' -X POST && refused 'Another `strongroom dev`' strongroom dev --dir kept --port 0 &&
@@ -159,6 +165,7 @@ check "the paths for tests work, and a reset keeps other files" eval 'touch "$di
 check "HTTPS has the certificate of the new cluster" manual "Connect with HTTPS"
 check "Ctrl-C removes everything" eval 'cp "$dir/development.json" marker && stop && [ ! -e "$dir" ]'
 check "SIGTERM reaches the command" eval 'strongroom dev -- sh -c "kill \$PPID; exec sleep 600"; [ $? = 143 ]'
+check "the next start deletes the temporary folder of a killed run" killed_run_is_cleaned_up
 check "a project for local-kms works" local_kms
 check "--dir keeps keys, values and the clock, even after kill -9" keeps_data
 check "a container's start without --dir leaves them" eval 'stop && cp kept/strongroom.json before && in_container -- true && cmp before kept/strongroom.json'

@@ -12,12 +12,7 @@ namespace Strongroom.AdminCli.Terminal;
 /// </summary>
 internal static partial class DeploymentOwner
 {
-    private const int WorkingDirectory = -100; // AT_FDCWD
-    private const uint Owner = 0x18; // STATX_UID and STATX_GID
     private const int AccessDenied = 13; // EACCES
-    private const int SizeOfStatx = 256;
-    private const int OffsetOfUser = 20;
-    private const int OffsetOfGroup = 24;
     private const string ChangedUser = "STRONGROOM_RUNS_AS_OWNER";
 
     /// <summary>Whether root has started this command, which now runs as the owner.</summary>
@@ -50,7 +45,7 @@ internal static partial class DeploymentOwner
             await handOver.PrepareFolderAsync();
         }
 
-        if (FindOwner(parsed.Layout().Root) is not var (user, group) || user == 0)
+        if (FileOwner.Find(parsed.Layout().Root) is not var (user, group) || user == 0)
         {
             return null;
         }
@@ -96,20 +91,9 @@ internal static partial class DeploymentOwner
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
 
-    // Whether this user can't enter the folders above it. The error number is that of FindOwner's statx call.
-    private static bool IsHidden(string folder) => FindOwner(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
-
-    // Returns null if the folder does not exist yet.
-    internal static (uint User, uint Group)? FindOwner(string folder)
-    {
-        Span<byte> fileStatus = stackalloc byte[SizeOfStatx];
-        return statx(WorkingDirectory, folder, 0, Owner, ref fileStatus[0]) == 0
-            ? (MemoryMarshal.Read<uint>(fileStatus[OffsetOfUser..]), MemoryMarshal.Read<uint>(fileStatus[OffsetOfGroup..]))
-            : null;
-    }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int statx(int directory, string path, int flags, uint mask, ref byte found);
+    // Whether this user can't enter the folders above it.
+    private static bool IsHidden(string folder) =>
+        FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 
     [LibraryImport("libc")]
     private static partial nint getpwuid(uint user);

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Disk.Setup;
@@ -5,6 +7,13 @@ namespace Strongroom.Deployment.Disk.Setup;
 /// <summary>The folder of one running <c>strongroom dev</c>. Disposing it releases the folder, and removes it if it is temporary.</summary>
 public sealed class DevelopmentFolder : IDisposable
 {
+    private const string TemporaryPrefix = "strongroom-dev-";
+    private const string LockName = "development.lock";
+
+    // An empty file that marks a temporary folder, because --dir can have the same kind of name.
+    // Only the holder of the lock creates or deletes it.
+    private const string MarkName = "development.temporary";
+
     // A reset deletes only these, because people may keep other files beside them.
     private static readonly string[] OwnNames =
     [
@@ -19,7 +28,7 @@ public sealed class DevelopmentFolder : IDisposable
     {
         Layout = layout;
         _isTemporary = isTemporary;
-        var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, "development.lock");
+        var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, LockName);
         try
         {
             _lock = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
@@ -41,7 +50,12 @@ public sealed class DevelopmentFolder : IDisposable
             throw new RefusalException(fault);
         }
 
-        var layout = new Layout(directory ?? Path.Combine(Path.GetTempPath(), "strongroom-dev-" + ResourceName.Draw()));
+        if (directory is null)
+        {
+            DeleteAbandoned(Path.GetTempPath());
+        }
+
+        var layout = new Layout(directory ?? Path.Combine(Path.GetTempPath(), TemporaryPrefix + ResourceName.Draw()));
         var isOwnFolder = DevelopmentRecord.Exists(layout)
             ? DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster))
             : IsEmpty(layout);
@@ -56,6 +70,7 @@ public sealed class DevelopmentFolder : IDisposable
         var folder = new DevelopmentFolder(layout, isTemporary: directory is null);
         try
         {
+            folder.SetMark(isTemporary: directory is null);
             folder.Prepare(reset, choose);
             return folder;
         }
@@ -79,10 +94,72 @@ public sealed class DevelopmentFolder : IDisposable
 
     public void Dispose()
     {
-        _lock.Dispose();
+        using (_lock)
+        {
+            SetMark(isTemporary: false); // Otherwise, another start could delete the folder at the same time.
+        }
+
         if (_isTemporary)
         {
             IfPresent.DeleteFolder(Layout.Root);
+        }
+    }
+
+    /// <summary>Deletes the temporary folders that this user's killed runs have left.</summary>
+    internal static void DeleteAbandoned(string parent)
+    {
+        if (!Directory.Exists(parent))
+        {
+            return;
+        }
+
+        var options = new EnumerationOptions { IgnoreInaccessible = true };
+        foreach (var folder in Directory.GetDirectories(parent, TemporaryPrefix + "*", options))
+        {
+            try
+            {
+                DeleteIfAbandoned(folder);
+            }
+            catch (Exception kept) when (kept is IOException or UnauthorizedAccessException)
+            {
+                // Usually, a running `strongroom dev` has the lock. No old folder may prevent this start.
+            }
+        }
+    }
+
+    private static void DeleteIfAbandoned(string folder)
+    {
+        // Another user could redirect the deletion by replacing a subfolder with a link.
+        var isOwn = FileOwner.Find(folder, followsLink: false)?.User == UnixUser.Own;
+        var mark = Path.Combine(folder, MarkName);
+        if (!isOwn || !File.Exists(mark))
+        {
+            return;
+        }
+
+        using var held = File.Open(Path.Combine(folder, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+
+        // The last holder of the lock may have removed the mark. An HSM ends a moment after its killed parent.
+        if (File.Exists(mark) && !IsNamedByProcess(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static bool IsNamedByProcess(string folder) =>
+        ProcFiles.ListProcesses().Any(pid => ProcFiles.ReadCommandLine(pid).Contains(folder, StringComparison.Ordinal));
+
+    // A killed run's folder loses its mark when --dir names it, so that its keys are kept from then on.
+    private void SetMark(bool isTemporary)
+    {
+        var mark = Path.Combine(Layout.Root, MarkName);
+        if (isTemporary)
+        {
+            File.Create(mark).Dispose();
+        }
+        else if (File.Exists(mark))
+        {
+            File.Delete(mark);
         }
     }
 

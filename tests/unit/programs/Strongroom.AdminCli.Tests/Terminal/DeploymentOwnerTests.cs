@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Processes;
 using Strongroom.Files;
 
@@ -18,8 +19,8 @@ public sealed class DeploymentOwnerTests
 
         var (_, owner, _) = await ChildProcess.CaptureAsync(stat, input: default, TestContext.Current.CancellationToken);
 
-        Assert.Equal(owner, $"{DeploymentOwner.FindOwner(folder.Path)}");
-        Assert.Null(DeploymentOwner.FindOwner(folder["missing"]));
+        Assert.Equal(owner, $"{FileOwner.Find(folder.Path)}");
+        Assert.Null(FileOwner.Find(folder["missing"]));
     }
 
     [Theory]

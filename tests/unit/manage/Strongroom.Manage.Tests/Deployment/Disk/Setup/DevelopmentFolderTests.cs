@@ -59,9 +59,29 @@ public sealed class DevelopmentFolderTests : EmptyDeployment
     {
         var folder = DevelopmentFolder.Open(null, reset: false, values => values);
         Assert.True(DevelopmentRecord.Exists(folder.Layout));
+        Assert.True(Has($"{folder.Layout.Root}/development.temporary"));
 
         folder.Dispose();
 
         Assert.False(Has(folder.Layout.Root));
+    }
+
+    [Fact]
+    public void Only_the_temporary_folders_of_killed_runs_are_deleted()
+    {
+        foreach (var name in new[] { "killed", "reused", "running" })
+        {
+            Put($"tmp/strongroom-dev-{name}/development.lock");
+            Put($"tmp/strongroom-dev-{name}/development.temporary");
+        }
+
+        DevelopmentFolder.Open(At("tmp/strongroom-dev-chosen"), reset: false, values => values).Dispose();
+        DevelopmentFolder.Open(At("tmp/strongroom-dev-reused"), reset: false, values => values).Dispose();
+        var lockFile = At("tmp/strongroom-dev-running/development.lock");
+        using var held = File.Open(lockFile, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+
+        DevelopmentFolder.DeleteAbandoned(At("tmp"));
+
+        Assert.Equal("strongroom-dev-chosen strongroom-dev-reused strongroom-dev-running", Names("tmp"));
     }
 }
