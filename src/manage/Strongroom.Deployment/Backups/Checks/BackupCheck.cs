@@ -250,7 +250,8 @@ public sealed class BackupCheck
         var kms = new KmsInBackups(_layout);
         if (kms.WaitingCluster == _cluster.Cluster)
         {
-            return new(BackupProblemKind.KmsNotRestored, $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}", true);
+            var waiting = $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}";
+            return new(BackupProblemKind.KmsNotRestored, waiting, IsFault: true);
         }
 
         if (!_hasKms)
@@ -259,13 +260,22 @@ public sealed class BackupCheck
         }
 
         var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
-        if (_restorable.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause })
+
+        // Only the last attempt to include the KMS counts, because a success makes earlier faults irrelevant.
+        var lastAttempt = _restorable.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null);
+        if (lastAttempt?.KmsFault is { } cause)
         {
-            return new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true);
+            var withCause = $"{text}. The attempt to include it ended with: {cause}";
+            return new(BackupProblemKind.WithoutKms, withCause, IsFault: true);
         }
 
-        var isReplaced = lastComplete > newestManual?.Made;
-        return newestManual is { HasKms: false } && !isReplaced ? new(BackupProblemKind.WithoutKms, text, false) : null;
+        if (newestManual is not { HasKms: false })
+        {
+            return null;
+        }
+
+        var hasNewerComplete = lastComplete is { } completed && newestManual.Made is { } made && completed > made;
+        return hasNewerComplete ? null : new(BackupProblemKind.WithoutKms, text, IsFault: false);
     }
 
     private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
