@@ -195,15 +195,23 @@ internal sealed class TokenEpochs(
     private async ValueTask<bool> BeginWaitingEpochAsync(CancellationToken cancel)
     {
         TokenEpoch? waiting = _view.Epochs.Values.Where(epoch => epoch.Begun is null).MaxBy(epoch => epoch.Number);
-        return waiting is not null
-            && WaitsFor(waiting).Count == 0
-            && await WriteAsync(
-                () => _view.Epochs.GetValueOrDefault(waiting.Number) is { Begun: null },
-                [KmsRecords.PathOfEpoch(waiting.Number)],
-                [Put(waiting with { Begun = clock.Wall, Used = clock.Wall })],
-                cancel
-            )
-            && await LogAsync(AuditOperation.BeginTokenEpoch, waiting.Number);
+        if (waiting is null || WaitsFor(waiting).Count > 0)
+        {
+            return false;
+        }
+
+        bool isWritten = await WriteAsync(
+            isDue: () => _view.Epochs.GetValueOrDefault(waiting.Number) is { Begun: null },
+            reliesOn: [KmsRecords.PathOfEpoch(waiting.Number)],
+            changes: [Put(waiting with { Begun = clock.Wall, Used = clock.Wall })],
+            cancel
+        );
+        if (isWritten)
+        {
+            await LogAsync(AuditOperation.BeginTokenEpoch, waiting.Number);
+        }
+
+        return isWritten;
     }
 
     private async ValueTask<bool> CreateEpochAsync(CancellationToken cancel)
@@ -285,15 +293,24 @@ internal sealed class TokenEpochs(
             );
         }
 
-        return oldest is not null
-            && IsOver(oldest)
-            && await WriteAsync(
-                () => _view.Epochs.GetValueOrDefault(oldest.Number) is { } current && IsOver(current),
-                [KmsRecords.PathOfEpoch(oldest.Number), .. _view.Servers.Values.Select(server => KmsRecords.PathOfRenewal(server.Name))],
-                [Change.Delete(KmsRecords.PathOfEpoch(oldest.Number))],
-                cancel
-            )
-            && await LogAsync(AuditOperation.EndTokenEpoch, oldest.Number);
+        if (oldest is null || !IsOver(oldest))
+        {
+            return false;
+        }
+
+        string path = KmsRecords.PathOfEpoch(oldest.Number);
+        bool isWritten = await WriteAsync(
+            isDue: () => _view.Epochs.GetValueOrDefault(oldest.Number) is { } current && IsOver(current),
+            reliesOn: [path, .. _view.Servers.Values.Select(server => KmsRecords.PathOfRenewal(server.Name))],
+            changes: [Change.Delete(path)],
+            cancel
+        );
+        if (isWritten)
+        {
+            await LogAsync(AuditOperation.EndTokenEpoch, oldest.Number);
+        }
+
+        return isWritten;
     }
 
     private bool IsKeyLost(TokenEpoch epoch)
@@ -321,11 +338,8 @@ internal sealed class TokenEpochs(
 
     private static Change Put(TokenEpoch epoch) => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch));
 
-    private async ValueTask<bool> LogAsync(AuditOperation operation, ulong epoch)
-    {
+    private async ValueTask LogAsync(AuditOperation operation, ulong epoch) =>
         await journal.RecordAsync(operation, $"epoch {epoch} of key tokens");
-        return true;
-    }
 
     private async ValueTask<bool> WriteAsync(Func<bool> isDue, string[] reliesOn, IReadOnlyList<Change> changes, CancellationToken cancel)
     {
