@@ -146,14 +146,25 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         });
 
     // Wraps a failure in a kind of CryptographicException. Released programs catch that and read its inner exception.
-    private static CryptographicException Explain(Exception failed, bool isAuthenticated) =>
-        failed switch
+    private static CryptographicException Explain(Exception failed, bool isAuthenticated)
+    {
+        if (failed is not HsmRefusedException refusal || refusal.Rv == Ckr.DeviceError)
         {
-            not HsmRefusedException or HsmRefusedException { Rv: Ckr.DeviceError } => new HsmKeyUnavailableException(failed.Message, failed),
-            HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange or Ckr.AeadDecryptFailed } when isAuthenticated =>
-                new AuthenticationTagMismatchException(failed.Message, failed),
-            HsmRefusedException refusal when refusal.Rv is not (Ckr.ArgumentsBad or Ckr.MechanismParamInvalid) && !Spreading.IsAboutData(refusal) =>
-                new HsmKeyRefusedException(refusal),
-            _ => new CryptographicException(failed.Message, failed),
-        };
+            return new HsmKeyUnavailableException(failed.Message, failed);
+        }
+
+        var isBadInput = refusal.Rv is Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange or Ckr.AeadDecryptFailed;
+        if (isAuthenticated && isBadInput)
+        {
+            return new AuthenticationTagMismatchException(failed.Message, failed);
+        }
+
+        var isBadArgument = refusal.Rv is Ckr.ArgumentsBad or Ckr.MechanismParamInvalid;
+        if (isBadArgument || Spreading.IsAboutData(refusal))
+        {
+            return new CryptographicException(failed.Message, failed);
+        }
+
+        return new HsmKeyRefusedException(refusal);
+    }
 }
