@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.ClusterKeyRotation;
+using Strongroom.Hsm.Settings;
 using Strongroom.Metrics;
 
 namespace Strongroom.Hsm;
@@ -35,7 +36,10 @@ public sealed partial class Module
                 IsSkipping: log is { IsFull: true } or { Failure: not null },
                 IsRefusing: !Audit.Admits
             ),
-            Approvals = new((ulong)state.Quorum.Highest, CountApprovers(), state.Settings.NamedApprovals, [.. FindSharingUsers()]),
+            Approvals = new((ulong)state.Quorum.Highest, CountApprovers(), state.Settings.NamedApprovals, [.. FindSharingUsers()])
+            {
+                RefusesPasswords = !_parts.AdminCredentials.MayApprove(QuorumService.Cluster),
+            },
             Rotation = new(
                 (ulong)rotation.RecordsLeft,
                 (ulong)rotation.OldKeys,

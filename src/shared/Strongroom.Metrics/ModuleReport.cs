@@ -44,7 +44,11 @@ public sealed record AuditReport(ulong UsedBytes, ulong CapacityBytes, bool IsSk
 /// <param name="Approvers">The admins who have an approval key.</param>
 /// <param name="AreNamed">The setting named-approvals.</param>
 /// <param name="SharingUsers">Users whose approval key another user has too.</param>
-public sealed record ApprovalReport(ulong Needed, ulong? Approvers, bool? AreNamed, string[] SharingUsers);
+public sealed record ApprovalReport(ulong Needed, ulong? Approvers, bool? AreNamed, string[] SharingUsers)
+{
+    /// <summary>Whether passwords don't approve changes of the cluster, because password-approvals is off.</summary>
+    public bool RefusesPasswords { get; init; }
+}
 
 /// <summary>The rotation of the cluster key. Times are seconds since 1970, or 0 if there is none.</summary>
 /// <param name="AwaitedHsms">The HSMs that have not confirmed the newest key.</param>

@@ -107,6 +107,7 @@ internal static class RestoreCommand
         var options = new RestoreOptions(rootKey, address, withoutKms, isDrill, parsed.GetValue(ReplaceEndpoint))
         {
             IsAcceptedNext = approvals.AreChosen,
+            KeepsKmsServers = pod is not null,
             Machine = StoreOption.FindMachine(parsed, ClusterRestore.FindEarlierMachine(parsed.Layout())),
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };

@@ -159,7 +159,7 @@ class Site:
         lab.members = "x"
         x.boot()
         x.run(f"strongroom restore --backup {backup} --root-key /media/root.key --ceremony /media/roots --address {x.address} {options}")
-        x.run(f"strongroom store accept {ADMIN}")
+        assert "can still use all KMS keys" not in x.run(f"strongroom store accept {ADMIN}")
         return x
 
 

@@ -98,11 +98,13 @@ def test_site_is_restored_elsewhere(scene: Scene) -> None:
     x.boot()
     y.boot()
 
-    lab.assert_as_shown("x", "restore", x.run(f"{page('x', 'restore')} {ROOTS_PASSPHRASE} {PASSWORDS}", lab.shares))
+    restored = x.run(f"{page('x', 'restore')} {ROOTS_PASSPHRASE} {PASSWORDS}", lab.shares)
+    lab.assert_as_shown("x", "restore", restored)
+    assert restored.count("may no longer use keys") == 2, restored
     lab.client.run(page("client", f"connect web.bundle --address {x.address}"))
     lab.restart("x")
     x.wait_until_succeeds("strongroom ready")
-    x.wait_until_shows(STATUS, "kms-server-without-machine")
+    assert "kms-server-without-machine" not in x.attempt(STATUS).text
     for name in ("alice", "bob"):
         lab[name].run(f"strongroom approve --key {name}.key --address {x.address}")
 

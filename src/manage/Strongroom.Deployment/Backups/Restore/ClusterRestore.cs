@@ -304,6 +304,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         {
             WaivesFipsProvider = input.WaivesFipsProvider,
             EndsRestore = false,
+            AreAdminsNamed = _options.IsAcceptedNext,
+            KeepsKmsServers = _options.KeepsKmsServers,
         };
         try
         {

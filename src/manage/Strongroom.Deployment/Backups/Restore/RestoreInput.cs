@@ -16,7 +16,7 @@ public sealed record RestoreInput(string Path, BackupFile Backup, NewHsm Hsm, Re
     /// <summary>Asks whether to continue with other identity CAs than the backup's.</summary>
     public Func<bool> ConfirmOtherCas { get; init; } = () => true;
 
-    /// <summary>Called only if there is something to accept.</summary>
+    /// <summary>Called only if there is something to accept, or a lost KMS server to withdraw.</summary>
     public Func<WireAdminWord[]> AskAdmins { get; init; } = () => [];
 
     /// <inheritdoc cref="StoreAcceptance.WaivesFipsProvider"/>

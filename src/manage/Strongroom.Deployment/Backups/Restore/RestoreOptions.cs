@@ -25,6 +25,9 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>Whether the command continues with the admins' acceptance.</summary>
     public bool IsAcceptedNext { get; init; }
 
+    /// <summary>Whether the lost KMS servers stay enrolled, because the pods' ceremony withdraws them later.</summary>
+    public bool KeepsKmsServers { get; init; }
+
     /// <summary>The name of this machine, if the records are restored into an etcd that Strongroom runs. Otherwise null.</summary>
     public string? Machine { get; init; }
 

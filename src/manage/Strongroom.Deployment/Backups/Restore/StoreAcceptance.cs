@@ -19,7 +19,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>Lets admins accept a cluster's store that its HSMs refuse to serve, and the older records of its KMS.</summary>
-/// <param name="askAdmins">Returns the admins' credentials. It is called for each decision, and never if there is nothing to accept.</param>
+/// <param name="askAdmins">Returns the admins' credentials. It is called for each decision.</param>
 public sealed class StoreAcceptance(
     Layout layout,
     DeployedCluster cluster,
@@ -39,6 +39,12 @@ public sealed class StoreAcceptance(
     /// <summary>False if the restore itself is running, and ends its entry in the journal.</summary>
     internal bool EndsRestore { get; init; } = true;
 
+    /// <summary>Whether the command line names the admins, who can then be asked for later steps too.</summary>
+    internal bool AreAdminsNamed { get; init; }
+
+    /// <inheritdoc cref="RestoreOptions.KeepsKmsServers"/>
+    internal bool KeepsKmsServers { get; init; }
+
     /// <summary>Whether no HSM waits for the admins any more. The KMS may still do so.</summary>
     internal bool IsClusterAccepted { get; private set; }
 
@@ -46,6 +52,7 @@ public sealed class StoreAcceptance(
     public async Task RunAsync(CancellationToken cancel)
     {
         RequireRestoredParts();
+        var withdrawsLostServers = !KeepsKmsServers && EndsRealRestore();
         await AwaitForkBackupsAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         IsClusterAccepted = true;
@@ -77,7 +84,12 @@ public sealed class StoreAcceptance(
                 time,
                 cancel
             );
-            if (isDecided)
+            if (withdrawsLostServers)
+            {
+                var askWithoutNewPrompt = isDecided || AreAdminsNamed ? askAdmins : null;
+                await new LostKmsServers(layout, cluster, progress, time).WithdrawAsync(askWithoutNewPrompt, cancel);
+            }
+            else if (isDecided)
             {
                 progress.Note("KMS servers that were withdrawn after this store was copied are enrolled again. `strongroom kms server list` lists all.");
             }
@@ -119,10 +131,19 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Refuses during a restore, whose open steps would then never run. A recovery is exempt: it must not stop halfway.
+    // Returns the unfinished restore. A recovery ignores it, because a recovery must not stop halfway.
+    private JournalEntry? FindRestore()
+    {
+        var isRecovering = cluster.Member is { IsRecovering: true };
+        return isRecovering ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
+    }
+
+    private bool EndsRealRestore() => FindRestore()?.Backup is { WithoutKms: false, WithoutRegionStore: false };
+
+    // Refuses during a restore, whose open steps would then never run.
     private void RequireRestoredParts()
     {
-        var restore = cluster.Member is { IsRecovering: true } ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
+        var restore = FindRestore();
         if (restore is { IsPaused: false, Backup: not null, StepId: not ClusterRestore.AcceptanceStepId })
         {
             throw new RefusalException(

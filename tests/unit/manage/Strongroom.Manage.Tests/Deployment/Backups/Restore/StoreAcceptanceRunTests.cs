@@ -316,6 +316,53 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         Assert.False(ClusterRestore.HasBegun(_site.Layout));
     }
 
+    [Theory]
+    [InlineData("", "kms-b anna, kms-c anna", "")]
+    [InlineData("refusal", "kms-b anna, kms-c anna", "kms-c")]
+    [InlineData("password-approvals off", "", "kms-b kms-c")]
+    [InlineData("own etcd", "", "kms-b kms-c")]
+    [InlineData("accepted before", "", "kms-b kms-c")]
+    [InlineData("drill", "", "")]
+    public async Task Restore_withdraws_the_lost_KMS_servers_or_names_them(string obstacle, string sent, string named)
+    {
+        var hsm = obstacle == "accepted before" ? _site.Add() : AddUnaccepted();
+        AddEndpointAndKms();
+        AddKms(_site.Layout, isShared: obstacle == "own etcd");
+        hsm.Report = hsm.Report with
+        {
+            Module = new()
+            {
+                KmsLagSeconds = new()
+                {
+                    ["kms-c"] = 0,
+                    ["kms-a"] = 0,
+                    ["kms-b"] = 0,
+                },
+                Approvals = new(2, 2, false, []) { RefusesPasswords = obstacle == "password-approvals off" },
+            },
+        };
+        List<string> requests = [];
+        hsm.On<ChangeKmsServerRequest, ChangeKmsServerReply>(request =>
+        {
+            var admin = request.Words[0];
+            requests.Add($"{request.Name} {admin.User}{(admin.Signature.IsEmpty ? "" : " signed")}");
+            var isRefused = obstacle == "refusal" && request.Name == "kms-c";
+            return isRefused ? throw new HsmRefusedException("", Ckr.FunctionFailed, "refused") : new(2);
+        });
+        var loaded = new LoadedBackup("", WithoutKms: false, WithoutRegionStore: obstacle == "drill");
+        var entry = new JournalEntry("restore", ClusterName, [], "step") { IsPaused = true, Backup = loaded };
+        new Journal(_site.Layout).Change("restore", ClusterName, _ => entry);
+
+        await RunAsync();
+
+        string[] servers = ["kms-a", "kms-b", "kms-c"];
+        Assert.Equal(sent, string.Join(", ", requests));
+        Assert.Equal(named, string.Join(' ', servers.Where(IsNamed)));
+
+        bool IsNamed(string server) =>
+            _site.Says(OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, server));
+    }
+
     [Fact]
     public async Task Acceptance_succeeds_only_when_the_restored_settings_are_in_use()
     {

@@ -1,0 +1,73 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>
+/// Withdraws the KMS servers that a restored backup lists for other machines. If that fails, the restore still
+/// succeeds: it prints the commands, and <c>status</c> reports each server. Applications keep their temporary
+/// credentials, because a restore is not evidence of a theft.
+/// </summary>
+/// <param name="layout">A deployment whose KMS serves.</param>
+internal sealed class LostKmsServers(
+    Layout layout,
+    DeployedCluster cluster,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    /// <param name="askAdmins">Returns the admins' passwords. Null if the command must not ask for them.</param>
+    public async Task WithdrawAsync(Func<WireAdminWord[]>? askAdmins, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
+        var report = (await clusters.ReportAsync(hsm, cancel)).Module;
+        var kms = new KmsFiles(layout).Require();
+        var others = report.KmsLagSeconds.Keys.Where(server => server != kms.Server);
+        var enrolled = new Queue<string>(others.Order(StringComparer.Ordinal));
+
+        // With an etcd that Strongroom does not run, servers on other machines may have survived the HSMs.
+        var mayHaveSurvived = kms.IsShared && cluster.Member is null;
+        if (askAdmins is not null && !mayHaveSurvived && !report.Approvals.RefusesPasswords)
+        {
+            await WithdrawEachAsync(enrolled, askAdmins, cancel);
+        }
+
+        if (enrolled.Count > 0)
+        {
+            progress.Line("These KMS servers can still use all KMS keys. Withdraw each one that is lost:");
+        }
+
+        foreach (var server in enrolled)
+        {
+            progress.Command(OwnCommand.In(layout, "kms server delete", "--cluster", cluster.Cluster, server));
+        }
+
+        progress.Line("This KMS server has the identity from the backup. If the old machine was stolen, replace it:");
+        progress.Command(OwnCommand.In(layout, "kms rotate-key"));
+    }
+
+    // Stops at the first failure, which leaves the other servers in the queue.
+    private async Task WithdrawEachAsync(Queue<string> servers, Func<WireAdminWord[]> ask, CancellationToken cancel)
+    {
+        var keyChange = new KmsKeyChange(layout, cluster, progress, time);
+        try
+        {
+            while (servers.Count > 0)
+            {
+                // A second factor's signature fits only the acceptance. Here it would count like a wrong password.
+                var passwords = Array.ConvertAll(ask(), credential => credential with { Signature = null });
+                await keyChange.WithdrawAsync([servers.Peek()], passwords, cancel);
+                progress.Done($"the lost KMS server {servers.Dequeue()} may no longer use keys");
+            }
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or RefusalException)
+        {
+            progress.Warning($"The lost KMS server {servers.Peek()} was not withdrawn: {failed.Message}");
+        }
+    }
+}
