@@ -17,6 +17,8 @@ public sealed class MigrationReport(bool isDryRun, IProgress<ProgressReport>? pr
 
     public void Add(string kind, string name, MoveResult result) => _lines.Add((kind, name, result));
 
+    internal void Note(string text) => progress?.Note(text);
+
     internal void Warn(string text) => progress?.Warning(text);
 
     /// <summary>Returns the items, and reports how many of them the caller has finished.</summary>

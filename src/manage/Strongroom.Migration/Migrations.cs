@@ -29,7 +29,7 @@ public static class Migrations
             contents.Read(path, File.ReadAllBytes(path));
         }
 
-        await strongroom.UseAsync(token => new FileMigration(token, options, report).RunAsync(contents));
+        await strongroom.UseAsync(report, token => new FileMigration(token, options, report).RunAsync(contents));
     }
 
     /// <summary>Copies the exportable keys of Vault's transit engine into the HSM.</summary>
@@ -37,7 +37,8 @@ public static class Migrations
     public static async Task FromVaultAsync(string mount, Func<string, string?> variable, MigrationReport report, CancellationToken cancel)
     {
         using var vault = new TransitClient(mount, variable, cancel);
-        await new OwnToken(variable).UseAsync(token => new TransitMigration(vault, token, report).RunAsync());
+        var strongroom = new OwnToken(variable);
+        await strongroom.UseAsync(report, token => new TransitMigration(vault, token, report).RunAsync());
     }
 
     public static async Task BetweenKmsAsync(

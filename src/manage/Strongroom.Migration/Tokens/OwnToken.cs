@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Migration.Tokens;
 
@@ -10,7 +11,7 @@ public sealed class OwnToken(Func<string, string?> variable)
     public string Module => Variable("STRONGROOM_PKCS11_MODULE") ?? InstalledPrograms.Pkcs11Module;
 
     /// <summary>Logs in, and runs <paramref name="work"/> while no other migration of this machine uses the same user.</summary>
-    internal async Task UseAsync(Func<Pkcs11Token, Task> work)
+    internal async Task UseAsync(MigrationReport report, Func<Pkcs11Token, Task> work)
     {
         var pin = Variable("STRONGROOM_PIN")
             ?? Variable("CLOUDHSM_PIN")
@@ -18,6 +19,7 @@ public sealed class OwnToken(Func<string, string?> variable)
                 "STRONGROOM_PIN is not set.",
                 "Source DIR/env, and set STRONGROOM_PIN to user:password of the crypto user who owns the keys."
             );
+        ReportUser(pin, report);
         using var heldLock = MigrationLock.Take($"{Variable("STRONGROOM_PKCS11_CONFIG")} {pin.Split(':')[0]}");
         try
         {
@@ -28,6 +30,26 @@ public sealed class OwnToken(Func<string, string?> variable)
         catch (Pkcs11Exception refused)
         {
             throw new RefusalException($"{refused.Message}.", "Correct the cause, and repeat the command.", refused);
+        }
+    }
+
+    // A PIN without a colon is only a password, and must not be shown.
+    private static string? UserOf(string? pin) => pin?.Split(':', 2) is [var user, _] ? Printable.Text(user) : null;
+
+    private void ReportUser(string pin, MigrationReport report)
+    {
+        if (UserOf(pin) is not { } user)
+        {
+            return;
+        }
+
+        report.Note($"The migration uses Strongroom's crypto user {user}.");
+
+        // DIR/env sets both variables, and people who follow the steps for cloudhsm-cli change only this one.
+        var cliUser = UserOf(Variable("CLOUDHSM_PIN"));
+        if (cliUser is not null && !cliUser.Equals(user, StringComparison.OrdinalIgnoreCase))
+        {
+            report.Warn($"CLOUDHSM_PIN names {cliUser}, but is ignored. To use another user, change STRONGROOM_PIN.");
         }
     }
 
