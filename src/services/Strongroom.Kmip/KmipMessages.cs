@@ -10,7 +10,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
     private const int Undo = 3;
     private const int Success = 0;
     private const int Failure = 1;
-    private const int MaxResponseSize = 16 * 1024 * 1024;
+    private const int MaxResponseSize = TtlvCodec.MaxResponseSize;
     private const int MaxEchoLength = 256;
 
     /// <returns>The response, which the caller must clear.</returns>

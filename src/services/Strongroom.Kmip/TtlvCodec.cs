@@ -10,6 +10,7 @@ public static class TtlvCodec
     public const int MaxSize = 256 * 1024;
     public const int MaxDepth = 16;
     public const int MaxItems = 4096;
+    public const int MaxResponseSize = 16 * 1024 * 1024;
 
     /// <summary>Returns the size of a whole request from its first <see cref="HeadSize"/> bytes.</summary>
     /// <exception cref="AwsException">These bytes do not begin a request, or it is too large.</exception>
@@ -25,12 +26,12 @@ public static class TtlvCodec
     }
 
     /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
-    public static Ttlv Read(ReadOnlyMemory<byte> bytes)
-    {
-        var count = 0;
-        var item = bytes.Length <= MaxSize ? Read(ref bytes, depth: 1, ref count) : throw Malformed($"has more than {MaxSize} bytes");
-        return bytes.IsEmpty ? item : throw Malformed("has bytes after its end");
-    }
+    public static Ttlv Read(ReadOnlyMemory<byte> bytes) => ReadWhole(bytes, MaxSize, MaxItems);
+
+    /// <summary>Has higher limits than a request, because Locate returns all objects at once before KMIP 1.3.</summary>
+    /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
+    public static Ttlv ReadResponse(ReadOnlyMemory<byte> bytes) =>
+        ReadWhole(bytes, MaxResponseSize, maxItems: MaxResponseSize / HeadSize);
 
     /// <summary>The result is pinned, so that clearing it leaves no copy of a key.</summary>
     public static byte[] WriteSecret(Ttlv item) => Write(item, GC.AllocateArray<byte>(SizeOf(item), pinned: true));
@@ -51,11 +52,23 @@ public static class TtlvCodec
             _ => null,
         };
 
-    private static Ttlv Read(ref ReadOnlyMemory<byte> rest, int depth, ref int count)
+    private static Ttlv ReadWhole(ReadOnlyMemory<byte> bytes, int maxSize, int maxItems)
     {
-        if (depth > MaxDepth || ++count > MaxItems)
+        if (bytes.Length > maxSize)
         {
-            throw Malformed($"has more than {MaxDepth} levels or {MaxItems} items");
+            throw Malformed($"has more than {maxSize} bytes");
+        }
+
+        var count = 0;
+        var item = Read(ref bytes, depth: 1, ref count, maxItems);
+        return bytes.IsEmpty ? item : throw Malformed("has bytes after its end");
+    }
+
+    private static Ttlv Read(ref ReadOnlyMemory<byte> rest, int depth, ref int count, int maxItems)
+    {
+        if (depth > MaxDepth || ++count > maxItems)
+        {
+            throw Malformed($"has more than {MaxDepth} levels or {maxItems} items");
         }
 
         var length = rest.Length < HeadSize ? 0u : ReadUInt32BigEndian(rest.Span[4..]);
@@ -73,7 +86,7 @@ public static class TtlvCodec
             List<Ttlv> items = [];
             while (!value.IsEmpty)
             {
-                items.Add(Read(ref value, depth + 1, ref count));
+                items.Add(Read(ref value, depth + 1, ref count, maxItems));
             }
 
             return new Ttlv(tag, type, 0, default, [.. items]);

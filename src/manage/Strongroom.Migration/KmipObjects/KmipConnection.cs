@@ -49,7 +49,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             Ttlv.Of(BatchItem, Ttlv.Of(KmipTag.Operation, operation), Ttlv.Of(RequestPayload, fields))
         );
         var response = await ExchangeAsync(secrets.Own(TtlvCodec.WriteSecret(request)), secrets);
-        var answer = TtlvCodec.Read(response).Require(BatchItem, ItemType.Structure);
+        var answer = TtlvCodec.ReadResponse(response).Require(BatchItem, ItemType.Structure);
         var reason = unchecked((Reason?)answer.Find(ResultReason, type: null)?.Number) ?? Reason.GeneralFailure;
         if (answer.Require(ResultStatus, ItemType.Enumeration).Number != 0)
         {
@@ -77,7 +77,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             await tls.WriteAsync(request, limit.Token);
             await tls.ReadExactlyAsync(head, limit.Token);
             var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4));
-            var response = length is >= 0 and <= TtlvCodec.MaxSize
+            var response = length is >= 0 and <= TtlvCodec.MaxResponseSize - TtlvCodec.HeadSize
                 ? secrets.NewSecret(head.Length + length)
                 : throw new IOException("Its response is too large, or is not KMIP.");
             head.CopyTo(response, 0);
