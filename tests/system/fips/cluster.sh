@@ -99,6 +99,11 @@ larger_curves_are_migrated() {
     strongroom migrate files P-384.pem P-521.pem
 }
 
+dry_run_finds_a_refused_curve() {
+    openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:secp256k1 -out koblitz.pem &&
+        refused 'failed: 1' strongroom migrate files koblitz.pem --dry-run
+}
+
 attested() { cloudhsm-cli key attest --filter "attr.label=$1" attr.class=private-key --path "$1" >/dev/null && grep -rq "\"fips-provider\": $2" "$1"; }
 attestations_state_the_time_of_the_key() { token --keypairgen --key-type EC:prime256v1 --label newer --id 13 && attested older false && attested newer true; }
 
@@ -188,6 +193,7 @@ check "TLS is approved with the module" eventually tls_is_approved
 check "the servers work with the module" servers_work
 check "the servers write to S3 with the module" servers_write_to_s3
 check "keys on larger curves are migrated" larger_curves_are_migrated
+check "a dry run fails for a curve that FIPS mode refuses" dry_run_finds_a_refused_curve
 check "admins require the module" eventually setting --require-fips-provider on
 check "an attestation says whether the module generated the key" attestations_state_the_time_of_the_key
 check "and whether it computes ML-DSA" attestation_of_ml_dsa_is_true

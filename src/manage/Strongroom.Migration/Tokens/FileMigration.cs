@@ -97,6 +97,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         var inHsm = report.IsDryRun ? existing : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key;
         if (inHsm is not { } handle)
         {
+            await importer.ProbeAsync(wanted);
             _movedKeys[publicKeyHex] = (label, id);
             return new(MoveOutcome.Moved, string.Join("; ", clearKey.Notes));
         }

@@ -54,22 +54,22 @@ internal sealed class TokenChannel
     public byte[] Wrap(TokenObject key) => NeedsRsa(key.Attributes) ? _source.Token.Wrap(_oaep, _recipient, key.Handle) : _source.Wrap(key.Handle);
 
     /// <summary>Makes the copy sensitive if the target demands that, as a cluster with the setting wrap-with-trusted does.</summary>
-    public ulong Unwrap(TokenObject key, byte[] wrapped)
+    public ulong Unwrap(TokenObject key, byte[] wrapped, ObjectAttributes template)
     {
         try
         {
-            return Unwrap(key, wrapped, key.Template());
+            return UnwrapOnce(key, wrapped, template);
         }
         catch (Pkcs11Exception refused) when (refused.Result == Ck.Result.CKR_TEMPLATE_INCONSISTENT && !key.Attributes.Is(Sensitive))
         {
-            return Unwrap(key, wrapped, key.Template().Set(Sensitive, true));
+            return UnwrapOnce(key, wrapped, template.Set(Sensitive, true));
         }
     }
 
     /// <summary>AES key wrap is deterministic, so equal secret keys give equal results.</summary>
     public bool WrapsEqually(ulong original, ulong copy) => _source.Wrap(original).SequenceEqual(_target.Wrap(copy));
 
-    private ulong Unwrap(TokenObject key, byte[] wrapped, ObjectAttributes template) =>
+    private ulong UnwrapOnce(TokenObject key, byte[] wrapped, ObjectAttributes template) =>
         NeedsRsa(key.Attributes) ? _pair.UnwrapSecret(_oaep, wrapped, template) : _target.Token.Unwrap(_target.Wrapping, _target.Key, wrapped, template);
 
     private static TResult FirstAccepted<T, TResult>(IEnumerable<T> choices, Func<T, TResult> attempt)

@@ -116,7 +116,8 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
             return Replace(item, obstacle);
         }
 
-        return report.IsDryRun ? new(MoveOutcome.Moved, "") : Copy(item, wrapped, out copy);
+        // A dry run tries only keys, because not every token has other session objects.
+        return report.IsDryRun && !item.IsKey ? new(MoveOutcome.Moved, "") : Copy(item, wrapped, out copy);
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>
@@ -157,16 +158,23 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     private MoveResult Copy(TokenObject item, byte[] wrapped, out TokenObject? copy)
     {
         copy = null;
+        var template = report.IsDryRun ? item.ProbeTemplate() : item.Template();
         ulong handle;
         try
         {
-            handle = item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : target.Create(item.Template());
+            handle = item.IsSecret ? _channel.Value.Unwrap(item, wrapped, template) : target.Create(template);
         }
         catch (Pkcs11Exception refused)
             when (refused.Result is Ck.Result.CKR_WRAPPED_KEY_INVALID or Ck.Result.CKR_KEY_SIZE_RANGE or Ck.Result.CKR_CURVE_NOT_SUPPORTED)
         {
             // The channel has already carried a test key, so the cause is in this key.
             return MoveResult.Stays($"{target.Label} does not accept its size, parameters or encoding ({refused.Result})");
+        }
+
+        if (report.IsDryRun)
+        {
+            target.Destroy(handle);
+            return new(MoveOutcome.Moved, "");
         }
 
         copy = TokenObject.Read(target, handle);

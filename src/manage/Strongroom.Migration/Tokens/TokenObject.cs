@@ -83,5 +83,12 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
         bool HasDefault(Ck.Attribute name) => Attributes.Is(name) ? TrueByDefault.Contains(name) : FalseByDefault.Contains(name);
     }
 
+    /// <summary>The template for a dry run's copy: a session object that can be destroyed.</summary>
+    public ObjectAttributes ProbeTemplate()
+    {
+        var template = Template().Set(Token, false);
+        return template.Values.ContainsKey(Destroyable) ? template.Allow(Destroyable) : template;
+    }
+
     public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.Is(use) && !other.Attributes.Is(use))];
 }

@@ -61,7 +61,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
         try
         {
-            var handle = storedKey ?? await target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
+            var handle = storedKey ?? await ImportAsync(wanted);
             return (handle, publicKey, IsNew: storedKey is null);
         }
         catch when (createdPublicKey is { } unused)
@@ -72,6 +72,14 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         }
 
         async Task<WireAttribute> PrivateAttributeAsync(ulong type) => storedKey is { } stored ? new(type, await target.ReadAsync(stored, type)) : wanted[type];
+    }
+
+    /// <summary>Throws if the HSM refuses the key. Imports it as a session key, so that nothing is stored.</summary>
+    public async Task ProbeAsync(ImportTemplate wanted)
+    {
+        var notOnToken = new WireAttribute(Cka.Token, new byte[] { 0 });
+        var probe = await ImportAsync(wanted with { Required = [notOnToken, .. wanted.Required] });
+        await target.DestroyAsync(probe);
     }
 
     /// <summary>Names the stored keys that make an imported key ambiguous, or that are copies of it.</summary>
@@ -104,6 +112,9 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     }
 
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
+
+    private Task<ulong> ImportAsync(ImportTemplate wanted) =>
+        target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
 
     // Returns the CKA_ID of this key's stored certificate, by which programs pair the two. Empty if there is none.
     private async Task<byte[]> IdOfCertificateAsync()

@@ -26,6 +26,19 @@ public sealed class KeyImporterTests
         }
     }
 
+    [Fact]
+    public async Task Probe_imports_a_session_key_and_destroys_it()
+    {
+        using var key = new ClearKey(Cko.SecretKey, Ckk.Aes, new byte[32]);
+        var target = new MemoryTarget();
+
+        await new KeyImporter(target, key).ProbeAsync(TokenKey("data"));
+
+        var probe = Assert.Single(target.Destroyed);
+        Assert.Single(target.Created);
+        Assert.Equal(new byte[] { 0 }, await target.ReadAsync(probe, Cka.Token));
+    }
+
     private static ImportTemplate TokenKey(string label) =>
         new([new(Cka.Label, Encoding.UTF8.GetBytes(label)), new(Cka.Token, new byte[] { 1 })], []);
 
