@@ -36,13 +36,28 @@ internal sealed class TransitClient : IDisposable
 
     /// <summary>Returns the member <c>data</c> of the answer, which is empty if Vault sent none.</summary>
     /// <exception cref="RefusalException">Vault refused the request or did not answer.</exception>
-    public async Task<JsonObject> CallAsync(HttpMethod method, string path, JsonObject? input = null)
+    public Task<JsonObject> CallAsync(HttpMethod method, string path, JsonObject? input = null) =>
+        SendAsync(method, path, input, _cancel);
+
+    /// <summary>Makes a call even if the migration is cancelled. The timeout of HttpClient still applies.</summary>
+    /// <exception cref="RefusalException">Vault refused the request or did not answer.</exception>
+    public Task CallDespiteCancelAsync(HttpMethod method, string path, JsonObject? input = null) =>
+        SendAsync(method, path, input, CancellationToken.None);
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<JsonObject> SendAsync(
+        HttpMethod method,
+        string path,
+        JsonObject? input,
+        CancellationToken cancel
+    )
     {
         using var request = new HttpRequestMessage(method, path) { Content = input is null ? null : new ByteArrayContent(JsonText.Bytes(input)) };
         try
         {
-            using var response = await _http.SendAsync(request, _cancel);
-            var body = await response.Content.ReadAsByteArrayAsync(_cancel);
+            using var response = await _http.SendAsync(request, cancel);
+            var body = await response.Content.ReadAsByteArrayAsync(cancel);
             var answer = body is [] ? [] : JsonNode.Parse(body) as JsonObject ?? throw new JsonException("The answer is not an object.");
             var errors = answer["errors"] as JsonArray;
 
@@ -56,7 +71,7 @@ internal sealed class TransitClient : IDisposable
 
             return answer["data"] as JsonObject ?? [];
         }
-        catch (Exception error) when (error is HttpRequestException or JsonException || (error is TaskCanceledException && !_cancel.IsCancellationRequested))
+        catch (Exception error) when (error is HttpRequestException or JsonException || (error is TaskCanceledException && !cancel.IsCancellationRequested))
         {
             throw new RefusalException(
                 $"There is no answer of a Vault at {_http.BaseAddress}: {error.GetBaseException().Message}",
@@ -65,6 +80,4 @@ internal sealed class TransitClient : IDisposable
             );
         }
     }
-
-    public void Dispose() => _http.Dispose();
 }

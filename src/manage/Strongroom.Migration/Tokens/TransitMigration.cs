@@ -34,8 +34,9 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         {
             if (_importKeyPair is not null)
             {
-                await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/config", new() { ["deletion_allowed"] = true });
-                await vault.CallAsync(HttpMethod.Delete, $"keys/{_recipient}");
+                var config = new JsonObject { ["deletion_allowed"] = true };
+                await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_recipient}/config", config);
+                await vault.CallDespiteCancelAsync(HttpMethod.Delete, $"keys/{_recipient}");
             }
         }
     }
@@ -196,7 +197,9 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             var pair = new ImportKeyPair(token);
             using var rsa = ImportKeyPair.ToRsa(pair.PublicKey);
             var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
-            await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
+
+            // After a cancelled call, it would be unknown whether Vault has a key to delete.
+            await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
             _importKeyPair = pair;
         }
 

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
@@ -60,24 +59,14 @@ internal static class BackupTestCommand
         secrets.Admins.AddRange(approvals.AskAdmins("to accept the restored copy"));
         secrets.UserPassword = user is null ? [] : SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}");
 
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+        using var stop = new StopSignals(cancel);
         try
         {
             await test.RunAsync(secrets, stop.Token);
         }
-        catch (Exception cause) when (stop.IsCancellationRequested)
+        catch (Exception cause) when (stop.Token.IsCancellationRequested)
         {
             throw new RefusalException("The test was interrupted.", "Repeat the command.", cause);
-        }
-
-        // A second signal ends the process, in case a store hangs.
-        void Stop(PosixSignalContext signal)
-        {
-            signal.Cancel = !stop.IsCancellationRequested;
-            _ = stop.CancelAsync();
         }
     }
 

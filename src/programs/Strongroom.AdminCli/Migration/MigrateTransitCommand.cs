@@ -12,7 +12,22 @@ internal static class MigrateTransitCommand
             "vault",
             "Copy the exportable keys of Vault's transit engine into the HSM. VAULT_ADDR and VAULT_TOKEN name the server.",
             "strongroom migrate vault --mount transit",
-            (parsed, report, cancel) => Migrations.FromVaultAsync(parsed.GetValue(Mount)!, Environment.GetEnvironmentVariable, report, cancel),
+            RunAsync,
             Mount
         );
+
+    // A signal must not end the process at once, because the migration has to delete its temporary key in Vault.
+    private static async Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
+    {
+        var mount = parsed.GetValue(Mount)!;
+        using var stop = new StopSignals(cancel);
+        try
+        {
+            await Migrations.FromVaultAsync(mount, Environment.GetEnvironmentVariable, report, stop.Token);
+        }
+        catch (OperationCanceledException cause) when (stop.Token.IsCancellationRequested)
+        {
+            throw new RefusalException("The migration was interrupted.", "Repeat the command.", cause);
+        }
+    }
 }
