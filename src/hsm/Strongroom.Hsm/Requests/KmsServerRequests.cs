@@ -95,11 +95,22 @@ public sealed class KmsServerRequests
         return done;
     }
 
-    /// <summary>Withdraws a KMS server. Every HSM refuses its next request.</summary>
-    public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
-        _enrolments.ChangeAsync(caller, Events.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
-            _committer.TryAsync(mandate, view => ProposeRemoval(view, name, replacesKey: false), cancel)
+    /// <summary>
+    /// Withdraws a KMS server. Every HSM refuses its next request. The same commit orders a new metadata key, if all
+    /// HSMs support that, and another server remains to re-encrypt the records.
+    /// </summary>
+    public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel)
+    {
+        return _enrolments.ChangeAsync(caller, Events.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
+            _committer.TryAsync(mandate, Propose, cancel)
         );
+
+        Proposal<Outcome> Propose(ISealedView view)
+        {
+            bool canRotate = _state.Membership.WrittenForm >= KmsRecords.FormOfRotation;
+            return ProposeRemoval(view, name, replacesKey: canRotate && _state.Kms.Servers.Count > 1);
+        }
+    }
 
     /// <summary>Enrols or withdraws a server. A change that is already made needs no approval.</summary>
     /// <param name="key">Null to withdraw the server, and to order a new metadata key in the same commit.</param>

@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Wire;
 
@@ -45,7 +46,7 @@ internal static class KmsCommand
                 ),
                 CommandLineOptions.Command(
                     "delete",
-                    "Revoke a KMS server's access to a cluster. It can then use no keys. Run `kms rotate-key` afterwards.",
+                    "Revoke a KMS server's access to a cluster. The other servers then replace the records' key.",
                     "strongroom kms server delete kms-0123abcd",
                     WithdrawAsync,
                     [.. CommandApprovals.LoginOptions, Name]
@@ -123,16 +124,12 @@ internal static class KmsCommand
     {
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
-        var name = parsed.GetValue(Name)!;
-        await ChangeAsync(approvals, admin, new(ApprovedOperation.WithdrawKmsServer, name), () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
-        Screen.Done($"{name} may no longer use keys");
-        if (new KmsFiles(parsed.Layout()).Read() is { } localKms && localKms.Server == name)
-        {
-            Screen.Line("This is the server of this machine. To enrol it again with a new identity:");
-            Screen.Command(OwnCommand.In(parsed.Layout(), "kms create", "--cluster", localKms.Cluster));
-        }
-
-        Screen.Line("The withdrawn server still knows the key of the KMS's records. To replace that key, run this on a machine with an enrolled server:");
-        Screen.Command(OwnCommand.In(parsed.Layout(), "kms rotate-key"));
+        var withdrawal = new KmsServerWithdrawal(
+            parsed.Layout(),
+            admin,
+            (change, operation) => ChangeAsync(approvals, admin, change, operation, cancel),
+            Screen.Progress
+        );
+        await withdrawal.RunAsync(parsed.GetValue(Name)!, cancel);
     }
 }

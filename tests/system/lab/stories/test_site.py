@@ -54,7 +54,7 @@ def test_losses_keep_every_key_credential_and_setting(lab: Lab) -> None:
     hsm, server = a.hsm, server_of(a)
     a.erase()
     b.run(f"strongroom hsm delete {hsm} {ADMIN}")
-    b.run(f"strongroom kms server delete {server} {ADMIN}")
+    assert "kms rotate-key" not in b.run(f"strongroom kms server delete {server} {ADMIN}")
     assert_all_is_there(site, promises, "b")
 
     site.restore(c, back_up(c))

@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
+using Strongroom.Client;
 using Strongroom.Kms.Trail;
 using Strongroom.Store.Sqlite;
 
 namespace Strongroom.Kms.Tests;
 
 /// <summary>A withdrawn server changes nothing that other servers read, and serves again with a new identity.</summary>
-public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
+public sealed class WithdrawnServerTests : IDisposable
 {
     private const string Policy = """{"Statement":{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"}}""";
 
@@ -71,9 +72,13 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
     [SystemTest(Needs.RealTime)]
     public async Task Withdrawn_server_changes_nothing_and_serves_again_with_a_new_identity()
     {
+        // A withdrawal beside other servers would replace their metadata key. So this server is alone in its world.
+        await using var world = new KmsWorld();
+        await world.InitializeAsync();
+        await WithdrawOwnServerAsync(world);
         await using var server = await SharedServer.StartAsync(world, "withdrawn", new SqliteStoreKind(), Database);
         await Waiting.UntilAsync(() => server.IsImported);
-        var names = await PrepareAsync(server);
+        var names = await PrepareAsync(world, server);
         var decrypt = new JsonObject
         {
             ["CiphertextBlob"] = await TextAsync(server, "Encrypt", $$"""{"KeyId":"{{names["KEY"]}}","Plaintext":"aGk="}""", "CiphertextBlob"),
@@ -118,7 +123,15 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
     private static async Task<string> TextAsync(SharedServer server, string operation, string input, params string[] path) =>
         path.Aggregate((JsonNode)(await server.CallAsync(server.Admin, operation, Parse(input))).Ok, (node, name) => node[name]!).ToString();
 
-    private async Task<Dictionary<string, string>> PrepareAsync(SharedServer server)
+    private static async Task WithdrawOwnServerAsync(KmsWorld world)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var admin = new HsmClient(world.Hsm.Options);
+        await admin.LoginAsync(Wire.UserType.So, "admin", "adminpassword"u8.ToArray(), cancel);
+        await admin.WithdrawKmsServerAsync("kms-test", cancel);
+    }
+
+    private static async Task<Dictionary<string, string>> PrepareAsync(KmsWorld world, SharedServer server)
     {
         const string Cluster = "cluster-withdrawnwi";
         world.Clusters[Cluster] = new(IsActive: true, ["one", "two"], world.Hsm.Customer.Pem, Cluster, world.Hsm.Options);

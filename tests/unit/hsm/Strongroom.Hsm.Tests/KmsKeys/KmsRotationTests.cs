@@ -44,6 +44,22 @@ public sealed class KmsRotationTests
     }
 
     [Fact]
+    public async Task Withdrawal_orders_a_new_metadata_key_when_another_server_remains()
+    {
+        await using TestHsm hsm = await KmsHsm.FoundAsync();
+        TestInstance remaining = await KmsHsm.EnrolAsync(hsm, "remaining");
+        await KmsHsm.EnrolAsync(hsm, "lost");
+        TestInstance admin = await hsm.AdminAsync();
+
+        Assert.Equal(Outcome.Ok, await hsm.Module.KmsServers.WithdrawAsync(admin.Caller, "lost", Cancel));
+        await KmsHsm.PassAsync(hsm, TimeSpan.Zero);
+        Assert.Equal(2UL, (await hsm.Module.KmsRotation.FollowAsync(remaining.Caller, 1, Cancel)).Value.Epoch);
+
+        Assert.Equal(Outcome.Ok, await hsm.Module.KmsServers.WithdrawAsync(admin.Caller, "remaining", Cancel));
+        Assert.Equal(2UL, hsm.Module.KmsRotation.Current.Wanted);
+    }
+
+    [Fact]
     public async Task Approvals_are_valid_only_for_the_interval_or_server_that_they_name()
     {
         await using QuorumWorld world = await QuorumWorld.StartAsync();

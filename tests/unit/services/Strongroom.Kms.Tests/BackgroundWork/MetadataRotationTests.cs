@@ -85,13 +85,14 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         await using var fleet = new KeyFleet(new HsmClient(withdrawn.Options));
         using var known = new MetadataKeys(fleet, withdrawn.Options.ClusterId!, (await fleet.GetMetadataKeyAsync(Cancel))!, Cancel);
         var decrypt = await EncryptAsync(first);
-        await withdrawn.WithdrawAsync();
         await Task.WhenAll(first.StopAsync(), stopped.StopAsync(), withdrawn.StopAsync());
+        await withdrawn.WithdrawAsync();
         await ChangeAsync();
         OlderRecordsTests.CopyDatabase(Shared, _folder.File("older"));
 
+        // The withdrawal has ordered the rotation.
         first.Start();
-        await first.RotateAsync(Cancel);
+        await Waiting.UntilAsync(() => first.Kms.Rotation == new RotationProgress(2, 0));
         await Assert.ThrowsAnyAsync<StoreException>(ChangeAsync);
 
         // These records continue all that the stopped server has seen. Only the HSMs know that their key was replaced.

@@ -1,0 +1,65 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Servers.Kms;
+
+/// <summary>
+/// The work of <c>strongroom kms server delete</c>. It does not wait for the new metadata key, because that needs all
+/// HSMs, and the withdrawn server's machine may be down.
+/// </summary>
+/// <param name="admin">A client that is logged in as an admin of the KMS's cluster.</param>
+/// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
+public sealed class KmsServerWithdrawal(
+    Layout layout,
+    HsmClient admin,
+    Func<ApprovedChange, Func<Task>, Task> approve,
+    IProgress<ProgressReport> progress
+)
+{
+    private const ulong NoOrder = 0;
+
+    public async Task RunAsync(string server, CancellationToken cancel)
+    {
+        var orderedBefore = NoOrder;
+        await approve(new(ApprovedOperation.WithdrawKmsServer, server), async () =>
+        {
+            orderedBefore = await ReadOrderedEpochAsync(cancel);
+            await admin.WithdrawKmsServerAsync(server, cancel);
+        });
+        progress.Done($"{server} may no longer use keys");
+        if (new KmsFiles(layout).Read() is { } localKms && localKms.Server == server)
+        {
+            progress.Line("This is the server of this machine. To enrol it again with a new identity:");
+            progress.Command(OwnCommand.In(layout, "kms create", "--cluster", localKms.Cluster));
+        }
+
+        if (await ReadOrderedEpochAsync(cancel) > orderedBefore)
+        {
+            progress.Line("The other servers replace the key of the KMS's records as soon as all HSMs serve.");
+            return;
+        }
+
+        progress.Line(
+            "The withdrawn server still knows the key of the KMS's records. "
+                + "To replace that key, run this on a machine with an enrolled server:"
+        );
+        progress.Command(OwnCommand.In(layout, "kms rotate-key"));
+    }
+
+    // Returns the epoch of the metadata key that was ordered last. An HSM of an earlier release orders none.
+    private async Task<ulong> ReadOrderedEpochAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return (await admin.CallAsync<GetKmsRotationRequest, GetKmsRotationReply>(new(), cancel)).Wanted;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return NoOrder;
+        }
+    }
+}
