@@ -2,6 +2,7 @@
 using System.Reflection;
 using System.Text;
 using Strongroom.HsmHost.CommandLine;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 using Strongroom.HsmHost.State;
 
 namespace Strongroom.Tests;
@@ -35,7 +36,7 @@ internal static class InProcessHsmProgram
             };
             return await command == 0;
         }
-        catch (StateException refusal)
+        catch (Exception refusal) when (refusal is StateException or ShareException)
         {
             log(refusal.Message);
             return false;

@@ -58,9 +58,11 @@ $ strongroom backup region expire xx-central-1 --cluster $CLUSTER --yes
 2> This deployment knows no backup of $CLUSTER that another deployment has put
 [exit 1]
 
-# A test of the newest backup fails unless it has used a key of the cluster. This key can only wrap.
+# A test of the newest backup fails unless it has used a key of the cluster. The key of tester can only wrap.
 $ strongroom user create tester --password-file $PASSWORD $ADMINS
 $ generate-key tester:password1 tested
+$ strongroom user create encrypter --password-file $PASSWORD $ADMINS
+$ generate-key encrypter:password1 usable encrypt
 $ strongroom backup create --region xx-central-1
 $PWD/repository/backup-
 aws cloudhsmv2 describe-backups --region xx-central-1
@@ -91,6 +93,9 @@ the temporary HSM has opened every key
 ! has passed the test
 ! would be lost with this machine
 [exit 1]
+$ strongroom backup test --user encrypter --password-file $PASSWORD $ADMINS
+the admins have accepted the copy
+has passed the test
 
 # The former repository names the new one, until the backups move back.
 $ mkdir next

@@ -176,3 +176,39 @@ ok the root key and the cluster key are replaced.
 ! This run has not changed
 $ until strongroom status --json
 "root_of_trust": "passphrase"
+
+# The holders of the present set enter their shares first, and then those of the new set.
+$ strongroom shares create --out first --holders ann,ben --threshold 2
+$ strongroom shares create --out second --holders ann,ben --threshold 2
+$ strongroom shares create --out third --holders ann,ben --threshold 2
+$ awk 1 first/share-*.txt >> hsm-input
+$ strongroom hsm set-root-of-trust --root-of-trust shares --share-set first
+$ awk 1 first/share-*.txt second/share-*.txt > hsm-input
+$ strongroom shares replace --share-set second $ADMINS
+ok every HSM of … has set {SET}, and the cluster key is replaced
+$ grep -F $SET second/share-set.json
+
+# Without the shares, the approved job stays open.
+$ : > hsm-input
+$ strongroom shares replace --share-set first $ADMINS
+2> has not accepted the shares.
+[exit 1]
+$ strongroom job cancel shares
+ok the job shares is cancelled
+$ strongroom shares replace --share-set third $ADMINS
+2> has not accepted the shares.
+[exit 1]
+$ awk 1 second/share-*.txt third/share-*.txt > hsm-input
+$ strongroom job continue
+ok the job shares is done
+$ strongroom shares replace --share-set third
+2> every HSM already has set
+
+$ strongroom cluster rotate-key $ADMINS
+ok epoch … has begun
+
+$ receive-logs &
+{RECEIVER} is ready
+$ strongroom audit receiver create siem --to $RECEIVER --ca receiver.crt $ADMINS
+sends its audit log to siem
+$ until grep -rq $FIRST received

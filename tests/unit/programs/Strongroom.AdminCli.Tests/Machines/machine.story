@@ -83,10 +83,27 @@ $ strongroom machine recover --off b $ADMINS
 2> so there is nothing to recover.
 [exit 1]
 
-# The third machine only provides a free address.
+# The first of two machines is lost, so etcd has no majority.
+$ power-off b
+$ strongroom machine invite
+--token {TOKEN}
+$ machine c
+$ strongroom join $FIRST --token $TOKEN --zone c --machine c --address $MACHINE_ADDRESS --no-wait
+2> (code {CODE})
+[exit 1]
+$ strongroom approve --key safe/alice.key --request $CODE
+$ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
+$ strongroom join $FIRST --token $TOKEN --zone c --machine c --address $MACHINE_ADDRESS --no-wait
+$ power-off a
+$ strongroom machine recover --off a $ADMINS
+serves on c, which is its only machine now
+$ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
+"Plaintext": "c2VjcmV0"
+
+# The spare machine only provides a free address.
 $ machine spare
 $ export NEW_ADDRESS=$MACHINE_ADDRESS
-$ machine a
+$ machine c
 $ strongroom machine set-address --address $NEW_ADDRESS --no-wait
 2> (code {CODE})
 [exit 1]

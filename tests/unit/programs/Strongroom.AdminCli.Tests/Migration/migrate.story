@@ -50,6 +50,10 @@ $ cat > seed.yaml
 $ strongroom migrate local-kms seed.yaml --dry-run
 key 11111111-2222-4333-8444-555555555555 movable
 [exit 2]
+$ strongroom migrate local-kms seed.yaml
+key 11111111-2222-4333-8444-555555555555 moved
+[exit 2]
+$ kms Encrypt '{"KeyId": "11111111-2222-4333-8444-555555555555", "Plaintext": "c2VjcmV0"}'
 
 # Files are read before the login at the HSM.
 $ unset STRONGROOM_PIN CLOUDHSM_PIN VAULT_ADDR

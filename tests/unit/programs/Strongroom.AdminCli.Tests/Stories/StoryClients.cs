@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Security;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
 using Strongroom.Deployment;
@@ -16,7 +19,7 @@ namespace Strongroom.AdminCli.Tests.Stories;
 /// <summary>The clients with which a story sees a command's effect, as an application would. They use the deployment of <c>$STRONGROOM_DIR</c>.</summary>
 internal static class StoryClients
 {
-    public static string[] Names => ["kms", "vault", "login", "generate-key"];
+    public static string[] Names => ["kms", "vault", "login", "generate-key", "receive-logs"];
 
     private static Layout Layout => new(Story.Expand("$STRONGROOM_DIR"));
 
@@ -31,8 +34,10 @@ internal static class StoryClients
                     {
                         ["kms", var operation, .. var input] => CallKmsAsync(operation, input.SingleOrDefault("{}"), cancel),
                         ["vault", var url, var token] => ReadVaultAsync(new(url), token, cancel),
-                        ["login", var pin] => UseHsmAsync(pin, label: null, cancel),
-                        ["generate-key", var pin, var label] => UseHsmAsync(pin, label, cancel),
+                        ["login", var pin] => UseHsmAsync(pin, label: null, Cka.Wrap, cancel),
+                        ["generate-key", var pin, var label] => UseHsmAsync(pin, label, Cka.Wrap, cancel),
+                        ["generate-key", var pin, var label, "encrypt"] => UseHsmAsync(pin, label, Cka.Encrypt, cancel),
+                        ["receive-logs"] => ReceiveLogsAsync(cancel),
                         _ => throw new InvalidDataException($"Wrong arguments for {words[0]}."),
                     }
                 )
@@ -60,8 +65,27 @@ internal static class StoryClients
         return await http.GetStringAsync(url, cancel);
     }
 
+    // Serves until the story ends.
+    private static async Task<string> ReceiveLogsAsync(CancellationToken cancel)
+    {
+        using var authority = new TestAuthority("receiver");
+        using var certificate = authority.IssueServer(IPAddress.Loopback);
+        await File.WriteAllTextAsync("receiver.crt", authority.Pem, cancel);
+        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        var folder = Directory.CreateDirectory("received").FullName;
+        await using var receiver = await ScriptedServer.StartAsync(StoreAsync, new(() => context));
+        Console.WriteLine($"https://{receiver.Url.Authority}/v1/logs is ready");
+        return await new TaskCompletionSource<string>().Task.WaitAsync(cancel);
+
+        async Task StoreAsync(HttpContext http)
+        {
+            await using var file = File.Create(Path.Combine(folder, $"{Guid.NewGuid()}"));
+            await http.Request.Body.CopyToAsync(file, http.RequestAborted);
+        }
+    }
+
     // Logs in as a crypto user. With a label, it also generates an AES key.
-    private static async Task<string> UseHsmAsync(string pin, string? label, CancellationToken cancel)
+    private static async Task<string> UseHsmAsync(string pin, string? label, ulong usage, CancellationToken cancel)
     {
         var clusters = new ClusterControl(Layout);
         var parts = pin.Split(':', 2);
@@ -86,7 +110,7 @@ internal static class StoryClients
             new(Cka.Label, Encoding.UTF8.GetBytes(label)),
             new(Cka.ValueLen, BitConverter.GetBytes(32UL)),
             new(Cka.Token, yes),
-            new(Cka.Wrap, yes),
+            new(usage, yes),
         ];
         return $"0x{await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), template, cancel):x16}";
     }

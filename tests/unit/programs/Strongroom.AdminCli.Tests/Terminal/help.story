@@ -9,6 +9,10 @@ $ strongroom version --json
 "version":
 $ strongroom completion bash
 complete
+$ strongroom completion zsh
+compdef
+$ strongroom completion fish
+complete -c strongroom
 $ strongroom version
 ! "version"
 $ strongroom help vault token
