@@ -67,7 +67,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
                     // In the first seconds, the HSMs may still be starting too.
                     HsmUnreachableException when !pause.IsLongest => KmsOutage.Starting,
                     HsmRefusedException refusal => new(refusal.Cause),
-                    DamagedRecordsException => new($"{failed.Message} Run: strongroom kms set-aside"),
+                    DamagedRecordsException => new($"{failed.Message} Run: strongroom kms record set-aside"),
                     KmsObstacleException obstacle => new(obstacle.Message, obstacle.Obstacle),
                     _ => new(failed.Message),
                 };

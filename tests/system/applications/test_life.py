@@ -160,7 +160,7 @@ def test_deletion_names_the_roles_that_trust_the_application(operator: Operator)
     account = operator.create_key("of-the-role").split(":")[4]
     trust = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": f"arn:aws:iam::{account}:user/trusted"}}]}
     (operator.folder / "trust.json").write_text(json.dumps(trust))
-    operator.run("iam", "role", "create", "--role", "trusting", "--trust", "trust.json")
+    operator.run("iam", "role", "create", "--role", "trusting", "--trust-policy", "trust.json")
 
     assert "the role trusting" in operator.refusal("app", "delete", "trusted")
 
@@ -205,7 +205,7 @@ def test_unfinished_bundle_is_not_continued_after_another_rotation(operator: Ope
 def test_rotation_after_an_unfinished_revocation_has_no_overlap(operator: Operator) -> None:
     operator.issue("create", "hasty", *operator.admin)
     operator.refusal("app", "revoke", "hasty")
-    operator.run("iam", "key", "create", "--user", "hasty")
+    operator.run("iam", "access-key", "create", "--user", "hasty")
     assert "did not finish" in operator.run("app", "show", "hasty", *operator.admin)
 
     assert "Give --overlap 1s" in operator.refusal("app", "rotate", "hasty", "--out", "hasty.bundle", *operator.admin)

@@ -70,9 +70,9 @@ set -a
     VAULT_ADDR=https://$HOST:8200 VAULT_CACERT=$AWS_CA_BUNDLE VAULT_TOKEN=none
     for name in ENDPOINT_URL REGION ACCESS_KEY_ID SECRET_ACCESS_KEY CA_BUNDLE; do declare "OTHER_AWS_$name=$(printenv "AWS_$name")"; done
     KEY=$(call kms TrentService.CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
-    WEB=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
+    WEB=$(strongroom iam access-key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
     strongroom kmip enable >said
-    approved iam role create --role job --trust trust.json
+    approved iam role create --role job --trust-policy trust.json
     approved kmip create-client --user admin --name db --out db
     OBJECT=$(strongroom kmip object create first --client db | grep -oE -m 1 '[0-9a-f-]{32,}')
 }
@@ -87,7 +87,7 @@ echo 'keys: [{id: seeded}]' >seed.yaml
 echo "Keys: {Symmetric: {Aes: [{Metadata: {KeyId: bc436485-5092-42b8-92a3-0aa8b93536dc}, BackingKeys: ['$(openssl rand -hex 32)']}]}}" >local.yaml
 echo '{"prices": {"currency": "CHF", "hsm_hour": 1.5}}' >wanted.json
 echo '{"regions": {"xx-west-1": {"store": "roots", "key": "region.key"}}}' >repository.json
-strongroom certificate request --out cluster.csr >said
+strongroom cluster certificate request --out cluster.csr >said
 openssl x509 -req -in cluster.csr -CA vault/ca/customerCA.crt -CAkey vault/ca/customerCA.key -passin file:roots.secret -days 999 -out cluster.crt 2>said
 
 protections >before

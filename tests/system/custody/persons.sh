@@ -13,22 +13,22 @@ here=$(dirname "$(realpath "$0")")
     strongroom iam group create all
     strongroom iam policy create all --group all --policy-file Allow.json
 } >said
-web=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
+web=$(strongroom iam access-key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
 
 echo "an operator gives out no right, but can withdraw each"
-strongroom iam key disable "$web"
+strongroom iam access-key disable "$web"
 while read -ra words; do
     refused 'Admins must approve new credentials' strongroom "${words[@]}" </dev/null
 done <<END
-iam key create --user web
-iam key enable $web
+iam access-key create --user web
+iam access-key enable $web
 iam policy create all --user mallory --policy-file Allow.json
 iam policy delete stop --user web
 iam group add all --user mallory
-iam role create open --trust trust.json
+iam role create open --trust-policy trust.json
 vault token create mine --user web
 kmip client create mine --user web --out mine
-endpoint proxies set --allow 10.0.0.1
+endpoint proxies set 10.0.0.1
 console login --user admin
 END
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret >said 2>&1 || true
@@ -41,8 +41,8 @@ done <<END
 user create mine --password-file hsm.secret
 user change-password web --password-file hsm.secret
 user delete bob --role admin
-cluster rotate-key --end-logins
-kms rotate-key
+cluster key rotate --end-logins
+kms rotate
 app create mine --out mine.bundle
 END
 for setting in approve-rights=off named-approvals=off wrap-with-trusted=off trusted-gcm-unwrap=on short-wrap-tags=on auto-join=on; do
@@ -53,24 +53,24 @@ done
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret >said 2>&1 || true
 mapfile -t options < <(grep -oP ', code \K[0-9-]+' said | sed 's/^/--reject=/')
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret "${options[@]}" >said
-refused 'waits for 2' strongroom iam key create --user web
+refused 'waits for 2' strongroom iam access-key create --user web
 approve alice
-refused 'waits for 1' strongroom iam key create --user web
+refused 'waits for 1' strongroom iam access-key create --user web
 
 echo "an approval permits one act, once"
 approve bob
-refused 'waits for 2' strongroom iam key create --user mallory
-strongroom iam key create --user web --json >access
-strongroom iam key delete "$(jq -r .access_key_id access)"
-refused 'waits for 2' strongroom iam key create --user web
+refused 'waits for 2' strongroom iam access-key create --user mallory
+strongroom iam access-key create --user web --json >access
+strongroom iam access-key delete "$(jq -r .access_key_id access)"
+refused 'waits for 2' strongroom iam access-key create --user web
 
 echo "only the requester gets an approved right"
 alice=(--as alice --as-password-file alice.secret)
-refused 'waits for 2' strongroom iam key create --user mallory "${alice[@]}"
+refused 'waits for 2' strongroom iam access-key create --user mallory "${alice[@]}"
 approve alice bob
-refused 'waits for 2' strongroom iam key create --user mallory
-refused 'waits for 2' strongroom iam key create --user mallory --as bob --as-password-file bob.secret
-strongroom iam key create --user mallory "${alice[@]}" >said 2>&1
+refused 'waits for 2' strongroom iam access-key create --user mallory
+refused 'waits for 2' strongroom iam access-key create --user mallory --as bob --as-password-file bob.secret
+strongroom iam access-key create --user mallory "${alice[@]}" >said 2>&1
 
 echo "the evidence shows a request as its approvers saw it, and not as a refusal"
 refused 'must approve' strongroom user create shown --password-file hsm.secret "${alice[@]}"
@@ -78,9 +78,9 @@ strongroom evidence create --out requests "${alice[@]}" >said 2>&1 || [ $? = 2 ]
 jq -e '[.sections[][]] | any(.text | test("alice may create the crypto-user shown")) and any((.text | test("lacked approvals")) and (.attention | not))' requests/evidence.json
 
 echo "the passwords of two admins approve a right too"
-refused 'waits for 2' strongroom iam key create --user web --as alice --as-password-file alice.secret
-strongroom iam key create --user web --json --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >access 2>said
-strongroom iam key delete "$(jq -r .access_key_id access)"
+refused 'waits for 2' strongroom iam access-key create --user web --as alice --as-password-file alice.secret
+strongroom iam access-key create --user web --json --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >access 2>said
+strongroom iam access-key delete "$(jq -r .access_key_id access)"
 
 echo "a repeated command that changes nothing needs no approval"
 strongroom kmip client create twice --user web --out twice --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
@@ -93,9 +93,9 @@ mapfile -t options < <(grep -oP '\d{4}-\d{4}-\d{4}' said | sed 's/^/--reject=/')
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret "${options[@]}" >said
 
 echo "the console's proxies and single sign-on need approvals"
-refused 'waits for 2' strongroom iam role create open --trust trust.json
+refused 'waits for 2' strongroom iam role create open --trust-policy trust.json
 approve alice bob
-strongroom iam role create open --trust trust.json >said
+strongroom iam role create open --trust-policy trust.json >said
 for change in 'enable --proxy 127.0.0.1' "oidc --issuer $AWS_ENDPOINT_URL --client-id console --role staff=open"; do
     read -ra words <<<"$change"
     refused 'waits for 2' strongroom console "${words[@]}"
@@ -117,15 +117,15 @@ boto3.client("iam", endpoint_url=os.environ["AWS_ENDPOINT_URL"]).create_access_k
 
 echo "a stopped machine queues only withdrawals"
 strongroom stop >said
-refused 'approve' strongroom iam key create --user mallory
-strongroom iam key delete "$web"
+refused 'approve' strongroom iam access-key create --user mallory
+strongroom iam access-key delete "$web"
 strongroom up >said 2>&1 || true
 strongroom unseal <hsm.secret >said
 eventually strongroom ready
 
 echo "each operation and each command is in the log"
 refused . strongroom user create mine --as "alice:$(cat alice.secret)"
-refused . strongroom iam key disable "$(jq -r .secret_access_key access)"
+refused . strongroom iam access-key disable "$(jq -r .secret_access_key access)"
 jq -nc '{eventTime: "2020-01-01T00:00:00.000Z", eventName: "Backdated"}' >backdated.event
 mv backdated.event "$1/commands/"
 eventually sh -c 'strongroom trail list --since 1h --json | grep Backdated'

@@ -91,7 +91,7 @@ certificates() {
 
 identities() {
     local old=$AWS_ACCESS_KEY_ID
-    strongroom iam key create --user admin >/dev/null && strongroom iam key delete "$old" && load && [ "$old" != "$AWS_ACCESS_KEY_ID" ] && decrypts first.json &&
+    strongroom iam access-key create --user admin >/dev/null && strongroom iam access-key delete "$old" && load && [ "$old" != "$AWS_ACCESS_KEY_ID" ] && decrypts first.json &&
         curl -sS --noproxy '*' --fail-with-body --cacert "$AWS_CA_BUNDLE" -H "X-Vault-Token: $(strongroom vault token create test --user admin)" \
             "https://$address:8200/v1/auth/token/lookup-self" && strongroom kmip client create node --user admin --out node
 }
@@ -143,7 +143,7 @@ without_launcher() { # the servers must never fall back to the owner
 ended_login() { # a search must not succeed with only the public keys
     {
         echo "login --username crypto_user --role crypto-user --password $(cat d/customer/crypto_user.password)"
-        eventually grep -q '"role"' answers >&2 && strongroom cluster rotate-key --end-logins --as admin --as-password-file d/customer/admin.password >&2
+        eventually grep -q '"role"' answers >&2 && strongroom cluster key rotate --end-logins --as admin --as-password-file d/customer/admin.password >&2
         echo "key list"
     } | cloudhsm-cli interactive >answers
     cat answers && grep -q '"role"' answers && ! grep matched_keys answers && grep -q 'log in again' answers

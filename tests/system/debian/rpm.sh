@@ -29,7 +29,7 @@ signs() {
 }
 
 connects() {
-    strongroom app bundle --out cluster.bundle && root/usr/lib/strongroom/strongroom connect cluster.bundle --dir connected &&
+    strongroom bundle create --out cluster.bundle && root/usr/lib/strongroom/strongroom connect cluster.bundle --dir connected &&
         (. connected/env && cloudhsm-cli user list)
 }
 

@@ -71,7 +71,7 @@ tls_is_approved() {
 
 has_module() { grep -qF "$work/fips.so" "/proc/$(pgrep -f -- "$1 $STRONGROOM_DIR\$")/maps"; }
 all_use_the_module() {
-    strongroom fips use "${fips[@]}" && says 'does not use its FIPS module yet' strongroom doctor && restart &&
+    strongroom fips enable "${fips[@]}" && says 'does not use its FIPS module yet' strongroom doctor && restart &&
         eventually says '"fips-state": "2 ' cloudhsm-cli cluster hsm-info && eventually has_module 'serve --dir' && eventually has_module 'console run --dir' &&
         eventually strongroom ready && says 'does not require a FIPS provider' strongroom doctor
 }
@@ -90,7 +90,7 @@ servers_write_to_s3() {
         openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=s3 -addext subjectAltName=IP:127.0.0.9 -keyout s3/certs/private.key -out s3/certs/public.crt 2>/dev/null || return
     MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret MINIO_UPDATE=off MINIO_BROWSER=off minio server --address 127.0.0.9:9000 --certs-dir s3/certs s3/data >s3/log 2>&1 &
     minio=$!
-    eventually in_s3 mb s3://vault && strongroom backup region set --repository s3://vault/site --s3-endpoint https://127.0.0.9:9000 --s3-ca s3/certs/public.crt \
+    eventually in_s3 mb s3://vault && strongroom backup repository set s3://vault/site --s3-endpoint https://127.0.0.9:9000 --s3-ca s3/certs/public.crt \
         --s3-credentials s3/credentials --region-key s3/region.key && eventually in_s3 ls --recursive s3://vault/site/logs
 }
 
@@ -122,7 +122,7 @@ evidence_names_each_run() {
 # An update replaces the file, so the running HSM keeps the old one.
 changed_module_is_noticed() {
     mv fips.so good.so && { cat good.so && echo; } >fips.so && refused 'would fail at its next start.*does not load' strongroom status &&
-        refused 'is not restarted' restart && refused 'Nothing was changed' strongroom fips use "${fips[@]}" && sign_rsa sha256
+        refused 'is not restarted' restart && refused 'Nothing was changed' strongroom fips enable "${fips[@]}" && sign_rsa sha256
     local status=$?
     mv good.so fips.so
     return $status
@@ -159,7 +159,7 @@ is_required_in() { { strongroom status --json || true; } | jq -e --arg cluster "
 restore() { strongroom restore --dir "$work/$1" --backup backup --root-key "d/hsms/$hsm/root.key" --ceremony d/ceremony --without-kms "${admin[@]}" "${@:2}"; }
 restore_keeps_the_requirement() {
     refused 'requires a FIPS provider.*--waive-fips-provider' restore restored &&
-        refused 'already exists without this FIPS provider' restore restored "${fips[@]}" && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
+        refused 'already exists without this FIPS provider' restore restored "${fips[@]}" && strongroom fips enable --dir "$work/restored" "${fips[@]}" &&
         strongroom hsm restart --dir "$work/restored" "$(basename restored/hsms/hsm-*)"
     grep -q 'already exists' refusal && strongroom store accept --dir "$work/restored" "${admin[@]}" && eventually says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
         says '"require-fips-provider": "on"' in_dir restored as_admin cluster setting list

@@ -36,18 +36,18 @@ def test_damaged_or_destroyed_key_returns_with_its_name(own):
         records.execute("update records set value = ? where path = ?", [value[:-1] + bytes([value[-1] ^ 1]), path])
     subprocess.run([own.programs / "strongroom", "up", "--dir", own.folder], capture_output=True, timeout=300)
     eventually((own.folder / "kms/records/damaged").read_text)
-    own.run("kms set-aside", *admin)
+    own.run("kms record set-aside", *admin)
     eventually(lambda: client.register(secret))
     with refused(ResultReason.GENERAL_FAILURE):
         client.locate(name("master"))
 
-    own.run("kms set-aside --give-up", f"kmip-objects/{key}", *admin)
+    own.run("kms record set-aside --give-up", f"kmip-objects/{key}", *admin)
     rival = client.register(secret[::-1], name("master"))
     try:
         rescue.run("restore --without-region-store --backup", own.work / "own.backup", "--ceremony", own.folder / "ceremony", "--root-key", *own.folder.glob("hsms/*/root.key"))
     finally:
         rescue.run("stop")
-    restore = ["kms", "restore-records", "--from", rescue.folder, "--kmip-object", key, *admin]
+    restore = ["kms", "record", "restore", "--from", rescue.folder, "--kmip-object", key, *admin]
 
     def run_restore():
         return subprocess.run([own.programs / "strongroom", *restore, "--dir", own.folder], env=own.env, capture_output=True, text=True, timeout=300)

@@ -148,7 +148,7 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
     lab.load(snapshots.new)
     lab.start("abc")
     lab.wait_until_healthy()
-    lab.admins.run(lab["a"], f"strongroom cluster rotate-key {ALICE}")
+    lab.admins.run(lab["a"], f"strongroom cluster key rotate {ALICE}")
     promises.add_hsm_key(lab, "rotated")
     lab["a"].run(BACK_UP)
     lab["a"].cut_power()

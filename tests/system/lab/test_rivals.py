@@ -60,6 +60,6 @@ def test_each_request_gets_its_own_number(scene: Scene) -> None:
 
 def test_abandoned_token_file_does_not_block_the_next(scene: Scene) -> None:
     """Each HSM has its own tokens, so one of four attempts meets an earlier one."""
-    for command in (f"user create k --password-file {VAULT}/new.password", "app create k --out k.bundle", "cluster rotate-key", "kms rotate-key"):
+    for command in (f"user create k --password-file {VAULT}/new.password", "app create k --out k.bundle", "cluster key rotate", "kms rotate"):
         for _ in range(4):
             scene.lab["a"].assert_refuses(f"strongroom {command} {ALICE} --approval token", "the input ended")

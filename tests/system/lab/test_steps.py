@@ -216,7 +216,7 @@ def test_removal_fails_when_the_theft_is_reported_too_late(scene: Scene, printed
 
     for _ in range(2):
         result = lab.admins.attempt(b, f"{line} --stolen")
-        assert result.code == 1 and "rotate-key --end-logins" in result.text and "The thief" in result.text, result.text
+        assert result.code == 1 and "key rotate --end-logins" in result.text and "The thief" in result.text, result.text
         assert "all login tickets end" not in result.text, result.text
 
 

@@ -41,7 +41,7 @@ def test_admin_with_a_second_factor_signs_a_token_file_or_a_text(site: Folder) -
     sign_when_written(site, site.start("strongroom", *create.split(), "--token-file", "chosen.token"), "chosen.token")
     assert Path("web.bundle").exists()
 
-    trust = f"certificate renew-client-ca --trust-anchor {certificates.create('clients')} {mona}"
+    trust = f"cluster client-ca renew --trust-anchor {certificates.create('clients')} {mona}"
     text = find(r"--text '(.*)'", site.run(trust, code=1))
     site.run("approve wrong.signature --key mona.key --yes --text", "another change")
     site.run("approve right.signature --key mona.key --yes --text", text)
@@ -52,7 +52,7 @@ def test_admin_with_a_second_factor_signs_a_token_file_or_a_text(site: Folder) -
 
 
 def test_newcomer_without_a_deployment_finds_the_cluster_in_a_bundle(site: Folder, empty: Folder) -> None:
-    site.run("app bundle --out site.bundle")
+    site.run("bundle create --out site.bundle")
     Path("password").write_text("correct-horse-battery")
     certificates.create_key("carol.key")
     prepare = "admin create carol --password-file password"
@@ -67,7 +67,7 @@ def test_newcomer_without_a_deployment_finds_the_cluster_in_a_bundle(site: Folde
 
 def test_approver_reaches_a_cluster_with_mtls_only_with_a_certificate_and_its_key(empty: Folder) -> None:
     empty.run("quickstart")
-    empty.run("app bundle --out site.bundle")
+    empty.run("bundle create --out site.bundle")
     empty.cloudhsm_cli("cluster mtls register-trust-anchor --path", certificates.create("clients"))
     files = "--client-cert-hsm-tls-file", certificates.create("bob", "clients")
     run("configure-cli", *files, "--client-key-hsm-tls-file", Path("bob.key").resolve(), env=empty.env)

@@ -23,7 +23,7 @@ def shared(site: Folder, partner: Folder, tmp_path_factory: pytest.TempPathFacto
     repository = tmp_path_factory.mktemp("shared") / "repository"
     repository.mkdir()
     for folder in (site, partner):
-        folder.run("backup region set", REGION, "--repository", repository, "--region-key", key_of(repository))
+        folder.run("backup repository set", repository, "--region", REGION, "--region-key", key_of(repository))
 
     # Each command mostly waits for its servers.
     with ThreadPoolExecutor() as pool:
@@ -58,12 +58,12 @@ def test_backup_can_lack_the_kms(site: Folder) -> None:
 def test_move_changes_only_the_repository_of_the_given_region(partner: Folder, shared: Path, tmp_path: Path) -> None:
     for name in ("first", "second"):
         Path(name).mkdir()
-    partner.run("backup region set xx-south-1 --repository first --region-key", key_of(shared))
-    before = {row["region"]: row["backups"] for row in partner.json("backup region list")}
+    partner.run("backup repository set first --region xx-south-1 --region-key", key_of(shared))
+    before = {row["region"]: row["backups"] for row in partner.json("backup repository list")}
 
     partner.run("backup move second --region xx-south-1", *partner.admin)
 
-    after = {row["region"]: row["backups"] for row in partner.json("backup region list")}
+    after = {row["region"]: row["backups"] for row in partner.json("backup repository list")}
     assert after == {**before, "xx-south-1": str(tmp_path / "second")}
 
 
@@ -115,9 +115,9 @@ def test_last_backup_of_a_lost_deployment_expires_only_on_request(partner: Folde
     Path("lost").mkdir()
     Path("lost", card.name).write_text(json.dumps(content))
     shutil.copy(card.with_suffix(".backup"), "lost")
-    empty.run("backup region set", REGION, "--repository", "lost", "--region-key", key_of(shared))
+    empty.run("backup repository set lost --region", REGION, "--region-key", key_of(shared))
     empty.run("endpoint create")
-    expire = f"backup region expire {REGION} --cluster {partner.cluster} --yes"
+    expire = f"backup repository expire --region {REGION} --cluster {partner.cluster} --yes"
     wait_for("the lost backup", lambda: card.stem in empty.run(expire, code=None))
 
     def deletion_after(days: int) -> str:

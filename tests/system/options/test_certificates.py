@@ -25,7 +25,7 @@ def test_renewal_can_keep_the_clusters_certificate(partner: Folder) -> None:
 
 def test_client_ca_replaces_the_given_anchor(partner: Folder) -> None:
     def trust(name: str, *options: str) -> str:
-        renew = "certificate renew-client-ca --trust-anchor"
+        renew = "cluster client-ca renew --trust-anchor"
         return find(r"trust anchor (\d+)", partner.run(renew, certificates.create(name), *options, *partner.admin))
 
     def list_trusted() -> list[str]:

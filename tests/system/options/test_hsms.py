@@ -43,7 +43,7 @@ def test_renewal_changes_only_the_given_hsm(pair: Folder) -> None:
     first, second = (hsm["hsm"] for hsm in pair.hsms)
     before = {hsm: read_certificates(hsm) for hsm in (first, second)}
 
-    pair.run("certificate renew-hsms --hsm", second)
+    pair.run("hsm certificate renew --hsm", second)
 
     assert [hsm for hsm in before if read_certificates(hsm) != before[hsm]] == [second]
 
@@ -64,9 +64,9 @@ def test_sealed_hsm_fails_only_the_strict_forms_of_ready_and_unseal(pair: Folder
 def test_cluster_key_gets_a_schedule_instead_of_a_rotation(site: Folder) -> None:
     epoch = site.status()["hsms"][0]["epoch"]
 
-    site.run("cluster rotate-key --every 30", *site.admin)
+    site.run("cluster key rotate --every 30", *site.admin)
     assert "the next rotation of the cluster key" in site.run("status", code=None)
-    site.run("cluster rotate-key --every never", *site.admin)
+    site.run("cluster key rotate --every never", *site.admin)
 
     assert "the next rotation of the cluster key" not in site.run("status", code=None)
     assert site.status()["hsms"][0]["epoch"] == epoch

@@ -79,7 +79,7 @@ def test_object_of_a_backup_returns_without_its_taken_name(site: Folder, empty: 
     other.restore(site, Path("newer.backup"))
     other.stop()
     empty.wait_until_ready()
-    restore = f"kms restore-records --from-dir {other.path} --kmip-object {key}"
+    restore = f"kms record restore --from-dir {other.path} --kmip-object {key}"
 
     assert rival in empty.run(restore, *site.admin, code=1)
     empty.run(restore, "--without-taken-names", *site.admin)

@@ -30,14 +30,14 @@ def test_only_the_given_account_receives_a_key(site: Folder, partner: Folder) ->
     Path("policy.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Action": "kms:*", "Resource": "*"}}))
     partner.run("iam user create receiver --account", account)
     partner.run("iam policy create keys --user receiver --policy-file policy.json --account", account)
-    made = partner.json("iam key create --user receiver --account", account)
+    made = partner.json("iam access-key create --user receiver --account", account)
     in_first = {"AWS_REGION": "xx-west-3"}
     in_second = dict(in_first, AWS_ACCESS_KEY_ID=made["access_key_id"], AWS_SECRET_ACCESS_KEY=made["secret_access_key"])
-    send = f"kms send-key {site.create_kms_key(MultiRegion=True)} --address-file partner.address"
+    send = f"kms key send {site.create_kms_key(MultiRegion=True)} --address-file partner.address"
 
     site.run(send, "--out", "usual.parcel")
     site.run(send, "--out", "chosen.parcel", "--account", account)
 
-    assert "AccessDenied" in partner.run("kms receive-key usual.parcel", code=1, variables=in_second)
-    assert "AccessDenied" in partner.run("kms receive-key chosen.parcel", code=1, variables=in_first)
-    assert f":{account}:key/" in partner.run("kms receive-key chosen.parcel", variables=in_second)
+    assert "AccessDenied" in partner.run("kms key receive usual.parcel", code=1, variables=in_second)
+    assert "AccessDenied" in partner.run("kms key receive chosen.parcel", code=1, variables=in_first)
+    assert f":{account}:key/" in partner.run("kms key receive chosen.parcel", variables=in_second)

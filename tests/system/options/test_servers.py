@@ -44,13 +44,13 @@ def test_console_trusts_the_given_ca_and_requests_the_given_scopes(site: Folder)
     account = site.json("iam account list")[0]
     trust = {"Statement": {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": account}}}
     Path("trust.json").write_text(json.dumps(trust))
-    site.run("iam role create staff --trust trust.json")
+    site.run("iam role create staff --trust-policy trust.json")
     login = urljoin(site.json("console login")["url"], "/login/company")
     with web.serve() as provider:
 
         def find_scopes(*options: str) -> list[str] | None:
             """Returns what the console asks the provider for, or None if it sends nobody there."""
-            site.run("console oidc set --client-id console --group-role all=staff --issuer", provider.url, *options)
+            site.run("console oidc set --client-id console --group-role all=staff", provider.url, *options)
             answer = web.request(login, trusting(site))
             assert answer.status, answer.body
             return parse_qs(urlsplit(answer.location).query).get("scope")

@@ -212,11 +212,11 @@ public static class Refusals
     public static readonly Cause SettingOfFipsMode = new(Rv.ArgumentsBad, "only clusters in FIPS mode have the settings strict-fips and require-fips-provider");
     public static readonly Cause NoFipsProvider = new(
         Rv.ActionProhibited,
-        "this HSM has no FIPS provider. On each machine, run `strongroom fips use`, and restart the HSMs"
+        "this HSM has no FIPS provider. On each machine, run `strongroom fips enable`, and restart the HSMs"
     );
     public static readonly Cause FipsProviderRequired = new(
         Rv.ActionProhibited,
-        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips use`, restart the HSM, and repeat the command. To end the requirement instead, give --waive-fips-provider to `strongroom store accept`"
+        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips enable`, restart the HSM, and repeat the command. To end the requirement instead, give --waive-fips-provider to `strongroom store accept`"
     );
     public static readonly Cause SettingValue = new(
         Rv.ArgumentsBad,
@@ -384,7 +384,7 @@ public static class Refusals
         "an HSM of the cluster runs a program that can't replace the KMS's metadata key: upgrade every HSM and KMS server first"
     );
     public static readonly Cause KmsRotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or 0 for never");
-    public static readonly Cause KmsRotationNotDue = new(Rv.ActionProhibited, "no schedule requires a new identity now: run strongroom kms rotate-key");
+    public static readonly Cause KmsRotationNotDue = new(Rv.ActionProhibited, "no schedule requires a new identity now: run strongroom kms rotate");
     public static readonly Cause KeyTokenWrong = new(
         Rv.WrappedKeyInvalid,
         "the key token belongs to another cluster or another key, or its domain key was destroyed"

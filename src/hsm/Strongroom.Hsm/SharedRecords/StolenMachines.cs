@@ -11,7 +11,7 @@ internal static class StolenMachines
 {
     private static readonly Cause TooLate = new(
         Rv.FunctionRejected,
-        "the machine's HSMs have left the cluster meanwhile. To end all login tickets, run `strongroom cluster rotate-key --end-logins`"
+        "the machine's HSMs have left the cluster meanwhile. To end all login tickets, run `strongroom cluster key rotate --end-logins`"
     );
 
     private static readonly Cause ReceiptOfThief = new(

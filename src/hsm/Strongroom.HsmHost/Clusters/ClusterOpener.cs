@@ -23,7 +23,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
     /// <summary>Why an HSM stops or does not start.</summary>
     public const string LacksFipsProvider =
-        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips use` on its machine, and restart the HSM";
+        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips enable` on its machine, and restart the HSM";
 
     private const string TimeItem = "time.json";
     private const int Attempts = 3;

@@ -103,7 +103,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 var cluster = running.Cluster ?? throw new NotNowException("this HSM has no cluster yet");
                 if (cluster.Identity.IsInitialized)
                 {
-                    throw new IdentityException("this cluster is already initialized. To renew its certificate, run `strongroom certificate renew-cluster`");
+                    throw new IdentityException("this cluster is already initialized. To renew its certificate, run `strongroom cluster certificate renew`");
                 }
 
                 var installed = await cluster.Identity.InstallAsync(

@@ -25,7 +25,7 @@ internal sealed class PeerProviders(ClusterIdentity cluster, Module module)
 
             if (!answer.FipsProvider)
             {
-                return new(Rv.ActionProhibited, $"{peer.Hsm} has no FIPS provider. On its machine, run `strongroom fips use`, and restart it");
+                return new(Rv.ActionProhibited, $"{peer.Hsm} has no FIPS provider. On its machine, run `strongroom fips enable`, and restart it");
             }
         }
 

@@ -36,14 +36,6 @@ internal static partial class AppCommand
             (parsed, cancel) => CreateOrRotateAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
             [.. CommandApprovals.LoginOptions, Out, Overlap, AppOptions.Name]
         );
-        var bundle = DeploymentCommand.Create(
-            "bundle",
-            "Write a bundle without credentials, with the cluster's present key, CAs and addresses. It repairs the stale bundles of all clients and admins.",
-            "strongroom app bundle --out new.bundle",
-            WriteBundleAsync,
-            ClusterCommand.Cluster,
-            Out
-        );
         return ExampleHelp.Group(
             "app",
             "Manage applications: their credentials, and the file that connects them.",
@@ -53,10 +45,23 @@ internal static partial class AppCommand
             AppListCommands.CreateShow(),
             rotate,
             AppEndCommands.CreateRevoke(),
-            AppEndCommands.CreateDelete(),
-            bundle
+            AppEndCommands.CreateDelete()
         );
     }
+
+    public static Command CreateBundle() =>
+        ExampleHelp.Group(
+            "bundle",
+            "Write the file that tells clients how to reach the cluster.",
+            DeploymentCommand.Create(
+                "create",
+                "Write a bundle without credentials, with the cluster's present key, CAs and addresses. It repairs the stale bundles of all clients and admins.",
+                "strongroom bundle create --out new.bundle",
+                WriteBundleAsync,
+                ClusterCommand.Cluster,
+                Out
+            )
+        );
 
     private static async Task WriteBundleAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -13,7 +13,7 @@ internal static class BundleOptions
     );
     private static readonly Option<string?> UpdateFrom = new("--update-from")
     {
-        Description = "repair a stale bundle: take the cluster's key, CAs and addresses from this file, which `strongroom app bundle` writes",
+        Description = "repair a stale bundle: take the cluster's key, CAs and addresses from this file, which `strongroom bundle create` writes",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Certificate = new("--client-cert")

@@ -40,7 +40,7 @@ internal static class BackupCommand
                 BackupTestCommand.Create(),
                 .. StoredBackupCommands.Create(),
                 Jobs.MoveBackupsCommand.Create(),
-                RegionCommand.Create(),
+                RepositoryCommand.Create(),
             ]
         );
 

@@ -25,7 +25,7 @@ internal static class BackupRepositoryOptions
     );
     private static readonly Option<string?> Credentials = new("--s3-credentials")
     {
-        Description = "the access key for S3, in a file in the format of ~/.aws/credentials. `backup region set` reads it again at each use",
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials. `backup repository set` reads it again at each use",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Authorities = new("--s3-ca")

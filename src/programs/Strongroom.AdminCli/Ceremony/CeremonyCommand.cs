@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Strongroom.AdminCli.Certificates;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
@@ -60,6 +61,7 @@ internal static class CeremonyCommand
                 CertifyAsync,
                 [Folder, Hsm, Request, IdentityOut, PassphraseFile]
             ),
+            CertificateCommand.CreateRootsRenewal(),
             CommandLineOptions.Command(
                 "change-passphrase",
                 "Change the passphrase of the identity CAs and of your CA. After an interruption, repeat the command with the same two passphrases.",

@@ -11,7 +11,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Certificates;
 
-/// <summary><c>strongroom certificate</c> lists the certificates of a deployment, and renews them before or after they expire.</summary>
+/// <summary><c>strongroom certificate</c>, and the commands of other groups that renew certificates.</summary>
 internal static class CertificateCommand
 {
     private static readonly Option<string> Out = NewOption.Required("--out", "file to write", "FILE");
@@ -21,11 +21,10 @@ internal static class CertificateCommand
         HelpName = "NUMBER",
     };
     private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id (default: all HSMs of the cluster on this machine)", HelpName = "HSM" };
+    private static readonly Option[] Common = [CommandLineOptions.Directory, ClusterCommand.Cluster];
 
-    public static Command Create()
-    {
-        Option[] common = [CommandLineOptions.Directory, ClusterCommand.Cluster];
-        return ExampleHelp.Group(
+    public static Command Create() =>
+        ExampleHelp.Group(
             "certificate",
             "List the certificates of a deployment, and renew them before or after they expire.",
             "strongroom certificate list",
@@ -36,51 +35,78 @@ internal static class CertificateCommand
                 ListAsync,
                 CommandLineOptions.Json
             ),
-            Jobs.RenewCertificatesCommand.Create(),
+            Jobs.RenewCertificatesCommand.Create()
+        );
+
+    public static Command CreateClusterRequest() =>
+        CommandLineOptions.Command(
+            "request",
+            "Write the request for a new certificate of the cluster, which your CA signs.",
+            "strongroom cluster certificate request --out cluster.csr",
+            RequestAsync,
+            [.. Common, Out]
+        );
+
+    public static Command CreateClusterRenewal() =>
+        CommandLineOptions.Command(
+            "renew",
+            "Install a new certificate of the cluster, from the same or another CA. Needs an admin, or the cluster's quorum of admins.",
+            "strongroom cluster certificate renew --signed-cert cluster.crt --trust-anchor customerCA.crt --as admin",
+            RenewClusterAsync,
+            [.. Common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. CommandApprovals.Options]
+        );
+
+    public static Command CreateClientCa() =>
+        ExampleHelp.Group(
+            "client-ca",
+            "Renew the CAs of client certificates (mTLS).",
             CommandLineOptions.Command(
-                "request",
-                "Write the request for a new certificate of the cluster, which your CA signs.",
-                "strongroom certificate request --out cluster.csr",
-                RequestAsync,
-                [.. common, Out]
-            ),
-            CommandLineOptions.Command(
-                "renew-cluster",
-                "Install a new certificate of the cluster, from the same or another CA. Needs an admin, or the cluster's quorum of admins.",
-                "strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor customerCA.crt --as admin",
-                RenewClusterAsync,
-                [.. common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. CommandApprovals.Options]
-            ),
-            CommandLineOptions.Command(
-                "renew-client-ca",
+                "renew",
                 "Replace or add a CA for client certificates (mTLS), even if no client can connect. Needs an admin, or the cluster's quorum of admins.",
-                "strongroom certificate renew-client-ca --trust-anchor clients.crt --replace-anchor 1 --as admin",
+                "strongroom cluster client-ca renew --trust-anchor clients.crt --replace-anchor 1 --as admin",
                 RenewClientAuthorityAsync,
-                [.. common, ClusterCommand.TrustAnchor, Replace, .. CommandApprovals.Options]
-            ),
-            CommandLineOptions.Command(
-                "renew-hsms",
-                "Certify the identities of this machine's HSMs again under the identity CAs. The HSMs keep serving.",
-                "strongroom certificate renew-hsms --ceremony /media/vault/roots",
-                RenewHsmsAsync,
-                [.. common, Hsm, .. RootsOption.All]
-            ),
-            CommandLineOptions.Command(
-                "renew-roots",
-                "Extend the two identity CAs by 20 years from today. Their keys stay the same.",
-                "strongroom certificate renew-roots --ceremony /media/vault/roots",
-                RenewRoots,
-                [.. common, .. RootsOption.All]
-            ),
-            CommandLineOptions.Command(
-                "renew-etcd",
-                "Replace the certificates of the etcd that `up` runs, and restart its members. The cluster does not serve for some seconds.",
-                "strongroom certificate renew-etcd",
-                RenewEtcdAsync,
-                common
+                [.. Common, ClusterCommand.TrustAnchor, Replace, .. CommandApprovals.Options]
             )
         );
-    }
+
+    public static Command CreateHsmCertificate() =>
+        ExampleHelp.Group(
+            "certificate",
+            "Renew the certificates of the HSMs' identities.",
+            CommandLineOptions.Command(
+                "renew",
+                "Certify the identities of this machine's HSMs again under the identity CAs. The HSMs keep serving.",
+                "strongroom hsm certificate renew --ceremony /media/vault/roots",
+                RenewHsmsAsync,
+                [.. Common, Hsm, .. RootsOption.All]
+            )
+        );
+
+    public static Command CreateRootsRenewal() =>
+        CommandLineOptions.Command(
+            "renew",
+            "Extend the two identity CAs by 20 years from today. Their keys stay the same.",
+            "strongroom ceremony renew --ceremony /media/vault/roots",
+            RenewRoots,
+            [.. Common, .. RootsOption.All]
+        );
+
+    public static Command CreateEtcd() =>
+        ExampleHelp.Group(
+            "etcd",
+            "Maintain the etcd that `up` runs.",
+            ExampleHelp.Group(
+                "certificate",
+                "Renew etcd's certificates.",
+                CommandLineOptions.Command(
+                    "renew",
+                    "Replace the certificates of the etcd that `up` runs, and restart its members. The cluster does not serve for some seconds.",
+                    "strongroom etcd certificate renew",
+                    RenewEtcdAsync,
+                    Common
+                )
+            )
+        );
 
     /// <summary>Prints a warning for each certificate that needs attention, and how to renew it.</summary>
     public static void Warn(Layout layout, IEnumerable<DatedCertificate> certificates) =>
@@ -130,7 +156,7 @@ internal static class CertificateCommand
         Screen.Command("openssl x509 -in customerCA.crt -key customerCA.key -days 3652 -out renewedCA.crt");
         Screen.Command($"openssl x509 -req -in {ShellWord.Quote(file)} -CA renewedCA.crt -CAkey customerCA.key -days 3652 -out cluster.crt");
         Screen.Command(
-            OwnCommand.In(layout, "certificate renew-cluster", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "renewedCA.crt")
+            OwnCommand.In(layout, "cluster certificate renew", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "renewedCA.crt")
         );
     }
 
@@ -195,7 +221,7 @@ internal static class CertificateCommand
         Screen.Done($"the identity CAs in {ceremony} are renewed");
         Screen.Line("Next, on each machine with HSMs:");
         var clusterOption = RootOfTrustOptions.Pair(ClusterCommand.Cluster, parsed.GetValue(ClusterCommand.Cluster));
-        Screen.Command(OwnCommand.In(layout, "certificate renew-hsms", [.. clusterOption, "--ceremony", ceremony]));
+        Screen.Command(OwnCommand.In(layout, "hsm certificate renew", [.. clusterOption, "--ceremony", ceremony]));
     }
 
     private static Task RenewEtcdAsync(ParseResult parsed, CancellationToken cancel) =>

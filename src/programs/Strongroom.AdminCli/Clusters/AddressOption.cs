@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using System.Net;
 
 namespace Strongroom.AdminCli.Clusters;
@@ -18,15 +19,17 @@ internal static class AddressOption
             Description = description,
             Required = isRequired,
             HelpName = "IP",
-            CustomParser = argument =>
-            {
-                if (IPAddress.TryParse(argument.Tokens[0].Value, out var address))
-                {
-                    return address;
-                }
-
-                argument.AddError($"{argument.Tokens[0].Value} is not an IP address.");
-                return null;
-            },
+            CustomParser = ParseTyped,
         };
+
+    public static IPAddress? ParseTyped(ArgumentResult argument)
+    {
+        if (IPAddress.TryParse(argument.Tokens[0].Value, out var address))
+        {
+            return address;
+        }
+
+        argument.AddError($"{argument.Tokens[0].Value} is not an IP address.");
+        return null;
+    }
 }

@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Certificates;
 using Strongroom.AdminCli.Users;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
@@ -44,7 +45,7 @@ internal static class ClusterCommand
             ),
             ExampleHelp.Group(
                 "certificate",
-                "Get the certificates that prove the cluster's hardware.",
+                "Renew the cluster's certificate, and get those that prove its hardware.",
                 DeploymentCommand.Create(
                     "export",
                     "Write the cluster's request and the certificates that prove its hardware.",
@@ -53,8 +54,11 @@ internal static class ClusterCommand
                     Cluster,
                     OutFolder,
                     CommandLineOptions.Json
-                )
+                ),
+                CertificateCommand.CreateClusterRequest(),
+                CertificateCommand.CreateClusterRenewal()
             ),
+            CertificateCommand.CreateClientCa(),
             DeploymentCommand.Create(
                 "initialize",
                 "Claim the cluster with a certificate signed by your CA.",
@@ -82,7 +86,7 @@ internal static class ClusterCommand
                 Cluster,
                 CommandLineOptions.Json
             ),
-            RotateKeyCommand.Create()
+            ExampleHelp.Group("key", "Replace the cluster key.", RotateKeyCommand.Create())
         );
 
     private static async Task CsrAsync(ParseResult parsed, CancellationToken cancel)
@@ -94,7 +98,7 @@ internal static class ClusterCommand
         {
             throw new RefusalException(
                 $"{cluster.Cluster} has no certificate request: a cluster has one only until it is initialized. To renew its certificate:",
-                OwnCommand.In(layout, "certificate request", "--cluster", cluster.Cluster, "--out", "cluster.csr")
+                OwnCommand.In(layout, "cluster certificate request", "--cluster", cluster.Cluster, "--out", "cluster.csr")
             );
         }
 

@@ -2,7 +2,7 @@ using Strongroom.Deployment.Hsms.Fips;
 
 namespace Strongroom.AdminCli.Clusters;
 
-/// <summary><c>strongroom fips use</c> names this machine's FIPS provider.</summary>
+/// <summary><c>strongroom fips enable</c> names this machine's FIPS provider.</summary>
 internal static class FipsCommand
 {
     private static readonly Option<string> Module = NewOption.Required("--fips-module", "fips.so of OpenSSL", "FILE");
@@ -14,17 +14,17 @@ internal static class FipsCommand
             "fips",
             "Choose this machine's FIPS provider.",
             DeploymentCommand.Create(
-                "use",
+                "enable",
                 "Try a FIPS provider, and name it for this machine's HSMs in FIPS mode. They use it from their next start. The servers restart with it. New clusters in FIPS mode then require a FIPS provider, also those of the CloudHSM API.",
-                "strongroom fips use --fips-module /opt/fips/fips.so --fips-config /opt/fips/fipsmodule.cnf",
-                UseAsync,
+                "strongroom fips enable --fips-module /opt/fips/fips.so --fips-config /opt/fips/fipsmodule.cnf",
+                EnableAsync,
                 Module,
                 Config,
                 Certificate
             )
         );
 
-    private static async Task UseAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(Module) is not { Length: > 0 } module || parsed.GetValue(Config) is not { Length: > 0 } config)
         {

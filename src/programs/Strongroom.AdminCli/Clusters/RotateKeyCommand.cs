@@ -5,7 +5,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;
 
-/// <summary><c>strongroom cluster rotate-key</c> replaces the cluster key.</summary>
+/// <summary><c>strongroom cluster key rotate</c> replaces the cluster key.</summary>
 internal static class RotateKeyCommand
 {
     private static readonly Option<bool> EndLogins = new("--end-logins")
@@ -15,9 +15,9 @@ internal static class RotateKeyCommand
 
     public static Command Create() =>
         CommandLineOptions.Command(
-            "rotate-key",
+            "rotate",
             "Replace the key that encrypts the cluster's records. The cluster keeps serving. Needs an admin.",
-            "strongroom cluster rotate-key --as admin",
+            "strongroom cluster key rotate --as admin",
             RunAsync,
             [.. CommandApprovals.LoginOptions, RotationInterval.Every, EndLogins]
         );

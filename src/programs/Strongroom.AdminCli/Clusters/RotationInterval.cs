@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Strongroom.AdminCli.Clusters;
 
-/// <summary>The option that makes a rotate-key command store a schedule.</summary>
+/// <summary>The option that makes a rotate command store a schedule.</summary>
 internal static class RotationInterval
 {
     public static Option<string?> Every { get; } =

@@ -23,12 +23,12 @@ internal static class HostCommand
 {
     private static readonly Option<string> Cluster = NewOption.Required("--cluster", "the cluster that the new HSM will join", "CLUSTER");
     private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id; a new HSM gets a random one by default", HelpName = "HSM" };
-    private static readonly Option<string> Application = NewOption.Required("--application", "what `hsm host enroll` wrote on the new machine", "FILE");
-    private static readonly Option<string> Admission = NewOption.Required("--admission", "what `hsm host admit` wrote on a machine of the cluster", "FILE");
+    private static readonly Argument<string> Application = new("FILE") { Description = "what `hsm host enroll` wrote on the new machine" };
+    private static readonly Argument<string> Admission = new("FILE") { Description = "what `hsm host admit` wrote on a machine of the cluster" };
     private static readonly Option<string> Sha256 = NewOption.Required("--sha256", "SHA-256 of that file, as shown on the machine that wrote it", "HEX");
     private static readonly Option<bool> MachinesFips = new("--machine-fips-module")
     {
-        Description = "use the FIPS provider that `strongroom fips use` has named",
+        Description = "use the FIPS provider that `strongroom fips enable` has named",
     };
     private static readonly Option<bool> WithServers = new("--with-servers")
     {
@@ -62,14 +62,14 @@ internal static class HostCommand
             DeploymentCommand.Create(
                 "admit",
                 "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
-                "strongroom hsm host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
+                "strongroom hsm host admit hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
                 [Application, Sha256, .. RootsOption.All, .. CommandApprovals.Options, MachineOptions.NoWait, Out]
             ),
             DeploymentCommand.Create(
                 "join",
                 "On the new machine: give the HSM its admission. The HSM then starts serving.",
-                "strongroom hsm host join --admission hsm-abcdefghijk.admission --sha256 HEX",
+                "strongroom hsm host join hsm-abcdefghijk.admission --sha256 HEX",
                 JoinAsync,
                 Admission,
                 Sha256
@@ -118,7 +118,7 @@ internal static class HostCommand
         Screen.Done($"{hsm.Hsm} runs and applies to {clusterId}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         string[] admin = parsed.GetValue(WithServers) ? [] : ["--as", "admin"];
-        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm host admit", ["--application", Path.GetFileName(file), "--sha256", sha256, .. admin]));
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm host admit", [Path.GetFileName(file), "--sha256", sha256, .. admin]));
 
         NewHsm ReadOptions()
         {
@@ -145,7 +145,7 @@ internal static class HostCommand
             : await AdmitWithServersAsync(parsed, application, file, cancel);
         Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
         Screen.Line("Next, copy that file to the HSM's machine, and there:");
-        string[] joinOptions = ["--admission", Path.GetFileName(file), "--sha256", sha256];
+        string[] joinOptions = [Path.GetFileName(file), "--sha256", sha256];
         Screen.Command(
             application.Directory is { } remoteDirectory
                 ? string.Join(' ', ["strongroom", "hsm host join", "--dir", ShellWord.Quote(remoteDirectory), .. joinOptions.Select(ShellWord.Quote)])

@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Certificates;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Health.Status;
@@ -42,6 +43,7 @@ internal static class HsmMembersCommand
                 [ClusterCommand.Cluster, Hsm, Receipt, .. CommandApprovals.Options]
             ),
             HostCommand.Create(),
+            CertificateCommand.CreateHsmCertificate(),
             RestartCommand.Create(),
             SetAddressCommand.Create(),
             SetRootOfTrustCommand.Create(),

@@ -25,11 +25,15 @@ internal static class IamCommand
             AccountCommands.Create(),
             IamUserCommands.Create(),
             KeyCommands.Create(),
-            DeploymentCommand.Create(
-                "end-sessions",
-                "End all temporary credentials at all servers, and replace the key that protects them.",
-                "strongroom iam end-sessions",
-                EndSessions
+            ExampleHelp.Group(
+                "session",
+                "Revoke temporary credentials.",
+                DeploymentCommand.Create(
+                    "revoke",
+                    "End all temporary credentials at all servers, and replace the key that protects them.",
+                    "strongroom iam session revoke",
+                    EndSessions
+                )
             ),
             RoleCommands.Create(),
             GroupCommands.Create(),

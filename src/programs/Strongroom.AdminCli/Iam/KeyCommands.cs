@@ -3,7 +3,7 @@ using Strongroom.Aws.Identities;
 
 namespace Strongroom.AdminCli.Iam;
 
-/// <summary><c>strongroom iam key</c> manages the access keys with which requests are signed.</summary>
+/// <summary><c>strongroom iam access-key</c> manages the access keys with which requests are signed.</summary>
 internal static class KeyCommands
 {
     private static readonly Argument<string> KeyId = new("ID") { Description = "the key, AKIA…" };
@@ -25,13 +25,13 @@ internal static class KeyCommands
 
     public static Command Create() =>
         ExampleHelp.Group(
-            "key",
+            "access-key",
             "Manage access keys, with which users sign their requests.",
-            "strongroom iam key list",
+            "strongroom iam access-key list",
             DeploymentCommand.Create(
                 "create",
                 "Create an access key and print it. Its secret is shown only once.",
-                "strongroom iam key create --user app --json",
+                "strongroom iam access-key create --user app --json",
                 CreateAsync,
                 IamCommand.Account,
                 IamCommand.User,
@@ -40,28 +40,28 @@ internal static class KeyCommands
             DeploymentCommand.Create(
                 "list",
                 "List the access keys of all users, and when each was last used.",
-                "strongroom iam key list",
+                "strongroom iam access-key list",
                 List,
                 CommandLineOptions.Json
             ),
             DeploymentCommand.Create(
                 "disable",
                 "Disable an access key, and the sessions that were started with it.",
-                "strongroom iam key disable AKIA…",
+                "strongroom iam access-key disable AKIA…",
                 (parsed, cancel) => SetDisabledAsync(parsed, isDisabled: true, cancel),
                 KeyId
             ),
             DeploymentCommand.Create(
                 "enable",
                 "Enable a disabled access key.",
-                "strongroom iam key enable AKIA…",
+                "strongroom iam access-key enable AKIA…",
                 (parsed, cancel) => SetDisabledAsync(parsed, isDisabled: false, cancel),
                 KeyId
             ),
             DeploymentCommand.Create(
                 "delete",
                 "Delete an access key. It is refused at once, and so are all sessions that were started with it.",
-                "strongroom iam key delete AKIA…",
+                "strongroom iam access-key delete AKIA…",
                 DeleteAsync,
                 KeyId
             )

@@ -7,7 +7,7 @@ namespace Strongroom.AdminCli.Iam;
 internal static class RoleCommands
 {
     private static readonly Option<string> Trust = NewOption.Required(
-        "--trust",
+        "--trust-policy",
         "the trust policy in JSON. It lists the principals that may assume the role",
         "FILE"
     );
@@ -17,7 +17,11 @@ internal static class RoleCommands
         "SECONDS",
         3600
     );
-    private static readonly Option<string?> NewTrust = new("--trust") { Description = "the new trust policy in JSON. Default: unchanged", HelpName = "FILE" };
+    private static readonly Option<string?> NewTrust = new("--trust-policy")
+    {
+        Description = "the new trust policy in JSON. Default: unchanged",
+        HelpName = "FILE",
+    };
     private static readonly Option<int?> NewMaxSession = new("--longest-session")
     {
         Description = "the new maximum duration of a session, in seconds. Default: unchanged",
@@ -45,7 +49,7 @@ internal static class RoleCommands
             DeploymentCommand.Create(
                 "create",
                 "Create a role. It has no permissions until it has a policy.",
-                "strongroom iam role create backup --trust trust.json",
+                "strongroom iam role create backup --trust-policy trust.json",
                 CreateAsync,
                 IamCommand.Account,
                 Role,
@@ -56,7 +60,7 @@ internal static class RoleCommands
             DeploymentCommand.Create(
                 "update",
                 "Change who may assume a role, and for how long. Existing sessions continue.",
-                "strongroom iam role update backup --trust trust.json",
+                "strongroom iam role update backup --trust-policy trust.json",
                 UpdateAsync,
                 IamCommand.Account,
                 Role,
@@ -94,7 +98,7 @@ internal static class RoleCommands
         var maxSession = parsed.GetValue(NewMaxSession);
         if (file is null && maxSession is null)
         {
-            throw new RefusalException("Nothing would change: give --trust, --longest-session or both.");
+            throw new RefusalException("Nothing would change: give --trust-policy, --longest-session or both.");
         }
 
         var trust = file is null ? null : await PolicyFile.ReadAsync(file, cancel);

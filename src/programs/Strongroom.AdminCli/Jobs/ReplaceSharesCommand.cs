@@ -5,18 +5,18 @@ namespace Strongroom.AdminCli.Jobs;
 /// <summary><c>strongroom shares replace</c> gives all HSMs of a cluster another set of shares.</summary>
 internal static class ReplaceSharesCommand
 {
-    private static readonly Option<string> Set = NewOption.Required("--share-set", "share-set.json from `strongroom shares create`, or its folder", "FOLDER");
+    private static readonly Argument<string> Set = new("FOLDER") { Description = "share-set.json from `strongroom shares create`, or its folder" };
 
     public static Command Create() =>
         ExampleHelp.Group(
             "shares",
             "Create and replace the shares that unseal the HSMs.",
-            "strongroom shares replace --share-set /media/vault/new-shares",
+            "strongroom shares replace /media/vault/new-shares",
             Ceremony.SharesCommand.Create(),
             CommandLineOptions.Command(
                 "replace",
                 "Give every HSM of the cluster a new set of shares, while they serve. After the admins have approved it, the holders of the present and of the new set each enter their share once, on this machine.",
-                "strongroom shares replace --share-set /media/vault/new-shares",
+                "strongroom shares replace /media/vault/new-shares",
                 RunAsync,
                 [Set, .. JobCommands.Options]
             )

@@ -11,7 +11,7 @@ using Strongroom.Wire;
 namespace Strongroom.AdminCli.Kms;
 
 /// <summary>
-/// <c>strongroom kms partner</c>, <c>send-key</c> and <c>receive-key</c> copy multi-Region keys to regions that another
+/// <c>strongroom kms partner</c> and <c>kms key</c> copy multi-Region keys to regions that another
 /// deployment serves. docs/use/kms.md describes the steps.
 /// </summary>
 internal static class KmsPartnerCommands
@@ -20,7 +20,7 @@ internal static class KmsPartnerCommands
     private const string ParcelLabel = "STRONGROOM KEY PARCEL";
 
     private static readonly Option<string> NewFile = NewOption.Required("--out", "a new file", "FILE");
-    private static readonly Argument<string> Parcel = new("FILE") { Description = "what send-key wrote" };
+    private static readonly Argument<string> Parcel = new("FILE") { Description = "what `kms key send` wrote" };
     private static readonly Option<string> Address = NewOption.Required("--address-file", "what `kms address export` wrote in the other cluster", "FILE");
     private static readonly Option<string?> Account = new("--account")
     {
@@ -70,22 +70,26 @@ internal static class KmsPartnerCommands
                     [.. Actor.Options, NewFile]
                 )
             ),
-            CommandLineOptions.Command(
-                "send-key",
-                "Encrypt a multi-Region key for another cluster.",
-                "strongroom kms send-key mrk-1234abcd12ab34cd56ef1234567890ab --address-file paris.address --out key.parcel",
-                SendAsync,
-                Key,
-                Address,
-                Account,
-                NewFile
-            ),
-            CommandLineOptions.Command(
-                "receive-key",
-                "Import a multi-Region key that another cluster has encrypted for this one.",
-                "AWS_REGION=eu-west-3 strongroom kms receive-key key.parcel",
-                ReceiveAsync,
-                Parcel
+            ExampleHelp.Group(
+                "key",
+                "Copy multi-Region keys between clusters.",
+                CommandLineOptions.Command(
+                    "send",
+                    "Encrypt a multi-Region key for another cluster.",
+                    "strongroom kms key send mrk-1234abcd12ab34cd56ef1234567890ab --address-file paris.address --out key.parcel",
+                    SendAsync,
+                    Key,
+                    Address,
+                    Account,
+                    NewFile
+                ),
+                CommandLineOptions.Command(
+                    "receive",
+                    "Import a multi-Region key that another cluster has encrypted for this one.",
+                    "AWS_REGION=eu-west-3 strongroom kms key receive key.parcel",
+                    ReceiveAsync,
+                    Parcel
+                )
             ),
         ];
 
@@ -148,7 +152,7 @@ internal static class KmsPartnerCommands
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
         Screen.Done($"{answer["KeyId"]} is in {file}, which only the other cluster's HSMs can decrypt");
         Screen.Line("Next, in the other cluster, for any region but the primary's:");
-        Screen.Command($"AWS_REGION=REGION strongroom kms receive-key {file}");
+        Screen.Command($"AWS_REGION=REGION strongroom kms key receive {file}");
     }
 
     private static async Task ReceiveAsync(ParseResult parsed, CancellationToken cancel)

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.AdminCli.Kms;
 
-/// <summary><c>strongroom kms policy replace</c>, <c>set-aside</c> and <c>restore-records</c> repair the KMS.</summary>
+/// <summary><c>strongroom kms policy replace</c> and <c>kms record</c> repair the KMS.</summary>
 internal static class KmsRepairCommands
 {
     private static readonly Argument<string> Key = new("KEY") { Description = "the key: id or ARN" };
@@ -47,19 +47,23 @@ internal static class KmsRepairCommands
                     [Key, Policy, .. CommandApprovals.Options]
                 )
             ),
-            DeploymentCommand.Create(
-                "set-aside",
-                "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
-                "strongroom kms set-aside --as admin",
-                SetAsideAsync,
-                [GiveUp, .. CommandApprovals.Options]
-            ),
-            DeploymentCommand.Create(
-                "restore-records",
-                "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
-                "strongroom kms restore-records --from-dir /srv/rescue --as admin",
-                RestoreAsync,
-                [From, KmipObject, WithoutTakenNames, .. CommandApprovals.Options]
+            ExampleHelp.Group(
+                "record",
+                "Repair damaged records of the KMS.",
+                DeploymentCommand.Create(
+                    "set-aside",
+                    "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
+                    "strongroom kms record set-aside --as admin",
+                    SetAsideAsync,
+                    [GiveUp, .. CommandApprovals.Options]
+                ),
+                DeploymentCommand.Create(
+                    "restore",
+                    "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
+                    "strongroom kms record restore --from-dir /srv/rescue --as admin",
+                    RestoreAsync,
+                    [From, KmipObject, WithoutTakenNames, .. CommandApprovals.Options]
+                )
             ),
         ];
 

@@ -6,14 +6,14 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;
 
-/// <summary><c>strongroom kms rotate-key</c> replaces the KMS's metadata key and this server's identity.</summary>
+/// <summary><c>strongroom kms rotate</c> replaces the KMS's metadata key and this server's identity.</summary>
 internal static class KmsRotateCommand
 {
     public static Command Create() =>
         CommandLineOptions.Command(
-            "rotate-key",
+            "rotate",
             "Replace this KMS server's identity, and the key that encrypts the KMS's records. The KMS keeps serving.",
-            "strongroom kms rotate-key --as admin",
+            "strongroom kms rotate --as admin",
             RunAsync,
             [.. CommandApprovals.LoginOptions, RotationInterval.Every]
         );

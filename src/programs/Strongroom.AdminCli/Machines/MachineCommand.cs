@@ -40,10 +40,11 @@ internal static class MachineCommand
         Description = "continue although a backup is newer than this machine's copy, or the backups can't be read",
     };
 
-    private static readonly Option<System.Net.IPAddress?> Address = Clusters.AddressOption.Of(
-        "the new IP address, which this machine must already have",
-        isRequired: true
-    );
+    private static readonly Argument<System.Net.IPAddress?> Address = new("ADDRESS")
+    {
+        Description = "the new IP address, which this machine must already have",
+        CustomParser = Clusters.AddressOption.ParseTyped,
+    };
 
     public static Command Create() =>
         ExampleHelp.Group(
@@ -65,7 +66,7 @@ internal static class MachineCommand
             DeploymentCommand.Create(
                 "set-address",
                 "Give this machine another IP address, also after it has lost the old one. It keeps its HSM and its KMS server. Waits until admins have approved it. After an interruption, repeat the command.",
-                "strongroom machine set-address --address 10.0.0.23",
+                "strongroom machine set-address 10.0.0.23",
                 SetAddressAsync,
                 [Address, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait]
             ),

@@ -7,10 +7,10 @@ namespace Strongroom.AdminCli.Servers;
 /// <summary>The group <c>endpoint origins</c> shows and sets the web pages that may call the endpoint from a browser.</summary>
 internal static class OriginsCommand
 {
-    private static readonly Option<string[]> Allow = new("--allow")
+    private static readonly Argument<string[]> Origins = new("ORIGIN")
     {
-        Description = "the origin of a page, such as https://app.example, or * for all pages. Repeat it for several. Replaces the present list",
-        HelpName = "ORIGIN",
+        Description = "the origins of pages, such as https://app.example, or * for all pages. They replace the present list",
+        Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<bool> None = new("--none") { Description = "allow no pages" };
@@ -22,9 +22,9 @@ internal static class OriginsCommand
             DeploymentCommand.Create(
                 "set",
                 "Set the web pages that may call the endpoint from a browser (CORS).",
-                "strongroom endpoint origins set --allow https://app.example",
+                "strongroom endpoint origins set https://app.example",
                 Set,
-                Allow,
+                Origins,
                 None
             ),
             DeploymentCommand.Create(
@@ -40,11 +40,11 @@ internal static class OriginsCommand
     {
         var layout = parsed.Layout();
         _ = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
-        string[] origins = [.. (parsed.GetValue(Allow) ?? []).Select(ParseOrigin)];
+        string[] origins = [.. (parsed.GetValue(Origins) ?? []).Select(ParseOrigin)];
         var hasOrigins = origins is not [];
         if (hasOrigins == parsed.GetValue(None)) // both or neither
         {
-            throw new RefusalException("Give either --allow or --none.");
+            throw new RefusalException("Give either origins or --none.");
         }
 
         new EndpointSetup(layout, TimeProvider.System).AllowOrigins(origins);

@@ -10,7 +10,7 @@ namespace Strongroom.AdminCli.Servers;
 /// <summary><c>strongroom console oidc set</c> connects the console to a company's identity provider.</summary>
 internal static class ProviderCommand
 {
-    private static readonly Option<string?> Issuer = new("--issuer") { Description = "the provider's issuer URL", HelpName = "URL" };
+    private static readonly Argument<string> Issuer = new("ISSUER") { Description = "the provider's issuer URL" };
     private static readonly Option<string?> ClientId = new("--client-id") { Description = "the console's client id at the provider", HelpName = "ID" };
     private static readonly Option<string?> SecretFile = new("--client-secret-file")
     {
@@ -43,7 +43,7 @@ internal static class ProviderCommand
             DeploymentCommand.Create(
                 "set",
                 "Let people log in to the console with OpenID Connect. This replaces the previous provider and ends all sessions.",
-                "strongroom console oidc set --issuer https://login.example.com --client-id strongroom --client-secret-file secret.txt --group-role security=auditor",
+                "strongroom console oidc set https://login.example.com --client-id strongroom --client-secret-file secret.txt --group-role security=auditor",
                 RunAsync,
                 IamCommand.Account,
                 Issuer,
@@ -74,11 +74,12 @@ internal static class ProviderCommand
 
     internal static ProviderSettings Read(ParseResult parsed)
     {
-        if (parsed.GetValue(Issuer) is not { } issuer || parsed.GetValue(ClientId) is not { } client || parsed.GetValue(Roles) is not [_, ..] roles)
+        if (parsed.GetValue(ClientId) is not { } client || parsed.GetValue(Roles) is not [_, ..] roles)
         {
-            throw new RefusalException("Give --issuer, --client-id and at least one --group-role.");
+            throw new RefusalException("Give --client-id and at least one --group-role.");
         }
 
+        var issuer = parsed.GetValue(Issuer)!;
         var record = IamCommand.ReadRecord(parsed);
         var account = record.Account(parsed.GetValue(IamCommand.Account));
         return new ProviderSettings(issuer, client, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(Map)])

@@ -7,10 +7,10 @@ namespace Strongroom.AdminCli.Servers;
 /// <summary>The group <c>endpoint proxies</c> shows and sets the load balancers that name their clients with the PROXY protocol.</summary>
 internal static class ProxiesCommand
 {
-    private static readonly Option<string[]> Allow = new("--allow")
+    private static readonly Argument<string[]> Addresses = new("IP")
     {
-        Description = "the address of a load balancer, or a network such as 10.0.1.0/24. Repeat it for several. Replaces the present list",
-        HelpName = "IP",
+        Description = "addresses of load balancers, or networks such as 10.0.1.0/24. They replace the present list",
+        Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<bool> None = new("--none") { Description = "list no load balancer" };
@@ -22,9 +22,9 @@ internal static class ProxiesCommand
             DeploymentCommand.Create(
                 "set",
                 "Set the load balancers that use the PROXY protocol, for the endpoint, Vault's API and KMIP. Policies and logs then get the caller's address. Connections from these addresses must have the header.",
-                "strongroom endpoint proxies set --allow 10.0.0.100",
+                "strongroom endpoint proxies set 10.0.0.100",
                 Set,
-                Allow,
+                Addresses,
                 None
             ),
             DeploymentCommand.Create(
@@ -38,13 +38,13 @@ internal static class ProxiesCommand
 
     private static void Set(ParseResult parsed)
     {
-        var networks = (parsed.GetValue(Allow) ?? [])
+        var networks = (parsed.GetValue(Addresses) ?? [])
             .Select(text => ListedProxies.Parse(text) ?? throw new RefusalException($"'{text}' is neither an IP address nor a network."))
             .ToArray();
         var hasNetworks = networks is not [];
         if (hasNetworks == parsed.GetValue(None)) // both or neither
         {
-            throw new RefusalException("Give either --allow or --none.");
+            throw new RefusalException("Give either addresses or --none.");
         }
 
         var value = hasNetworks ? string.Join(',', networks) : null;

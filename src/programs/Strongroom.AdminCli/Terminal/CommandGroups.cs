@@ -22,8 +22,8 @@ internal static class CommandGroups
     private static readonly (string Title, string Names)[] Groups =
     [
         ("Run", "dev up stop ready logs upgrade job console config connect usage"),
-        ("Clusters", "machine cluster hsm store fips ceremony shares certificate apply"),
-        ("Control", "admin user quorum setting key"),
+        ("Clusters", "machine cluster hsm store etcd fips ceremony shares certificate"),
+        ("Control", "admin user quorum setting key bundle apply"),
         ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
         ("Audit", "trail audit evidence"),
     ];

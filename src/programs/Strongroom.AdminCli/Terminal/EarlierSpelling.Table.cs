@@ -3,9 +3,11 @@ namespace Strongroom.AdminCli.Terminal;
 internal sealed partial record EarlierSpelling
 {
     // The earlier command | the present one, if it differs | options, each with its present option or argument | the options that choose this row
+    // A name in capitals is an argument.
     // The first row of a present command gives the name of its events in the trail, which users' alert rules match.
     private const string Table = """
         admin create | | --from>--from-file
+        app bundle | bundle create
         approve | | --ca>--ca-folder
         audit add-receiver | audit receiver create | --name>NAME
         audit list | | --key>--hsm-key
@@ -13,34 +15,46 @@ internal sealed partial record EarlierSpelling
         backup expire | | --from>--repository --including-last>--including-last-of
         backup list | | --from>--repository
         backup move | | --store>LOCATION
-        backup region expire | | --region>REGION
-        backup region keep | | --region>REGION
-        backup region store | backup region set | --region>REGION --store>--repository --key>--region-key
+        backup region | backup repository
+        backup region expire | backup repository expire | REGION>--region
+        backup region keep | backup repository keep | REGION>--region
+        backup region list | backup repository list
+        backup region store | backup repository set | --store>LOCATION --key>--region-key
+        backup region set | backup repository set | REGION>--region --repository>LOCATION --key>--region-key
         ceremony certify | | --hsm>--hsm-dir --request>--csr
         ceremony change-passphrase | | --ca>--ca-folder
         ceremony shares | shares create
         certificate renew | | --ca>--ca-folder
-        certificate renew-client-ca | | --replace>--replace-anchor
+        certificate renew-client-ca | cluster client-ca renew | --replace>--replace-anchor
+        certificate renew-cluster | cluster certificate renew
+        certificate renew-etcd | etcd certificate renew
+        certificate renew-hsms | hsm certificate renew
+        certificate renew-roots | ceremony renew
+        certificate request | cluster certificate request
         cluster certificates | cluster certificate export
         cluster csr | cluster csr show
         cluster delete | | --cluster>CLUSTER
         cluster describe | cluster list
+        cluster rotate-key | cluster key rotate
         config haproxy | config show haproxy
         config prometheus | config show prometheus
         console | console login
         console oidc | console oidc delete | | --remove
-        console oidc | console oidc set | --role>--group-role --authority>--ca
+        console oidc | console oidc set | --issuer>ISSUER --role>--group-role --authority>--ca
         dev | | --label>--token-label
         endpoint certificate | endpoint certificate renew | --name>--host-name
         endpoint create | | --name>--host-name
         endpoint install-certificate | endpoint certificate install | --key>--certificate-key
-        endpoint origins | endpoint origins set | | --allow --none
+        endpoint origins | endpoint origins set | --allow>ORIGIN | --allow --none
         endpoint origins | endpoint origins show
-        endpoint proxies | endpoint proxies set | | --allow --none
+        endpoint proxies | endpoint proxies set | --allow>IP | --allow --none
         endpoint proxies | endpoint proxies show
         evidence | evidence create
+        fips use | fips enable
         hsm add | hsm create
         hsm host add | hsm host create | --address>ADDRESS
+        hsm host admit | | --application>FILE
+        hsm host join | | --admission>FILE
         hsm host leave | | --hsm>HSM
         hsm host remove | hsm host delete | --address>ADDRESS
         hsm remove | hsm delete | --hsm>HSM
@@ -49,20 +63,24 @@ internal sealed partial record EarlierSpelling
         hsm set-root-of-trust | | --hsm>HSM
         hsm zeroize | | --hsm>HSM
         iam account create | | --number>NUMBER
+        iam end-sessions | iam session revoke
         iam group add | | --group>GROUP
         iam group create | | --group>GROUP
         iam group delete | | --group>GROUP
         iam group remove | | --group>GROUP
-        iam key delete | | --access-key-id>ID
-        iam key disable | | --access-key-id>ID
-        iam key enable | | --access-key-id>ID
+        iam key | iam access-key
+        iam key create | iam access-key create
+        iam key delete | iam access-key delete | --access-key-id>ID
+        iam key disable | iam access-key disable | --access-key-id>ID
+        iam key enable | iam access-key enable | --access-key-id>ID
+        iam key list | iam access-key list
         iam policy delete | | --name>NAME
         iam policy put | iam policy create | --name>NAME --file>--policy-file
         iam provider delete | | --issuer>ISSUER
         iam provider put | iam provider create | --issuer>ISSUER
-        iam role create | | --role>NAME
+        iam role create | | --role>NAME --trust>--trust-policy
         iam role delete | | --role>NAME
-        iam role update | | --role>NAME
+        iam role update | | --role>NAME --trust>--trust-policy
         iam user create | | --user>NAME --name>NAME --username>NAME
         iam user delete | | --user>NAME --name>NAME --username>NAME
         init | | --name>--host-name
@@ -84,17 +102,21 @@ internal sealed partial record EarlierSpelling
         kms partner add | kms partner create | --name>NAME --address>--address-file
         kms partner address | kms address export | --file>--out
         kms partner remove | kms partner delete | --name>NAME
-        kms receive-key | | --file>FILE
+        kms receive-key | kms key receive | --file>FILE
         kms replace-policy | kms policy replace | --key>KEY
-        kms restore-records | | --from>--from-dir
+        kms restore-records | kms record restore | --from>--from-dir
+        kms rotate-key | kms rotate
         kms seed | | --file>FILE
-        kms send-key | | --key>KEY --address>--address-file --file>--out
+        kms send-key | kms key send | --key>KEY --address>--address-file --file>--out
         kms servers | kms server list
+        kms set-aside | kms record set-aside
         kms withdraw | kms server delete | --name>NAME
         machine remove | machine delete
+        machine set-address | | --address>ADDRESS
         migrate kms | | --out>--reverse
         migrate pkcs11 | | --out>--reverse --token>--token-label
         restore | | --from>--repository --key>--region-key --without-region-store>--drill
+        shares replace | | --share-set>FOLDER
         trail follow | | --key>--kms-key --request>--request-id
         trail list | | --key>--kms-key --request>--request-id
         trail verify | | --path>--folder --days>--keep-log-days

@@ -1,7 +1,7 @@
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>How earlier releases spelt a command. Scripts still use that spelling, so it is rewritten before the command line is parsed.</summary>
-/// <param name="Changes">The present option or argument for each earlier option.</param>
+/// <param name="Changes">The present option or argument for each earlier one.</param>
 /// <param name="Choosers">If several rows have the same earlier command: the options that choose this one.</param>
 internal sealed partial record EarlierSpelling(string Earlier, string Present, Dictionary<string, string> Changes, string[] Choosers)
 {
@@ -18,26 +18,31 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         var rows = RowsOf(path);
         var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options).ToArray();
         var changes = ChangesOf(rows, knownOptions);
-        var typed = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), knownOptions));
+        Option[] withDir = [.. knownOptions, CommandLineOptions.Directory]; // A group has no options, but allows --dir.
+        var typed = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), withDir));
         var chosenRow = rows.First(row => row.Choosers is [] || typed.Exists(item => row.Choosers.Contains(item.Name) && !item.IsFalse));
         var command = Find(root, chosenRow.Present)!;
 
-        // `backup` was a command, and is now a group.
-        if (Find(root, path) is { } group && group != command)
+        // `backup` was a command, and is now a group. `iam key` was a group, and now has another name.
+        var named = Find(root, path);
+        if (named != command)
         {
             var firstWord = typed.Find(item => !item.Name.StartsWith('-'));
-            if (firstWord is not null && Find(group, firstWord.Name) is not null)
+            var longer = $"{path} {firstWord?.Name}";
+            if (firstWord is not null && (Find(root, longer) is not null || All.Any(row => row.Earlier == longer)))
             {
-                return Rewrite(root, $"{path} {firstWord.Name}", [.. typed.Where(item => !ReferenceEquals(item, firstWord)).SelectMany(item => item.Words)]);
+                var others = typed.Where(item => !ReferenceEquals(item, firstWord));
+                return Rewrite(root, longer, [.. others.SelectMany(item => item.Words)]);
             }
 
             var asksForHelp = typed.Exists(item => item.Name is "--help" or "-h" or "-?");
-            if (asksForHelp || (firstWord is not null && command.Arguments.Count == 0))
+            if (named is not null && (asksForHelp || (firstWord is not null && command.Arguments.Count == 0)))
             {
                 return [.. path.Split(' '), .. words];
             }
         }
 
+        var optionOfArgument = changes.FirstOrDefault(change => !change.Key.StartsWith('-')).Value;
         List<string> options = [];
         List<string> arguments = [];
         foreach (var item in typed)
@@ -49,9 +54,14 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             {
                 arguments.AddRange(item.Words[1..]);
             }
+            else if (optionOfArgument is not null && !item.Name.StartsWith('-'))
+            {
+                options.AddRange(optionOfArgument, item.Name);
+            }
             else if (becameArgument && item.Value is { } value)
             {
-                arguments.Add(value);
+                // drops the arguments of other rows
+                arguments.AddRange(command.Arguments.Any(argument => argument.Name == name) ? [value] : []);
             }
             else if (!isKnown || command.Options.Any(option => option.Name == name)) // drops the options of other rows
             {

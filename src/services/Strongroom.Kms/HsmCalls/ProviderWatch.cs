@@ -21,7 +21,7 @@ internal sealed class ProviderWatch(bool hasProvider, Func<CancellationToken, Ta
         {
             throw new KmsObstacleException(
                 KmsObstacle.Other,
-                "its cluster requires a FIPS provider, and this machine's servers have none. Run: strongroom fips use"
+                "its cluster requires a FIPS provider, and this machine's servers have none. Run: strongroom fips enable"
             );
         }
     }

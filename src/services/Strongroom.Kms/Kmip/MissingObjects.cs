@@ -43,7 +43,7 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
     private IEnumerable<string> IdsIn(KmipScope scope) => Ids.Where(id => (scopes.ScopeOf(id) ?? scope) == scope);
 
     private static string Describe(string id) =>
-        $"the damaged record {Folder}{id} is set aside. Run `strongroom kms restore-records`, or `strongroom kms set-aside --give-up`";
+        $"the damaged record {Folder}{id} is set aside. Run `strongroom kms record restore`, or `strongroom kms record set-aside --give-up`";
 
     private static void RefuseIfMissing(string? id)
     {

@@ -27,7 +27,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
     public void Access_key_works_until_it_is_deleted()
     {
         deployment.Strongroom("iam", "user", "create", "--user", "app").MustSucceed();
-        var key = JsonDocument.Parse(deployment.Strongroom("iam", "key", "create", "--user", "app", "--json").MustSucceed().Output).RootElement;
+        var key = JsonDocument.Parse(deployment.Strongroom("iam", "access-key", "create", "--user", "app", "--json").MustSucceed().Output).RootElement;
         var credentials = new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = key.GetProperty("access_key_id").GetString()!,
@@ -36,7 +36,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
         Assert.Contains(":user/app", Aws(credentials, "sts", "get-caller-identity").MustSucceed().Output, StringComparison.Ordinal);
 
         deployment.Strongroom("iam", "policy", "put", "--user", "app", "--name", "p", "--file", "/dev/null").MustFail("the file is empty");
-        Assert.Contains(credentials["AWS_ACCESS_KEY_ID"], deployment.Strongroom("iam", "key", "list").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains(credentials["AWS_ACCESS_KEY_ID"], deployment.Strongroom("iam", "access-key", "list").MustSucceed().Output, StringComparison.Ordinal);
 
         // The manual's example, with another account.
         var trust = Path.Combine(deployment.Dir, "trust.json");
@@ -44,12 +44,14 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
             trust,
             """{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::123456789012:user/app"}, "Action": "sts:AssumeRole"}}"""
         );
-        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust", trust).MustFail("do not exist: arn:aws:iam::123456789012:user/app");
+        deployment
+            .Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy", trust)
+            .MustFail("do not exist: arn:aws:iam::123456789012:user/app");
         var account = Aws(credentials, "sts", "get-caller-identity", "--query", "Account", "--output", "text").MustSucceed().Output.Trim();
         File.WriteAllText(trust, File.ReadAllText(trust).Replace("123456789012", account, StringComparison.Ordinal));
-        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust", trust).MustSucceed();
+        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy", trust).MustSucceed();
         deployment.Strongroom("iam", "role", "update", "--role", "backup").MustFail("Nothing would change");
-        deployment.Strongroom("iam", "role", "update", "--role", "backup", "--trust", trust, "--longest-session", "7200").MustSucceed();
+        deployment.Strongroom("iam", "role", "update", "--role", "backup", "--trust-policy", trust, "--longest-session", "7200").MustSucceed();
         var role = JsonDocument.Parse(deployment.Strongroom("iam", "role", "list", "--json").MustSucceed().Output).RootElement[0];
         Assert.Equal((7200, File.ReadAllText(trust)), (role.GetProperty("longest_session").GetInt32(), role.GetProperty("trust").GetString()));
         deployment.Strongroom("iam", "user", "delete", "--user", "app").MustSucceed();

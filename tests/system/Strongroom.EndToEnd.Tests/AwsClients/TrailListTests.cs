@@ -83,7 +83,7 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
 
     [Fact]
     public void Wide_table_keeps_identifiers_whole_on_a_narrow_terminal() =>
-        Assert.Contains(deployment.Variables["AWS_ACCESS_KEY_ID"], OnTerminal("strongroom iam key list"), StringComparison.Ordinal);
+        Assert.Contains(deployment.Variables["AWS_ACCESS_KEY_ID"], OnTerminal("strongroom iam access-key list"), StringComparison.Ordinal);
 
     [Fact]
     public void Logs_are_printed_as_JSON() =>

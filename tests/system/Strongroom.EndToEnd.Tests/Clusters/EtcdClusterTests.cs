@@ -53,7 +53,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         var authority = Path.Combine(own.Dir, "clusters", own.Cluster, "etcd", "ca.crt");
         var before = File.ReadAllText(authority);
 
-        own.Strongroom("certificate", "renew-etcd").MustSucceed();
+        own.Strongroom("etcd", "certificate", "renew").MustSucceed();
 
         Assert.NotEqual(before, File.ReadAllText(authority));
         Waiting.Until(() => own.IsHealthy, "all members are healthy");
@@ -125,7 +125,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         using var other = new TestDeployment();
         using var restored = new TestDeployment();
         using var scratch = new Scratch();
-        own.Strongroom("kms", "rotate-key", "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
+        own.Strongroom("kms", "rotate", "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
         own.Strongroom("backup", "--out", scratch["cluster.backup"]).MustSucceed();
         var rootKey = Path.Combine(own.Dir, "hsms", own.OnlyHsm().GetProperty("hsm").GetString()!, "root.key");
         string[] restore = ["restore", "--backup", scratch["cluster.backup"], "--root-key", rootKey, "--ceremony", Path.Combine(own.Dir, "ceremony")];

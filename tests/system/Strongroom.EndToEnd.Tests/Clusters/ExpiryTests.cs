@@ -26,7 +26,7 @@ public sealed class ExpiryTests : IDisposable
         _old.Strongroom("status").MustFail("the cluster certificate expired");
         _old.Strongroom("doctor").MustFail("the hardware-owner certificate expired");
         _old.Strongroom("cluster", "list-users").MustFail("strongroom certificate list");
-        _old.Strongroom(["hsm", "add", .. Admin]).MustFail("renew-roots");
+        _old.Strongroom(["hsm", "add", .. Admin]).MustFail("ceremony renew");
         var first = _old.Status().GetProperty("hsms")[0].GetProperty("hsm").GetString()!;
         _old.Strongroom("backup", "--out", _scratch["old.backup"]).MustSucceed();
 
@@ -39,9 +39,9 @@ public sealed class ExpiryTests : IDisposable
         };
         string[] install = ["cluster", "certificate", "install", "--certificate", _scratch["cluster.crt"], "--trust-anchor", _scratch["renewedCA.crt"]];
         Programs.Run(Path.Combine(_old.Dir, "bin", "cloudhsm-cli"), install, admin).MustSucceed();
-        _old.Strongroom("certificate", "renew-roots").MustSucceed();
+        _old.Strongroom("ceremony", "renew").MustSucceed();
         _old.Strongroom(["hsm", "add", .. Admin]).MustFail("has expired");
-        _old.Strongroom("certificate", "renew-hsms").MustSucceed();
+        _old.Strongroom("hsm", "certificate", "renew").MustSucceed();
         _old.Strongroom(["hsm", "add", .. Admin]).MustSucceed();
         _old.WaitUntilServing();
         Assert.Empty(Ending(_old));
@@ -51,10 +51,10 @@ public sealed class ExpiryTests : IDisposable
         _new.Strongroom("restore", "--backup", _scratch["old.backup"], "--ceremony", Roots, "--root-key", Path.Combine(_old.Dir, "hsms", first, "root.key"))
             .MustSucceed();
         Sign(_new);
-        string[] renew = ["certificate", "renew-cluster", "--signed-cert", _scratch["cluster.crt"], "--trust-anchor", _scratch["renewedCA.crt"], .. Admin];
+        string[] renew = ["cluster", "certificate", "renew", "--signed-cert", _scratch["cluster.crt"], "--trust-anchor", _scratch["renewedCA.crt"], .. Admin];
         _new.Strongroom(renew).MustFail("store accept");
         _new.Strongroom(["store", "accept", .. Admin]);
-        _new.Strongroom("status").MustFail("strongroom certificate request");
+        _new.Strongroom("status").MustFail("strongroom cluster certificate request");
         _new.Strongroom(renew).MustSucceed();
         _new.WaitForKms();
         _new.WaitUntilServing();
@@ -78,12 +78,12 @@ public sealed class ExpiryTests : IDisposable
                 .Select(row => row.GetProperty("certificate").GetString()!),
         ];
 
-    // Runs the openssl commands that `certificate request` prints.
+    // Runs the openssl commands that `cluster certificate request` prints.
     private void Sign(TestDeployment deployment)
     {
         File.Copy($"{Ca}.crt", _scratch["customerCA.crt"], overwrite: true);
         File.Copy($"{Ca}.key", _scratch["customerCA.key"], overwrite: true);
-        var printed = deployment.Strongroom("certificate", "request", "--out", _scratch["cluster.csr"]).MustSucceed().Output.Split('\n');
+        var printed = deployment.Strongroom("cluster", "certificate", "request", "--out", _scratch["cluster.csr"]).MustSucceed().Output.Split('\n');
         foreach (var command in printed.Where(line => line.StartsWith("  $ openssl", StringComparison.Ordinal)))
         {
             Programs.Run("bash", ["-c", command[4..]], folder: _scratch.Folder).MustSucceed();
@@ -93,7 +93,7 @@ public sealed class ExpiryTests : IDisposable
     // An HSM accepts only valid certificates. So they last a few seconds, and longer if a slow machine did not install them in time.
     private void Expire()
     {
-        _old.Strongroom("certificate", "request", "--out", _scratch["cluster.csr"]).MustSucceed();
+        _old.Strongroom("cluster", "certificate", "request", "--out", _scratch["cluster.csr"]).MustSucceed();
         var request = CertificateRequest.LoadSigningRequestPem(File.ReadAllText(_scratch["cluster.csr"]), HashAlgorithmName.SHA256);
         for (var seconds = 4; ; seconds *= 2)
         {
@@ -107,8 +107,8 @@ public sealed class ExpiryTests : IDisposable
                 File.WriteAllText($"{root}.crt", Issue(shorter, root, end));
             }
 
-            var hsms = _old.Strongroom("certificate", "renew-hsms");
-            var cluster = _old.Strongroom(["certificate", "renew-cluster", "--signed-cert", _scratch["short.crt"], "--trust-anchor", $"{Ca}.crt", .. Admin]);
+            var hsms = _old.Strongroom("hsm", "certificate", "renew");
+            var cluster = _old.Strongroom(["cluster", "certificate", "renew", "--signed-cert", _scratch["short.crt"], "--trust-anchor", $"{Ca}.crt", .. Admin]);
             if ((hsms.ExitCode, cluster.ExitCode) == (0, 0) || seconds > 100)
             {
                 hsms.MustSucceed();

@@ -68,7 +68,7 @@ public sealed class WholeDeploymentTests : IDisposable
             echo '{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}' >all.json
             a iam user create --name web
             a iam policy put --user web --name all --file all.json
-            a iam key create --user web --json >key.json
+            a iam access-key create --user web --json >key.json
             KEY=$(field access_key_id <key.json):$(field secret_access_key <key.json)
             a iam user delete --user admin
 

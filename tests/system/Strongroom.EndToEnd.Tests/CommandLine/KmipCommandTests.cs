@@ -44,7 +44,7 @@ public sealed class KmipCommandTests : IDisposable
         File.WriteAllText(Path.Combine(_first.Dir, "kms", "records", "set-aside"), "kmip-clients/account/region/lost");
         Assert.Contains(
             "kmip client create",
-            _first.Strongroom("kms", "restore-records", "--from", _restored.Dir).MustSucceed().Errors,
+            _first.Strongroom("kms", "record", "restore", "--from", _restored.Dir).MustSucceed().Errors,
             StringComparison.Ordinal
         );
 
@@ -52,6 +52,7 @@ public sealed class KmipCommandTests : IDisposable
         string[] giveUp =
         [
             "kms",
+            "record",
             "set-aside",
             "--give-up",
             "keys/region/lost",

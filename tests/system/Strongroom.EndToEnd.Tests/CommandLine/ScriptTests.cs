@@ -49,15 +49,15 @@ public sealed class ScriptTests : IDisposable
             "iam account create",
             "iam user create",
             "iam user delete",
-            "iam key",
-            "iam key create",
-            "iam key delete",
+            "iam access-key",
+            "iam access-key create",
+            "iam access-key delete",
             "iam policy create",
             "iam policy delete"
         );
 
     [Theory]
-    [InlineData("region store", "backup region set")]
+    [InlineData("region store", "backup repository set")]
     [InlineData("host leave", "hsm host leave")]
     [InlineData("cluster create-user", "user create")]
     [InlineData("cluster --dir x list-users", "user list")]

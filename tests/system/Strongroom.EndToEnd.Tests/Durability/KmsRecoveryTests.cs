@@ -48,10 +48,10 @@ public sealed class KmsRecoveryTests : IDisposable
 
         # This store lacks the present identity and the epoch of the metadata key.
         run stop; rm copy/*; cp -p d/clusters/*/store.db* copy; run up
-        as_admin kms rotate-key
+        as_admin kms rotate
         run stop; rm d/clusters/*/store.db*; cp -p copy/store.db* d/clusters/*/; run up || true
-        refused "strongroom kms rotate-key" as_admin store accept
-        as_admin kms rotate-key
+        refused "strongroom kms rotate" as_admin store accept
+        as_admin kms rotate
         decrypts
 
         """;

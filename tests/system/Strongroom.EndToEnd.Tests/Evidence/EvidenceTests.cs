@@ -83,7 +83,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 $$"""
                 echo audrey-password >audrey.password
                 strongroom user create audrey --role auditor --password-file audrey.password --as-password-file "$DIR/customer/admin.password"
-                strongroom app bundle --out cluster.bundle
+                strongroom bundle create --out cluster.bundle
                 as_audrey() { "$@" --as audrey --as-password-file audrey.password; }
                 fails as_audrey strongroom user create mine --password-file audrey.password
                 fails as_audrey strongroom audit list --since 2027-01-02 --until 2026-12-01

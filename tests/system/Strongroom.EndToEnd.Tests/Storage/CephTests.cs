@@ -41,7 +41,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
         s3 mb s3://hsms
         printf '[default]\naws_access_key_id = tester\naws_secret_access_key = testersecret\n' >s3-key
         . "$DIR/env"
-        strongroom backup region set xx-north-1 --repository s3://hsms/backups --s3-endpoint "http://127.0.0.1:$gateway" --s3-region default --s3-credentials s3-key --region-key region.key
+        strongroom backup repository set s3://hsms/backups --region xx-north-1 --s3-endpoint "http://127.0.0.1:$gateway" --s3-region default --s3-credentials s3-key --region-key region.key
         strongroom backup create --region xx-north-1
         backup=$(aws cloudhsmv2 describe-backups --region xx-north-1 --query 'Backups[0].BackupId' --output text)
         until s3 ls s3://hsms/backups/ | grep "$backup.json"; do sleep 0.5; done
@@ -51,7 +51,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
         until aws cloudhsmv2 describe-backups --region xx-south-1 --filters states=READY | grep "$backup"; do sleep 0.5; done
         copy=$(aws cloudhsmv2 describe-backups --region xx-south-1 --query 'Backups[0].BackupId' --output text)
         s3 cp "s3://hsms/backups/$backup.backup" - | cmp - "$DIR/regions/xx-south-1/backups/$copy.backup"
-        fails strongroom backup region set xx-north-1 --repository s3://nobodys --s3-endpoint "http://127.0.0.1:$gateway" --s3-region default --s3-credentials s3-key --region-key region.key
+        fails strongroom backup repository set s3://nobodys --region xx-north-1 --s3-endpoint "http://127.0.0.1:$gateway" --s3-region default --s3-credentials s3-key --region-key region.key
         echo "in S3"
 
         """;

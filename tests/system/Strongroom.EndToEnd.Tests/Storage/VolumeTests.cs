@@ -36,7 +36,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         arn=$(aws sts get-caller-identity --query Arn --output text | sed 's,user/.*,user/host,')
         strongroom volume create one.volume --size 64M --kms-key alias/volumes --grantee "$arn" | tee made
         strongroom volume create other.volume --size 64M --kms-key alias/volumes
-        eval "$(strongroom iam key create --user host | sed 's/export /host_/')"
+        eval "$(strongroom iam access-key create --user host | sed 's/export /host_/')"
         attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume attach "$1" --at data; }
         fails attach other.volume
         attach one.volume

@@ -209,7 +209,7 @@ def use_external_key(scene: Scene, machine: Machine) -> None:
 
 def use_other_shares(scene: Scene, machine: Machine) -> None:
     machine.run(f"strongroom shares create --out {VAULT}/other --holders dora,emil --threshold 2")
-    _change_shares(scene, machine, "hsm set-root-of-trust --root-of-trust shares", "shares", "other")
+    _change_shares(scene, machine, "hsm set-root-of-trust --root-of-trust shares --share-set", "shares", "other")
 
 
 def use_common_shares(scene: Scene, machine: Machine) -> None:
@@ -218,7 +218,7 @@ def use_common_shares(scene: Scene, machine: Machine) -> None:
 
 def _change_shares(scene: Scene, machine: Machine, command: str, old: str, new: str) -> None:
     shares = "".join(file.read_text() for name in (old, new) for file in scene.lab.media.glob(f"vault/{name}/share-[12]-*.txt"))
-    scene.lab.admins.run(machine, f"strongroom {command} --share-set {VAULT}/{new}", shares)
+    scene.lab.admins.run(machine, f"strongroom {command} {VAULT}/{new}", shares)
 
 
 def external_key(operation: str) -> Harm:

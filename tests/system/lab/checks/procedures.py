@@ -93,7 +93,7 @@ PROCEDURES = [
         f"{RESTORE} --drill",
         "x",
         "single",
-        after=check("x", "strongroom ready && ! strongroom backup region list | grep offsite"),
+        after=check("x", "strongroom ready && ! strongroom backup repository list | grep offsite"),
     ),
     Procedure("backup", f"backup create --region {REGION}", start="single", makes_another=True),
     Procedure(
@@ -106,15 +106,15 @@ PROCEDURES = [
     ),
     Procedure(
         "new-repository",
-        f"backup region set --repository /media/offsite-new --region-key {VAULT}/backups.key",
+        f"backup repository set /media/offsite-new --region-key {VAULT}/backups.key",
         before=check("a", "mkdir /media/offsite-new"),
         after=check_new_repository,
         rival_on="b",
     ),
-    Procedure("cluster-key", f"cluster rotate-key {ALICE}", rival_on="b", makes_another=True),
-    Procedure("metadata-key", f"kms rotate-key {ALICE}", rival_on="b", makes_another=True),
+    Procedure("cluster-key", f"cluster key rotate {ALICE}", rival_on="b", makes_another=True),
+    Procedure("metadata-key", f"kms rotate {ALICE}", rival_on="b", makes_another=True),
     Procedure("app-create", f"app create shop --out new.bundle {ALICE}", after=promise_bundle),
     Procedure("app-rotate", f"app rotate web --out new.bundle {ALICE}", after=promise_bundle),
     Procedure("endpoint-certificate", "endpoint certificate renew", start="single"),
-    Procedure("identity-cas", f"certificate renew-roots {ROOTS}", start="single", after=check("a", f"strongroom certificate renew-hsms {ROOTS}")),
+    Procedure("identity-cas", f"ceremony renew {ROOTS}", start="single", after=check("a", f"strongroom hsm certificate renew {ROOTS}")),
 ]

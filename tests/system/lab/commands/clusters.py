@@ -22,7 +22,7 @@ SIGN_REQUEST = (
 SHOWN_SERIAL = "openssl s_client -connect $(hostname -I | tr -d ' '):2223 </dev/null 2>/dev/null | openssl x509 -noout -serial"
 
 # The servers delete the folder former-logs-… when they have copied the logs.
-USES_NEW_REPOSITORY = "strongroom backup region list | grep offsite-new && ! ls -d strongroom/regions/*/former-logs-*"
+USES_NEW_REPOSITORY = "strongroom backup repository list | grep offsite-new && ! ls -d strongroom/regions/*/former-logs-*"
 
 
 def serves(scene: Scene, machine: Machine) -> bool:
@@ -131,7 +131,7 @@ DISASTERS = Chain(
 TRUST = Chain(
     "trust",
     [
-        Row(f"cluster rotate-key {ALICE}", changes(EPOCH), "--every 0", needs_approval=True, makes_another=True),
+        Row(f"cluster key rotate {ALICE}", changes(EPOCH), "--every 0", needs_approval=True, makes_another=True),
         Row(
             "hsm restart $HSM",
             changes("stat -c %y strongroom/hsms/*/control.sock"),
@@ -143,16 +143,16 @@ TRUST = Chain(
         Row(
             "hsm set-root-of-trust", changes("sha256sum strongroom/hsms/*/root.json"), "--share-set /media/allow.json", makes_another=True, on="c", seen_on="c"
         ),
-        Row("certificate request --out cluster.csr", succeeds("openssl req -noout -verify -in cluster.csr"), "--out /proc/missing/x", seen_on="a"),
+        Row("cluster certificate request --out cluster.csr", succeeds("openssl req -noout -verify -in cluster.csr"), "--out /proc/missing/x", seen_on="a"),
         Row(
-            f"certificate renew-cluster --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}",
+            f"cluster certificate renew --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}",
             changes(SHOWN_SERIAL),
             "--trust-anchor /media/db/ca.crt",
             before=SIGN_REQUEST,
         ),
-        Row(f"certificate renew-client-ca --trust-anchor {CUSTOMER_CA} {ADMINS}", shows("certificate list", "client-ca"), "--replace-anchor 9", on="b"),
-        Row(f"certificate renew-roots {ROOTS}", changes(f"sha256sum {VAULT}/roots/*.crt"), "--ceremony /media", seen_on="a"),
-        Row(f"certificate renew-hsms {ROOTS}", changes("sha256sum strongroom/hsms/*/owner-hardware.crt"), "--hsm hsm-aaaaaaaaaaa", on="c", seen_on="c"),
+        Row(f"cluster client-ca renew --trust-anchor {CUSTOMER_CA} {ADMINS}", shows("certificate list", "client-ca"), "--replace-anchor 9", on="b"),
+        Row(f"ceremony renew {ROOTS}", changes(f"sha256sum {VAULT}/roots/*.crt"), "--ceremony /media", seen_on="a"),
+        Row(f"hsm certificate renew {ROOTS}", changes("sha256sum strongroom/hsms/*/owner-hardware.crt"), "--hsm hsm-aaaaaaaaaaa", on="c", seen_on="c"),
         Row("shares create --out shares --threshold 2 --holders dan,eva", succeeds("test -s shares/share-2-eva.txt"), "--threshold 3", seen_on="a"),
         Row("ceremony create --out roots --no-passphrase", succeeds("test -s roots/owner-root.crt"), "--out /proc/missing", seen_on="a"),
         Row(
@@ -199,22 +199,22 @@ BACKUPS = Chain(
             before=lambda scene: (scene.lab["c"].disk / "web.password").write_text(scene.promises.logins["web"].split(":")[1]),
         ),
         Row(
-            f"backup region set --repository /media/offsite-new --region-key {VAULT}/backups.key",
+            f"backup repository set /media/offsite-new --region-key {VAULT}/backups.key",
             succeeds(f"{USES_NEW_REPOSITORY} && strongroom backup list --repository /media/offsite-new | grep $MADE"),
-            "--repository /proc/missing",
+            "/proc/missing",
             needs_approval=True,
             within=2 * SETTINGS,
             before="mkdir /media/offsite-new",
         ),
         Row(
-            f"backup region expire {REGION} --cluster $LOST --yes",
+            f"backup repository expire --region {REGION} --cluster $LOST --yes",
             succeeds('find /media/offsite-new -name "$BACKUP.*" -empty | grep .'),
             "--keep-days 9999",
             seen_on="a",
             before=leave_lost_backups,
         ),
         Row(
-            f"backup region keep {REGION} --cluster $LOST",
+            f"backup repository keep --region {REGION} --cluster $LOST",
             succeeds('! find /media/offsite-new -name "$BACKUP.*" -empty | grep .'),
             "--cluster cluster-aaaaaaaaaaa",
             seen_on="a",

@@ -75,7 +75,7 @@ def sends_events(scene: Scene, machine: Machine) -> bool:
 RENEWED = "hsms/*/owner-hardware.crt hsms/*/manufacturer-hardware.crt hsms/*/cluster.crt client/customerCA.crt endpoint/server.crt"
 
 UPGRADE = Job("upgrade", "upgrade </dev/null", patch, runs_installed_code)
-SHARES = Job("shares", f"shares replace --share-set {VAULT}/next --no-wait <{VAULT}/both-shares", create_shares, has_new_shares, hand_out_shares)
+SHARES = Job("shares", f"shares replace {VAULT}/next --no-wait <{VAULT}/both-shares", create_shares, has_new_shares, hand_out_shares)
 CERTIFICATES = Job(
     "certificates",
     "certificate renew --no-wait",
@@ -91,7 +91,7 @@ REPOSITORY = Job(
 RECEIVER = Job("receiver", "audit receiver create siem --to $RECEIVER --ca /media/receiver.crt --no-wait", start_receiver, sends_events)
 JOBS = [UPGRADE, SHARES, CERTIFICATES, REPOSITORY, RECEIVER]
 
-SET_ADDRESS = f"machine set-address --address {NEW_ADDRESS} --no-wait"
+SET_ADDRESS = f"machine set-address {NEW_ADDRESS} --no-wait"
 
 
 def add_address(scene: Scene) -> None:
@@ -105,7 +105,7 @@ def fail_on_b(scene: Scene, folder: str) -> None:
     lab["b"].run(f"mount -t tmpfs empty /media/{folder}")  # like a mount point without its mount
     result = lab.admins.attempt(lab["a"], f"strongroom backup move /media/{folder} --no-wait")
     assert result.code == 1 and "has stopped at b" in result.text, result.text
-    assert f"/media/{folder}" not in lab["a"].run("strongroom backup region list")
+    assert f"/media/{folder}" not in lab["a"].run("strongroom backup repository list")
     lab["b"].run(f"umount /media/{folder}")
 
 
@@ -121,13 +121,13 @@ ROUTINE = Chain(
         Row("job cancel", lacks("status --json || :", "job-failed"), "--cluster cluster-aaaaaaaaaaa", on="c", before=lambda scene: fail_on_b(scene, "unwanted")),
         Row(
             "job continue",
-            shows("backup region list", "/media/wanted"),
+            shows("backup repository list", "/media/wanted"),
             "--cluster cluster-aaaaaaaaaaa",
             on="c",
             makes_another=True,
             before=lambda scene: fail_on_b(scene, "wanted"),
         ),
-        SHARES.row("--share-set /media/allow.json"),
+        SHARES.row("/media/allow.json"),
     ],
     after=hand_out_shares,
 )
@@ -138,7 +138,7 @@ ADDRESS = Chain(
         Row(
             SET_ADDRESS,
             lambda scene, machine: shows("status", rf"^c .*{NEW_ADDRESS} +(voter|leader) +active +ok")(scene, machine) and serves(scene, machine),
-            "--address 10.0.0.99",
+            "10.0.0.99",
             needs_approval=True,
             keeps="c/strongroom/clusters/ c/strongroom/journal.json",
             on="c",

@@ -107,7 +107,7 @@ KMS = Chain(
         ),
         Row(f"kms create {ALICE}", works(USE_KEY), needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
         Row(
-            f"kms rotate-key {ALICE}",
+            f"kms rotate {ALICE}",
             changes(f"strongroom kms domain-key list {ALICE} | wc -l"),
             "--every 0",
             needs_approval=True,
@@ -115,9 +115,9 @@ KMS = Chain(
             makes_another=True,
             on="b",
         ),
-        Row(f"kms set-aside {ADMINS}", works(as_admin("kms", "list_keys")), "--give-up keys/none", within=SETTINGS, before=damage_key),
+        Row(f"kms record set-aside {ADMINS}", works(as_admin("kms", "list_keys")), "--give-up keys/none", within=SETTINGS, before=damage_key),
         Row(
-            f"kms restore-records --from-dir /srv/rescue {ADMINS}",
+            f"kms record restore --from-dir /srv/rescue {ADMINS}",
             works(as_admin("kms", "describe_key", KeyId="alias/new")),
             "--from-dir /media",
             before=restore_beside,
@@ -137,14 +137,14 @@ TRANSFERS = Chain(
             before=start_partner,
         ),
         Row(
-            "kms send-key $KEY --address-file /media/lab.address --out /media/parcel",
+            "kms key send $KEY --address-file /media/lab.address --out /media/parcel",
             succeeds("test -s /media/parcel"),
             "--address-file /media/allow.json",
             on="d",
             seen_on="d",
             before="cp strongroom/env saved; echo export AWS_REGION=eu-west-3 >>strongroom/env",
         ),
-        Row("kms receive-key /media/parcel", works(describe_key), "/media/allow.json", on="b"),
+        Row("kms key receive /media/parcel", works(describe_key), "/media/allow.json", on="b"),
         Row(f"kms partner delete paris {ALICE}", lacks(f"kms partner list {ALICE}", "paris"), "other", needs_approval=True, on="c"),
         Row(
             "kms seed seed.yaml",

@@ -58,9 +58,9 @@ def has_moved(scene: Scene, machine: Machine) -> bool:
 ENDPOINT = Chain(
     "endpoint",
     [
-        Row("endpoint origins set --allow https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "--allow 'not an origin'"),
-        Row("endpoint proxies set --allow 10.0.0.77", shows("endpoint proxies show", "10.0.0.77"), "--allow 10.0.0.777", needs_approval=True, on="b"),
-        Row("endpoint proxies set --none", lacks("endpoint proxies show", "10.0.0.77"), "--allow 10.0.0.78", on="c"),
+        Row("endpoint origins set https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "'not an origin'"),
+        Row("endpoint proxies set 10.0.0.77", shows("endpoint proxies show", "10.0.0.77"), "10.0.0.777", needs_approval=True, on="b"),
+        Row("endpoint proxies set --none", lacks("endpoint proxies show", "10.0.0.77"), "10.0.0.78 --none", on="c"),
         Row("console enable", succeeds(CONSOLE), "--idle-minutes 0", within=SETTINGS),
         Row(
             "console login",
@@ -72,7 +72,7 @@ ENDPOINT = Chain(
             saves={"LINK": r"(https?://\S+)"},
         ),
         Row(
-            "console oidc set --issuer https://issuer.example --client-id lab --group-role staff=job",
+            "console oidc set https://issuer.example --client-id lab --group-role staff=job",
             succeeds("grep -r issuer.example strongroom/console"),
             "--group-role staff=missing",
             needs_approval=True,

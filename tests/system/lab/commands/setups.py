@@ -44,7 +44,7 @@ BY_HAND = Chain(
         ),
         OnD("endpoint create --address 10.0.0.14", succeeds("curl -sSk https://10.0.0.14:2226/healthz"), "--address 10.0.0.99"),
         OnD(
-            f"fips use --fips-module {FIPS}/fips.so --fips-config {FIPS}/fips.cnf --fips-certificate 4985",
+            f"fips enable --fips-module {FIPS}/fips.so --fips-config {FIPS}/fips.cnf --fips-certificate 4985",
             succeeds("grep fips.so strongroom/hsms/*/hsm.json && grep 'certificate.*4985' strongroom/hsms/*/hsm.json"),
             "--fips-config /media/allow.json",
         ),
@@ -59,7 +59,7 @@ SETUPS = Chain(
         Row("init --answers answers.json --yes", succeeds("strongroom ready"), "--host-name 'two words'", on="y", seen_on="y", before=write_other_answers),
         OnD("dev --dir dev -- true", succeeds("test -e dev/strongroom.json"), "--dir /media"),
         OnX("quickstart --store etcd", succeeds("strongroom ready"), "--hsms 0"),
-        OnX("certificate renew-etcd", changes("find strongroom/clusters/*/etcd -name '*.crt' | sort | xargs sha256sum"), "--cluster cluster-aaaaaaaaaaa"),
+        OnX("etcd certificate renew", changes("find strongroom/clusters/*/etcd -name '*.crt' | sort | xargs sha256sum"), "--cluster cluster-aaaaaaaaaaa"),
         OnX(
             f"hsm host create 10.0.0.21 --zone z --reach 'sh -c' --remote-dir /srv/pool {ETCD_FILES}",
             succeeds("grep /srv/pool strongroom/hosts.json"),

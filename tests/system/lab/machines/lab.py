@@ -34,7 +34,7 @@ RELEASED_NAMES = {
     "shares create": "ceremony shares",
     "config show": "config",
     "backup create": "backup",
-    "endpoint proxies set": "endpoint proxies",
+    "endpoint proxies set": "endpoint proxies --allow",
     "machine delete": "machine remove",
 }
 

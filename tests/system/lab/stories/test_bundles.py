@@ -105,7 +105,7 @@ def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
     for kind in COMMANDS:
         start_program(scene, kind)
 
-    a.run(f"strongroom iam key delete {access_key_of(client).split(':')[0]}")
+    a.run(f"strongroom iam access-key delete {access_key_of(client).split(':')[0]}")
     client.wait_until_refuses(CONNECT, "stale: .* refuses its access key")
     assert "is stale" in client.run(page("client") + " 2>&1")
     client.run("""jq '.pin = "web:former-password"' web.bundle >old.bundle""")
@@ -164,7 +164,7 @@ def test_repeated_connect_keeps_edits_and_never_goes_back(scene: Scene) -> None:
     a.run("strongroom endpoint certificate renew --new-ca")
     for name in "bc":
         lab[name].run("strongroom endpoint certificate renew")
-    a.run("strongroom app bundle --out /media/new.bundle")
+    a.run("strongroom bundle create --out /media/new.bundle")
     client.wait_until_succeeds(f"{connect} --update-from /media/new.bundle")
     trusted, repaired = client.run(f"cat {cas}"), client.run(state)
     assert stolen not in trusted and (lab.media / "next.crt").read_text().strip() in trusted

@@ -82,7 +82,7 @@ def test_hsm_joins_despite_wrong_input_and_is_removed(lab: Lab) -> None:
 
     # Both machines have the same keys, the same account and the same CA.
     site.serve(b, f"--name {OTHER_NAME}")
-    b.run(f"strongroom kms rotate-key {ADMIN}")
+    b.run(f"strongroom kms rotate {ADMIN}")
     promises.add_kms_key(lab, "a", "late")
     wait_for("the key on b", lambda: not faults_of(probe(lab, promises, "b")))
     assert len({Services(lab, one.address).aws(access_key_of(one), "sts", "get_caller_identity")["Account"] for one in (a, b)}) == 1
@@ -188,7 +188,7 @@ def test_backups_without_an_enrolled_kms_server_restore_everything(lab: Lab) -> 
     x.boot()
     restore("--backup /media/no-server.backup")
     assert_same_endpoint_ca(a, x)
-    list_keys = "set -o pipefail; strongroom iam key list --json 2>/dev/null | jq -r '.[].access_key_id'"
+    list_keys = "set -o pipefail; strongroom iam access-key list --json 2>/dev/null | jq -r '.[].access_key_id'"
     assert x.run(list_keys) == a.run(list_keys)
     x.run("strongroom cluster delete --yes")
 

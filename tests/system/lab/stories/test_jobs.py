@@ -70,9 +70,9 @@ def test_waiting_command_holds_up_no_other_job(scene: Scene, job: jobs.Job) -> N
     [
         (jobs.CERTIFICATES, f"{jobs.CERTIFICATES.line} --keep-cluster-certificate"),
         (jobs.REPOSITORY, "backup move /media/offsite --no-wait"),
-        (jobs.REPOSITORY, f"backup region set --repository /media/offsite --region-key {VAULT}/backups.key"),
+        (jobs.REPOSITORY, f"backup repository set /media/offsite --region-key {VAULT}/backups.key"),
         (jobs.RECEIVER, jobs.RECEIVER.line.replace("siem", "other")),
-        (jobs.SHARES, f"shares replace --share-set {VAULT}/shares --no-wait"),
+        (jobs.SHARES, f"shares replace {VAULT}/shares --no-wait"),
     ],
     ids=["certificates", "repository", "region-store", "receiver", "shares"],
 )
@@ -107,8 +107,8 @@ def test_returning_machine_keeps_the_certificate_that_admins_have_installed_sinc
     assert "stays open" in lab.admins.attempt(a, f"strongroom {jobs.CERTIFICATES.line}").text
 
     # This certificate ends before the job's one.
-    a.run(f"strongroom certificate request --out cluster.csr && {SIGN_REQUEST}")
-    a.run(f"strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}")
+    a.run(f"strongroom cluster certificate request --out cluster.csr && {SIGN_REQUEST}")
+    a.run(f"strongroom cluster certificate renew --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}")
     installed = a.run("openssl x509 -in cluster.crt -noout -serial")
 
     lab.start("c")
@@ -174,7 +174,7 @@ def test_machine_serves_at_its_old_address_until_admins_approve_the_new_one(scen
 def test_machine_keeps_its_address_if_another_one_fails_while_the_admins_decide(scene: Scene) -> None:
     lab, c = scene.lab, scene.lab["c"]
     jobs.add_address(scene)
-    move = c.begin(f"strongroom machine set-address --address {jobs.NEW_ADDRESS}")
+    move = c.begin(f"strongroom machine set-address {jobs.NEW_ADDRESS}")
     wait_for("the request", lambda: REQUEST.search(move.text))
     lab.cut_power("b")
     lab["a"].wait_until_succeeds("strongroom ready")
@@ -189,7 +189,7 @@ def test_two_machines_that_move_together_keep_serving(scene: Scene) -> None:
     moves = {}
     for name, address in addresses.items():
         lab[name].add_address(address)
-        moves[name] = lab[name].begin(f"strongroom machine set-address --address {address}")
+        moves[name] = lab[name].begin(f"strongroom machine set-address {address}")
     wait_for("the requests", lambda: all(REQUEST.search(move.text) for move in moves.values()))
     assert all(at_once(lambda move: lab.admins.approve(move.text, lab["a"]), moves.values()))
 

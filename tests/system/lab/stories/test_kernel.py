@@ -119,7 +119,7 @@ def add_volume(scene: Scene) -> None:
     a = scene.lab["a"]
     a.run("strongroom iam user create volumes")
     user = f"arn:aws:iam::{a.run('strongroom iam account list').split()[0]}:user/volumes"
-    key = json.loads(a.run("strongroom iam key create --user volumes --json"))
+    key = json.loads(a.run("strongroom iam access-key create --user volumes --json"))
     a.run(f". {a.dir}/env; mkdir /var/data; strongroom volume create /var/data.volume --size 64M --kms-key alias/{list(scene.promises.ciphertexts)[-1]} --grantee {user}")
     own_key = f"AWS_ACCESS_KEY_ID={key['access_key_id']} AWS_SECRET_ACCESS_KEY={key['secret_access_key']}"
     a.run(f". {a.dir}/env; umask 077; env {own_key} | grep ^AWS_ >/etc/volume-data.env")

@@ -127,7 +127,7 @@ def test_faults_of_another_machine_stop_changes(scene: Scene) -> None:
     harms.set_clock("+2d")(scene, c)
     c.wait_until_refuses("strongroom ready", "minutes ahead of")
     time.sleep(6)  # one round of the servers
-    assert a.run("strongroom iam key list | grep -cw web").strip() == "2"
+    assert a.run("strongroom iam access-key list | grep -cw web").strip() == "2"
     a.assert_refuses(STATUS, "minutes ahead of")
 
     # A recovery at another address is refused at once (k3s 4296).

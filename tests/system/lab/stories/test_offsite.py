@@ -95,7 +95,7 @@ def outrank_a_trial(lab: Lab, source: str, backup: str) -> None:
     trial.cut_power()
     restored.wait_until_refuses(STATUS, "would choose .* of epoch 3")
     for _ in range(2):
-        restored.run(f"strongroom cluster rotate-key {ADMIN}")
+        restored.run(f"strongroom cluster key rotate {ADMIN}")
     back_up(restored)
     restored.run(STATUS)
     assert "It has epoch 4" in restored.run(f"strongroom restore {source} --dir empty --dry-run")
@@ -105,7 +105,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     site, a, b, c, x = Site(lab), lab["a"], lab["b"], lab["c"], lab["x"]
     promises = site.create_with_kms()
     minio = Minio(lab, site.services)
-    choose, writer, root = "strongroom backup region set --repository", minio.options("vault", "writer"), minio.options("vault", "root")
+    choose, writer, root = "strongroom backup repository set", minio.options("vault", "writer"), minio.options("vault", "root")
     a.run(f"{choose} {minio.options('locked', 'root')} {KEY}")
     first = back_up(a)
     assert " DEL " not in minio.run("ls --versions s3/locked/site/"), "a delete marker hides the locked probe"

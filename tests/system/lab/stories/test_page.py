@@ -108,7 +108,7 @@ def test_site_is_restored_elsewhere(scene: Scene) -> None:
     for name in ("alice", "bob"):
         lab[name].run(f"strongroom approve --key {name}.key --address {x.address}")
 
-    x.run("strongroom app bundle --out /media/new.bundle")
+    x.run("strongroom bundle create --out /media/new.bundle")
     for name in ("alice", "bob"):
         lab[name].run(f"strongroom approve --key {name}.key --update-from /media/new.bundle")
     run_while_admins_approve(lab, y, lab.invite(y, x))

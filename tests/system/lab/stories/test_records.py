@@ -46,11 +46,11 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
     old_key = json.loads((lab.media / f"offsite/{old}.json").read_text())["region_key_id"]
     present = f"/media/{place} --key {VAULT}/new.key"
     (lab.media / place).mkdir(exist_ok=True)
-    lab.admins.run(a, f"strongroom backup region set --repository {present}")
+    lab.admins.run(a, f"strongroom backup repository set {present}")
     answered.append(call(scene, "b"))
     a.wait_until_succeeds(f"""jq -se 'any(.backup.named_key // "{old_key}" | . != "{old_key}")' /media/{place}/backup-*.json""")
     a.wait_until_shows(SEARCH, answered[-1])
-    wait_for("the copies", lambda: all("Keep the former" not in lab[name].run("strongroom backup region list") for name in "abc"))
+    wait_for("the copies", lambda: all("Keep the former" not in lab[name].run("strongroom backup repository list") for name in "abc"))
 
     lab.cut_power("abc")
     x.boot()
@@ -68,7 +68,7 @@ def test_auditor_without_a_machine_gets_the_calls_of_all_machines(scene: Scene) 
     lab, a = scene.lab, scene.lab["a"]
     lab.admins.run(a, f"strongroom user create audrey --role auditor --password-file {VAULT}/new.password {ALICE}")
     keys = [scene.promises.kms(lab, name, "create_key")["KeyMetadata"]["KeyId"] for name in "abc"]
-    a.run("strongroom app bundle --out /media/auditor.bundle")
+    a.run("strongroom bundle create --out /media/auditor.bundle")
 
     # The command fails if the evidence has a gap.
     lab.client.run(f"strongroom evidence create --out /media/report --bundle /media/auditor.bundle --as audrey --as-password-file {VAULT}/new.password")

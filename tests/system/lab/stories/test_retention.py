@@ -11,7 +11,7 @@ from probe.services import Services
 from snapshots import Snapshots
 
 CAPACITY = "curl -s http://{}:9223/metrics | grep '^strongroom_audit_capacity_bytes.* {}$'"
-NEW_REPOSITORY = f"strongroom backup region set --repository /media/elsewhere --region-key {VAULT}/backups.key"
+NEW_REPOSITORY = f"strongroom backup repository set /media/elsewhere --region-key {VAULT}/backups.key"
 
 
 def test_shorter_retention_waits_for_admins(lab: Lab, snapshots: Snapshots) -> None:
@@ -52,7 +52,7 @@ def test_shorter_retention_waits_for_admins(lab: Lab, snapshots: Snapshots) -> N
 
     a.run("mkdir /media/elsewhere")
     assert lab.admins.approve(a.assert_refuses(NEW_REPOSITORY, "Admins must approve"), a)
-    a.run(f"! strongroom backup region list | grep elsewhere && {NEW_REPOSITORY}")
+    a.run(f"! strongroom backup repository list | grep elsewhere && {NEW_REPOSITORY}")
 
     # A trial removes the repository from its copy of the records. The admins' acceptance covers that.
     lab["x"].boot()

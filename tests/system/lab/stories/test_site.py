@@ -45,7 +45,7 @@ def test_losses_keep_every_key_credential_and_setting(lab: Lab) -> None:
 
     # A stopped machine changes nothing, and a cold start of all three loses nothing.
     b.run("strongroom stop")
-    b.assert_refuses(f"strongroom iam key delete {promises.access_keys['web'].split(':')[0]}", "several machines")
+    b.assert_refuses(f"strongroom iam access-key delete {promises.access_keys['web'].split(':')[0]}", "several machines")
     lab.cut_power("abcy")
     site.start_etcd()
     lab.power_on("cba")
@@ -54,7 +54,7 @@ def test_losses_keep_every_key_credential_and_setting(lab: Lab) -> None:
     hsm, server = a.hsm, server_of(a)
     a.erase()
     b.run(f"strongroom hsm delete {hsm} {ADMIN}")
-    assert "kms rotate-key" not in b.run(f"strongroom kms server delete {server} {ADMIN}")
+    assert "kms rotate" not in b.run(f"strongroom kms server delete {server} {ADMIN}")
     assert_all_is_there(site, promises, "b")
 
     site.restore(c, back_up(c))
@@ -71,7 +71,7 @@ def test_cluster_without_a_kms_shares_its_settings(lab: Lab) -> None:
         return bool(site.call_cloudhsm(machine, "describe_clusters")["Clusters"][0]["BackupRetentionPolicy"] == RETENTION)
 
     def wait_for_settings(machine: Machine) -> None:
-        machine.wait_until_succeeds("strongroom backup region list | grep /media/offsite")
+        machine.wait_until_succeeds("strongroom backup repository list | grep /media/offsite")
         machine.wait_until_succeeds("""jq -e '.accounts["*"]' strongroom/key-rules.json && jq -e '.audit.capacityMiB == 9000' strongroom/hsms/*/hsm.json""")
         wait_for("the retention", lambda: has_retention(machine))
 
@@ -101,7 +101,7 @@ def test_cluster_without_a_kms_shares_its_settings(lab: Lab) -> None:
     assert is_kept(a)
 
     b.run("strongroom stop && mkdir /media/elsewhere")
-    b.assert_refuses(f"strongroom backup region set {REGION} --repository /media/elsewhere --region-key /media/region.key", "several machines")
+    b.assert_refuses(f"strongroom backup repository set /media/elsewhere --region {REGION} --region-key /media/region.key", "several machines")
     b.run("strongroom up")
 
     hsm = a.hsm

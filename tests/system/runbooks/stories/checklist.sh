@@ -23,7 +23,7 @@ needs_backup() { # COMMAND…
 }
 
 entry "Each kind of change makes a backup due, and the use of keys does not"
-needs_backup approved strongroom iam key create --user admin
+needs_backup approved strongroom iam access-key create --user admin
 needs_backup as web key delete --filter attr.label=orders.pub
 needs_backup strongroom endpoint certificate renew
 echo bob-secret-2 >secrets/bob.new

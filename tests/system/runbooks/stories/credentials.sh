@@ -21,13 +21,13 @@ keys_work
 
 entry "A certificate has expired"
 # An HSM accepts only a valid certificate. So this one lasts a few seconds, and longer if the machine is too slow for that.
-strongroom certificate request --out short.csr
+strongroom cluster certificate request --out short.csr
 printf '%s\n' '[ca]' database=index serial=serial policy=names unique_subject=no '[names]' commonName=supplied >ca.conf
 touch index
 for seconds in 3 6 12 24 48 96; do
     openssl ca -batch -notext -config ca.conf -name ca -md sha256 -rand_serial -preserveDN -outdir . -in short.csr -out short.crt \
         -cert vault/ca/customerCA.crt -keyfile vault/ca/customerCA.key -passin file:secrets/roots -enddate "$(date -ud "$seconds seconds" +%y%m%d%H%M%SZ)"
-    ! typed strongroom certificate renew-cluster --signed-cert short.crt --trust-anchor vault/ca/customerCA.crt --as alice --as bob || break
+    ! typed strongroom cluster certificate renew --signed-cert short.crt --trust-anchor vault/ca/customerCA.crt --as alice --as bob || break
 done
 eventually refused "certificate expired" strongroom status
 eventually refused expired signs web
@@ -53,7 +53,7 @@ keys_work
 entry "An admin leaves"
 typed strongroom user create carol --role admin --as alice --approval carol.token
 strongroom iam user create carol
-approved strongroom iam key create --user carol >carol.keys
+approved strongroom iam access-key create --user carol >carol.keys
 typed strongroom admin create dave
 typed strongroom admin create dave --from dave.admin --as alice
 typed strongroom admin delete carol --as alice

@@ -7,21 +7,21 @@ set_up shares
 entry "An HSM's disk is stolen"
 stolen=$(hsm hsm) epoch=$(hsm epoch)
 HSM=$stolen block 1 2
-strongroom app bundle --out replaced.bundle
+strongroom bundle create --out replaced.bundle
 strongroom approve --key vault/admins/alice.key --update-from replaced.bundle </dev/null
 HSM=$stolen block 3 4
 lacks "$stolen"
 [ "$(hsm epoch)" -gt "$epoch" ]
 keys_work
 follow_hsm() { edit_json vault/admins/cluster.bundle ".hsms = [\"$(hsm address):2223\"]"; }
-admins_can_approve() { approved strongroom iam key create --user "$1" >/dev/null; } # IAM-USER
+admins_can_approve() { approved strongroom iam access-key create --user "$1" >/dev/null; } # IAM-USER
 admins_can_approve admin
 
 entry "A share or a passphrase leaks"
 typed strongroom ceremony shares --out "$work/shm/shares" --threshold 2 --holders ana,ben,dora
 mv shm/shares secrets/shares.new
 cp secrets/shares.new/share-set.json .
-typed strongroom shares replace --share-set share-set.json
+typed strongroom shares replace share-set.json
 replace_secret shares
 typed strongroom backup test --ceremony "$work/vault/roots" --as alice --as bob --user web # the job's own backup
 shows 'has passed the test'
@@ -40,10 +40,10 @@ typed approved cloudhsm-cli cluster certificate request --next-key --no-wait --p
 new_hash=$(grep -oE -m 1 '[0-9a-f]{64}' out)
 typed openssl x509 -req -in next.csr -CA "$ca.crt" -CAkey "$ca.key" -days 3652 -out next.crt
 typed configure-cli --next-cluster-key "$new_hash"
-typed strongroom certificate renew-cluster --signed-cert next.crt --trust-anchor "$ca.crt" --as alice --wait
+typed strongroom cluster certificate renew --signed-cert next.crt --trust-anchor "$ca.crt" --as alice --wait
 typed configure-cli -a "$address"
 refused "is stale" strongroom connect idle.bundle --dir updated
-strongroom app bundle --out new.bundle
+strongroom bundle create --out new.bundle
 strongroom connect idle.bundle --dir updated --update-from new.bundle
 strongroom approve --key vault/admins/alice.key --update-from new.bundle </dev/null
 diff <(tls_key "$address") <(openssl x509 -in next.crt -noout -pubkey)

@@ -38,7 +38,7 @@ public static class BackupFindings
 
     /// <summary>Says what to do if backups do not reach a repository.</summary>
     public static string ToReachRepository(string retry) =>
-        $"Repair the repository, or choose another with `strongroom backup region set`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+        $"Repair the repository, or choose another with `strongroom backup repository set`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
 
     private static IEnumerable<Finding> FindingsOf(string directory, BackupStatus status)
     {
@@ -94,7 +94,7 @@ public static class BackupFindings
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{create}",
             BackupProblemKind.Outranked =>
                 "If a disk or a snapshot was put back, that backup has keys that the cluster lacks. Start and unseal all machines, and follow docs/operate/old-disks.md.\n"
-                    + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{create}",
+                    + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster key rotate` until the cluster has a higher epoch, and then:\n{create}",
             BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{create}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ToContinueRestore(layout, status.Cluster) ?? ToUseKms(layout),

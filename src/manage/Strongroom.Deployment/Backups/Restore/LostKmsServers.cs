@@ -13,12 +13,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// credentials, because a restore is not evidence of a theft.
 /// </summary>
 /// <param name="layout">A deployment whose KMS serves.</param>
-internal sealed class LostKmsServers(
-    Layout layout,
-    DeployedCluster cluster,
-    IProgress<ProgressReport> progress,
-    TimeProvider time
-)
+internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
     /// <param name="askAdmins">Returns the admins' passwords. Null if the command must not ask for them.</param>
     public async Task WithdrawAsync(Func<WireAdminWord[]>? askAdmins, CancellationToken cancel)
@@ -48,7 +43,7 @@ internal sealed class LostKmsServers(
         }
 
         progress.Line("This KMS server has the identity from the backup. If the old machine was stolen, replace it:");
-        progress.Command(OwnCommand.In(layout, "kms rotate-key"));
+        progress.Command(OwnCommand.In(layout, "kms rotate"));
     }
 
     // Stops at the first failure, which leaves the other servers in the queue.

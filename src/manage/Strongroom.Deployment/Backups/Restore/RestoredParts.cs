@@ -143,7 +143,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
         if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } place)
         {
-            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup region set` sends them elsewhere.");
+            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup repository set` sends them elsewhere.");
             return;
         }
 
@@ -162,7 +162,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             if (takesRepositories && source?.Store.Store is { } sourceStore && sourceStore != place.Store)
             {
                 progress.Warning(
-                    $"That was the repository when the backup was made. If {sourceStore} has replaced it, choose that again with `strongroom backup region set`. "
+                    $"That was the repository when the backup was made. If {sourceStore} has replaced it, choose that again with `strongroom backup repository set`. "
                         + "Give its present key with --region-key. Until then, searches lack the logs from after that change."
                 );
             }
@@ -174,7 +174,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
         catch (RefusalException refusal)
         {
-            var remedy = refusal.Remedy ?? "Make the repository available on this machine, or choose another with `strongroom backup region set`.";
+            var remedy = refusal.Remedy ?? "Make the repository available on this machine, or choose another with `strongroom backup repository set`.";
             Missing.Add(new($"{notArriving} {refusal.Message}", remedy));
         }
     }

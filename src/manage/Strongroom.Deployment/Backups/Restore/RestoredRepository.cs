@@ -13,7 +13,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// </summary>
 internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress)
 {
-    private const string CredentialsAdvice = "If these credentials can delete, choose others with `strongroom backup region set`.";
+    private const string CredentialsAdvice = "If these credentials can delete, choose others with `strongroom backup repository set`.";
 
     private readonly RegionFiles _regions = new(layout);
 
@@ -105,7 +105,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         return new(
             $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {repository.Store} has the key {newestKeyId}. "
                 + "It can't read the stored logs, and would use the replaced key for new logs and backups.",
-            $"Choose the key {newestKeyId} again: {OwnCommand.In(layout, "backup region set", Region)} --repository LOCATION --region-key FILE"
+            $"Choose the key {newestKeyId} again: {OwnCommand.In(layout, "backup repository set", "LOCATION", "--region", Region)} --region-key FILE"
         );
     }
 

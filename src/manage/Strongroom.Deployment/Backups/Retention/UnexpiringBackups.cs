@@ -34,7 +34,7 @@ public static class UnexpiringBackups
         foreach (var machine in ForeignBackups.In(record, region).Where(machine => machine.IsSilent(now)))
         {
             var subject = $"backups of {machine.Newest.Content} by a deployment that has stored none for {(now - machine.Newest.Created).Days} days";
-            var expire = OwnCommand.In(layout, "backup region expire", region, "--cluster", machine.Newest.Content);
+            var expire = OwnCommand.In(layout, "backup repository expire", "--region", region, "--cluster", machine.Newest.Content);
             var expiring = machine.Backups.Where(IsMeantToExpire).ToArray();
             var kept = expiring.Where(backup => lost.WhyKept(machine, backup, requests[backup.Backup], record) is not null);
             if (NameFirst(expiring.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)

@@ -119,7 +119,7 @@ public sealed class BackupTest(
         RequireKms(Backup, new KmsFiles(layout).Read()?.Cluster == cluster.Cluster);
         if (_newest.Store is null)
         {
-            progress.Warning("The backup would be lost with this machine. `strongroom backup region set` sends backups elsewhere.");
+            progress.Warning("The backup would be lost with this machine. `strongroom backup repository set` sends backups elsewhere.");
         }
     }
 

@@ -213,7 +213,7 @@ public sealed class LostBackups(Layout layout, string named)
     {
         if (!_regions.Stored.Contains(_region))
         {
-            throw new RefusalException($"{_region} has no backup repository.", OwnCommand.In(layout, "backup region list"));
+            throw new RefusalException($"{_region} has no backup repository.", OwnCommand.In(layout, "backup repository list"));
         }
 
         return _regions.Read(_region)!;

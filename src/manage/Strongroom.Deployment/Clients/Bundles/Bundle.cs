@@ -23,7 +23,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     /// <summary>The next step if a bundle no longer describes its cluster.</summary>
     internal const string Renewal =
-        "If the bundle is stale, run `strongroom app bundle --out new.bundle` on a machine of the cluster. Then repeat this command with --update-from new.bundle.";
+        "If the bundle is stale, run `strongroom bundle create --out new.bundle` on a machine of the cluster. Then repeat this command with --update-from new.bundle.";
 
     /// <summary>The SHA-256 of the key that the cluster has announced as its next one.</summary>
     public string? NextClusterKey { get; init; }
@@ -98,13 +98,16 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         {
             throw new RefusalException(
                 $"The bundles are for different clusters: {Cluster} and {newer.Cluster}.",
-                $"Run `strongroom app bundle` on a machine of {Cluster}."
+                $"Run `strongroom bundle create` on a machine of {Cluster}."
             );
         }
 
         if (newer.Endpoint is null && AccessKeyId is not null)
         {
-            throw new RefusalException("The new bundle has no endpoint for the access key.", "Run `strongroom app bundle` on a machine that serves the KMS.");
+            throw new RefusalException(
+                "The new bundle has no endpoint for the access key.",
+                "Run `strongroom bundle create` on a machine that serves the KMS."
+            );
         }
 
         return newer with

@@ -248,7 +248,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         {
             throw new RefusalException(
                 $"{name} already has {User.MaxKeys} access keys, which is the maximum.",
-                "If another command has just added one, repeat this command. Otherwise delete the unused one with `strongroom iam key delete`."
+                "If another command has just added one, repeat this command. Otherwise delete the unused one with `strongroom iam access-key delete`."
             );
         }
     }

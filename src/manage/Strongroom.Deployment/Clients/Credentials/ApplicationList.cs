@@ -84,7 +84,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         {
             return new(
                 $"{other.Name} is a user of the account {other.Account}, but applications belong to the first account.",
-                "End its credentials with `strongroom iam key delete`, `strongroom vault token delete` and `strongroom kmip client revoke`."
+                "End its credentials with `strongroom iam access-key delete`, `strongroom vault token delete` and `strongroom kmip client revoke`."
             );
         }
 

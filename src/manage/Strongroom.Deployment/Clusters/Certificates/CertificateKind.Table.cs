@@ -32,7 +32,7 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind Xks { get; } = new("xks", "AWS KMS refuses the XKS proxy", ReplaceFile);
     public static CertificateKind XksClientCa { get; } = new("xks-client-ca", "the XKS proxy refuses AWS KMS", ReplaceFile);
     public static CertificateKind OwnEtcd { get; } =
-        new("etcd", NoStore, (layout, dated) => OwnCommand.In(layout, "certificate renew-etcd", "--cluster", dated.Of));
+        new("etcd", NoStore, (layout, dated) => OwnCommand.In(layout, "etcd certificate renew", "--cluster", dated.Of));
     public static CertificateKind EtcdCa { get; } =
         new("etcd-ca", NoStore, (_, dated) => $"Renew the CA, and replace {dated.Source} on every machine: docs/operate/certificates.md");
     public static CertificateKind EtcdClient { get; } = new("etcd-client", NoStore, ReplaceFile);
@@ -53,14 +53,14 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public Func<Layout, DatedCertificate, string>? RenewalAfterExpiry { get; init; }
 
     private static string Request(Layout layout, DatedCertificate dated) =>
-        OwnCommand.In(layout, "certificate request", "--cluster", dated.Of, "--out", "cluster.csr");
+        OwnCommand.In(layout, "cluster certificate request", "--cluster", dated.Of, "--out", "cluster.csr");
 
     // Replacing a trust anchor disconnects its clients. So while they can still connect, the new CA is added beside it.
     private static Func<Layout, DatedCertificate, string> RenewAnchor(bool replace) =>
         (layout, dated) =>
             OwnCommand.In(
                 layout,
-                "certificate renew-client-ca",
+                "cluster client-ca renew",
                 ["--cluster", dated.Of, .. replace ? ["--replace-anchor", dated.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
             );
 

@@ -10,7 +10,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Clusters.KeyRotation;
 
 /// <summary>
-/// The procedure of <c>strongroom cluster rotate-key</c>: replaces the key under which a cluster encrypts its records. The HSMs finish an interrupted rotation
+/// The procedure of <c>strongroom cluster key rotate</c>: replaces the key under which a cluster encrypts its records. The HSMs finish an interrupted rotation
 /// by themselves. A repeated command begins another one, because the newest key may have leaked since.
 /// </summary>
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>

@@ -20,7 +20,7 @@ internal sealed class RepositorySetting(Layout layout, string region) : SharedSe
     public override string Title => $"the repository or the key for the backups of {region}";
 
     public override string ConflictRemedy =>
-        $"Choose one for all machines, and keep both keys: {OwnCommand.In(layout, "backup region set", region)} --repository LOCATION --region-key FILE";
+        $"Choose one for all machines, and keep both keys: {OwnCommand.In(layout, "backup repository set", "LOCATION", "--region", region)} --region-key FILE";
 
     public override bool IsEssential => true;
 

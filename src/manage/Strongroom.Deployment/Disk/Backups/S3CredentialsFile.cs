@@ -43,7 +43,7 @@ internal static class S3CredentialsFile
         {
             throw new RefusalException(
                 $"{file} has a session token, which would expire.",
-                "Use a permanent access key. Or give each machine its own file, and run `strongroom backup region set`."
+                "Use a permanent access key. Or give each machine its own file, and run `strongroom backup repository set`."
             );
         }
 

@@ -35,7 +35,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         }
     }
 
-    /// <summary>Returns the provider that <c>strongroom fips use</c> has chosen for new HSMs, or null.</summary>
+    /// <summary>Returns the provider that <c>strongroom fips enable</c> has chosen for new HSMs, or null.</summary>
     /// <exception cref="RefusalException">The file is damaged.</exception>
     public static FipsFiles? OfMachine(Layout layout)
     {
@@ -45,7 +45,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         }
         catch (Exception broken) when (broken is JsonException or InvalidOperationException or FormatException)
         {
-            throw new RefusalException($"{MachineFile(layout)} is damaged: {broken.Message} Run `strongroom fips use` again.", inner: broken);
+            throw new RefusalException($"{MachineFile(layout)} is damaged: {broken.Message} Run `strongroom fips enable` again.", inner: broken);
         }
     }
 
@@ -91,7 +91,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
             name is "--fips-module" or "--fips-config" && value is not "" ? Path.GetFullPath(value) : value;
     }
 
-    public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE");
+    public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips enable", "--fips-module", "FILE", "--fips-config", "FILE");
 
     /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>
     internal static string? FindHidden(string file)

@@ -218,7 +218,7 @@ public sealed class CeremonyRoots(string folder)
         if (root.NotAfter <= now)
         {
             throw new RefusalException(
-                $"The {Name(kind)} identity CA in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
+                $"The {Name(kind)} identity CA in {folder} has expired. Run `strongroom ceremony renew --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
             );
         }
 

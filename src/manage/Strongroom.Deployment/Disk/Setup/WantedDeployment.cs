@@ -106,7 +106,7 @@ public sealed record WantedHost
     public string EtcdKey { get; set; } = "/etc/etcd/hsm-host.key";
 }
 
-/// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom backup region set</c>. Paths are relative to the file.</summary>
+/// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom backup repository set</c>. Paths are relative to the file.</summary>
 public sealed record WantedRegion
 {
     public required string Store { get; init; }

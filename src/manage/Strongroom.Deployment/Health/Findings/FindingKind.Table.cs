@@ -556,7 +556,7 @@ public sealed partial record FindingKind
         Fault(
             "fips-module-failing",
             "The FIPS module would not load at an HSM's next start.",
-            "Repair the module, or name another one with `strongroom fips use`."
+            "Repair the module, or name another one with `strongroom fips enable`."
         );
     public static FindingKind FipsLenient { get; } =
         Advice("fips-lenient", "A cluster in FIPS mode allows more than the standard.", "Turn on strict-fips and require-fips-provider: docs/security/fips.md");
@@ -579,7 +579,7 @@ public sealed partial record FindingKind
         Warning(
             "share-sets-differ",
             "The HSMs of a cluster have different sets of shares.",
-            "Keep all shares. Run `strongroom shares replace --share-set FOLDER` on a machine that has the old set.",
+            "Keep all shares. Run `strongroom shares replace FOLDER` on a machine that has the old set.",
             isShared: true
         );
     public static FindingKind FewApprovers { get; } =

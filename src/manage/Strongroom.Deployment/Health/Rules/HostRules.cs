@@ -54,7 +54,7 @@ internal static class HostRules
         {
             var howToKeepNew = !host.IsMember
                 ? "If it must keep the new one, move each HSM there with `strongroom hsm set-address`."
-                : $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} --address IP";
+                : $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} ADDRESS";
             yield return new(
                 FindingKind.AddressChanged,
                 address,

@@ -86,7 +86,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         {
             throw new RefusalException(
                 $"{hsm.Hsm} serves at the address of the machine {machine.Name}, so it moves only with it.",
-                OwnCommand.In(layout, "machine set-address", "--address", address.ToString())
+                OwnCommand.In(layout, "machine set-address", address.ToString())
             );
         }
 

@@ -87,14 +87,14 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             Ensure("unseal the HSM", UnsealAsync, id: "unseal"),
             Ensure("wait until this machine serves", AwaitServingAsync, id: "await-service").WithoutLock(),
         ];
-        string[] options = ["--address", address.ToString()];
+        string[] options = [address.ToString()];
         var procedure = new Procedure(Command, steps) { Cluster = List.Cluster.Cluster, OptionsToContinue = options };
         await new ProcedureRunner(layout, progress, Time).RunAsync(procedure, cancel);
         progress.Done($"{List.Member.Name} serves at {address}");
         if (Others is [])
         {
             progress.Warning("Clients and admins on other computers know only the old address. Write a new bundle:");
-            progress.Command(OwnCommand.In(layout, "app bundle", "--out", "new.bundle"));
+            progress.Command(OwnCommand.In(layout, "bundle create", "--out", "new.bundle"));
             progress.Line("Then each of them adds `--update-from new.bundle` to `strongroom connect` or `strongroom approve`.");
             return;
         }
@@ -139,7 +139,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         {
             throw new RefusalException(
                 $"This machine's change to {begunTarget} has not finished. Finish it first:",
-                OwnCommand.In(layout, Command, "--address", begunTarget)
+                OwnCommand.In(layout, Command, begunTarget)
             );
         }
 

@@ -35,7 +35,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
 
         if (new KmsFiles(layout).Read() is null)
         {
-            progress.Warning("The KMS replaces its metadata key by itself. After that, run `strongroom iam end-sessions` on a machine with a KMS server.");
+            progress.Warning("The KMS replaces its metadata key by itself. After that, run `strongroom iam session revoke` on a machine with a KMS server.");
             return;
         }
 

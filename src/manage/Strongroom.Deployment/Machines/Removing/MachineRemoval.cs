@@ -19,7 +19,7 @@ namespace Strongroom.Deployment.Machines.Removing;
 /// </summary>
 public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> names, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    internal const string EndLoginsStep = "To end all login tickets, run `strongroom cluster rotate-key --end-logins`.";
+    internal const string EndLoginsStep = "To end all login tickets, run `strongroom cluster key rotate --end-logins`.";
 
     internal const string TheftSteps =
         "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\".";

@@ -23,7 +23,7 @@ public static class RepositoryJob
         var former = files.Read(region)
             ?? throw new RefusalException(
                 $"{region} has no backup repository that could be moved.",
-                $"{OwnCommand.In(run.Layout, "backup region set", region)} --repository LOCATION --region-key FILE"
+                $"{OwnCommand.In(run.Layout, "backup repository set", "LOCATION", "--region", region)} --region-key FILE"
             );
         if (repository.Store.TrimEnd('/') == former.Store.TrimEnd('/'))
         {

@@ -50,7 +50,7 @@ public static class UpgradeCheck
         ("0.10.0", facts =>
             If(
                 facts.Settings.Contains("require-fips-provider"),
-                "Run `strongroom fips use` on each machine that has a KMS server but no HSM. Otherwise that server stops."
+                "Run `strongroom fips enable` on each machine that has a KMS server but no HSM. Otherwise that server stops."
             )
         ),
         ("0.10.0", facts => If(facts.IsInFipsMode, "FIPS mode will refuse to derive triple DES keys. Check that no program does that.")),

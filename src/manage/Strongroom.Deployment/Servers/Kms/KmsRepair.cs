@@ -90,7 +90,7 @@ public sealed class KmsRepair(
         }
 
         progress.Line("To restore them, first restore a backup into a folder of its own, for example /srv/rescue:");
-        progress.Command(OwnCommand.In(layout, "kms restore-records", "--from-dir", "/srv/rescue"));
+        progress.Command(OwnCommand.In(layout, "kms record restore", "--from-dir", "/srv/rescue"));
     }
 
     /// <summary>Copies the records that were set aside from a folder into which a backup was restored.</summary>

@@ -12,7 +12,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Servers.Kms;
 
 /// <summary>
-/// The procedure of <c>strongroom kms rotate-key</c>: replaces the identity of this KMS server, and the key that encrypts the KMS's records. The server finishes
+/// The procedure of <c>strongroom kms rotate</c>: replaces the identity of this KMS server, and the key that encrypts the KMS's records. The server finishes
 /// an interrupted rotation by itself. A repeated command begins another one.
 /// </summary>
 /// <param name="admin">A client that is logged in as an admin of the KMS's cluster.</param>

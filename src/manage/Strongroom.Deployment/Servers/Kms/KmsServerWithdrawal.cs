@@ -13,12 +13,7 @@ namespace Strongroom.Deployment.Servers.Kms;
 /// </summary>
 /// <param name="admin">A client that is logged in as an admin of the KMS's cluster.</param>
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
-public sealed class KmsServerWithdrawal(
-    Layout layout,
-    HsmClient admin,
-    Func<ApprovedChange, Func<Task>, Task> approve,
-    IProgress<ProgressReport> progress
-)
+public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<ApprovedChange, Func<Task>, Task> approve, IProgress<ProgressReport> progress)
 {
     private const ulong NoOrder = 0;
 
@@ -44,10 +39,9 @@ public sealed class KmsServerWithdrawal(
         }
 
         progress.Line(
-            "The withdrawn server still knows the key of the KMS's records. "
-                + "To replace that key, run this on a machine with an enrolled server:"
+            "The withdrawn server still knows the key of the KMS's records. " + "To replace that key, run this on a machine with an enrolled server:"
         );
-        progress.Command(OwnCommand.In(layout, "kms rotate-key"));
+        progress.Command(OwnCommand.In(layout, "kms rotate"));
     }
 
     // Returns the epoch of the metadata key that was ordered last. An HSM of an earlier release orders none.

@@ -32,7 +32,7 @@ internal static class BackupAnswers
             return record;
         }
 
-        // `init` does not ask for the options that only `backup region set` has, so a repeated run must keep them.
+        // `init` does not ask for the options that only `backup repository set` has, so a repeated run must keep them.
         return record with
         {
             S3Authorities = record.S3Authorities ?? (present.S3Endpoint == endpoint ? present.S3Authorities : null),

@@ -81,7 +81,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         foreach (var lost in await files.DeleteLostAsync(region, records.Current, passed, cancel))
         {
             records.Change(record => record.WithoutBackup(lost));
-            log.BackupDeleted(lost, "`strongroom backup region expire` has declared its deployment lost");
+            log.BackupDeleted(lost, "`strongroom backup repository expire` has declared its deployment lost");
         }
     }
 

@@ -17,7 +17,7 @@ $ strongroom apply wanted.json
 ? yes
 ok take the prices
 ! is as wanted.json says
-$ strongroom backup region list
+$ strongroom backup repository list
 xx-west-2 $PWD/repository
 $ strongroom usage show
 backup GiB-hours EUR

@@ -78,10 +78,10 @@ $ strongroom connect second.bundle --dir client
 $ strongroom connect web.bundle --dir client
 2> this bundle has older ones. Nothing was changed.
 [exit 1]
-$ strongroom app bundle --out web.bundle
+$ strongroom bundle create --out web.bundle
 2> web.bundle already exists
 [exit 1]
-$ strongroom app bundle --out public.bundle
+$ strongroom bundle create --out public.bundle
 describes $CLUSTER. It has no secret
 strongroom connect NAME.bundle --update-from public.bundle
 $ grep -ci 'secret\|"pin"' public.bundle

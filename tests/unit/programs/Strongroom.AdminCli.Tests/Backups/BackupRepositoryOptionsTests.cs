@@ -18,7 +18,7 @@ public sealed class BackupRepositoryOptionsTests
         File.WriteAllText(folder["ca"], SmallCa.Pem);
         var options = $"--s3-endpoint https://s3.test --s3-credentials /creds --s3-ca {folder["ca"]} --s3-kms-key key";
 
-        var record = BackupRepositoryOptions.Parse(RealCommands.Root.Parse($"backup region set --repository r --region-key k {options}"), "s3://vault");
+        var record = BackupRepositoryOptions.Parse(RealCommands.Root.Parse($"backup repository set r --region-key k {options}"), "s3://vault");
 
         var expected = new RegionRecord(1, "s3://vault")
         {

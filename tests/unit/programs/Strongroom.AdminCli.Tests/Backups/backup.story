@@ -2,7 +2,7 @@ $ cp -r $KIT/. . && mkdir repository
 $ machine a
 $ strongroom init --answers answers.json
 $ export REGION_KEY=region.key
-$ strongroom backup region set --repository repository --region-key $REGION_KEY $ADMINS
+$ strongroom backup repository set repository --region-key $REGION_KEY $ADMINS
 ok xx-central-1 has its backups in $PWD/repository
 $PWD/region.key is new.
 ! is in the repository
@@ -38,7 +38,7 @@ strongroom-backup 2 $CLUSTER
 $ find $STRONGROOM_DIR/backups -name '*Z-*'
 ! .backup
 
-$ strongroom backup region list
+$ strongroom backup repository list
 xx-central-1 $PWD/repository
 $ until strongroom backup list
 fault {BACKUP} $CLUSTER
@@ -54,7 +54,7 @@ $ strongroom backup list --repository nothing
 $ strongroom backup list --s3-region eu-west-1
 2> Option '--s3-region' needs '--repository'.
 [exit 1]
-$ strongroom backup region expire xx-central-1 --cluster $CLUSTER --yes
+$ strongroom backup repository expire --region xx-central-1 --cluster $CLUSTER --yes
 2> This deployment knows no backup of $CLUSTER that another deployment has put
 [exit 1]
 
@@ -194,7 +194,7 @@ d … ACTIVE
 ! $HSM
 $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 "Plaintext": "c2VjcmV0"
-$ strongroom backup region list
+$ strongroom backup repository list
 ! repository
 $ power-off b
 
@@ -226,9 +226,9 @@ accepted as it was
 ! other identity CAs
 $ until strongroom restore --repository repository --dry-run --dir nowhere
 It has epoch 2
-$ until strongroom backup region keep xx-central-1 --cluster $CLUSTER
+$ until strongroom backup repository keep --region xx-central-1 --cluster $CLUSTER
 ok the remaining backups of $CLUSTER by lost deployments do not expire
-$ strongroom backup region expire xx-central-1 --cluster $CLUSTER --yes
+$ strongroom backup repository expire --region xx-central-1 --cluster $CLUSTER --yes
 so it may still run. Its backups stay.
 2> Nothing expires.
 [exit 1]

@@ -17,24 +17,24 @@ $ openssl verify -CAfile roots/owner-root.crt issued/owner.crt
 $ openssl verify -CAfile roots/manufacturer-root.crt issued/manufacturer.crt
 $ strongroom ceremony certify --ceremony $SAFE --hsm-dir $STRONGROOM_DIR/hsms/$HSM
 ok the HSM already had its hardware certificates
-$ strongroom certificate renew-roots --ceremony roots --cluster $CLUSTER
-certificate renew-hsms --dir $STRONGROOM_DIR --cluster $CLUSTER --ceremony $PWD/roots
+$ strongroom ceremony renew --ceremony roots --cluster $CLUSTER
+hsm certificate renew --dir $STRONGROOM_DIR --cluster $CLUSTER --ceremony $PWD/roots
 2> $PWD/roots has other identity CAs than $CLUSTER.
-$ strongroom certificate renew-roots --dir nowhere
+$ strongroom ceremony renew --dir nowhere
 2> There are no identity CAs in $PWD/nowhere/ceremony.
 2> Mount the medium with the cluster's identity CAs
 [exit 1]
 
 $ strongroom shares create --out shares --holders ann,ben,cem --threshold 2
 cluster create --root-of-trust shares --share-set $PWD/shares
-shares replace --share-set $PWD/shares
+shares replace $PWD/shares
 $ ls shares
 ann
 ben
 cem
 $ grep threshold shares/share-set.json
 "threshold": 2
-$ strongroom shares replace --share-set shares
+$ strongroom shares replace shares
 2> The root of trust of $HSM is file, so only its own machine can change it.
 2> --share-set $PWD/shares
 [exit 1]

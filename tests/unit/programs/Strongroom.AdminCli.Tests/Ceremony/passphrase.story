@@ -20,7 +20,7 @@ $ strongroom ceremony change-passphrase --ceremony plain
 
 # The test encrypts the keys itself, with few iterations.
 $ cp -r plain roots && for key in plain/*.key; do openssl pkcs8 -topk8 -iter 1000 -in $key -passout file:first -out roots/${key#plain/} || exit; done
-$ strongroom certificate renew-roots --dir nowhere --ceremony roots --ceremony-passphrase-file first
+$ strongroom ceremony renew --dir nowhere --ceremony roots --ceremony-passphrase-file first
 ok the identity CAs in $PWD/roots are renewed
 $ strongroom restore --dir nowhere --repository plain --dry-run --ceremony roots --ceremony-passphrase-file second
 2> identity CA in $PWD/roots can't be opened

@@ -23,8 +23,8 @@ public sealed class CertificateCommandTests
         ConcurrentQueue<string> renewed = [];
         var (first, second) = (Add(), Add());
 
-        var all = await Printed.RunAsync(machine.Layout.Root, $"certificate renew-hsms --ceremony {roots}");
-        var named = await Printed.RunAsync(machine.Layout.Root, $"certificate renew-hsms --ceremony {roots} --hsm {second}");
+        var all = await Printed.RunAsync(machine.Layout.Root, $"hsm certificate renew --ceremony {roots}");
+        var named = await Printed.RunAsync(machine.Layout.Root, $"hsm certificate renew --ceremony {roots} --hsm {second}");
 
         Assert.Equal($"ok {first} has new hardware certificates\nok {second} has new hardware certificates", all.Text);
         Assert.Equal($"ok {second} has new hardware certificates", named.Text);

@@ -17,12 +17,12 @@ public sealed class ClusterChoiceTests
 
     [Theory]
     [InlineData("admin create ann --password-file file", "admin delete ann", "quorum show", "quorum set 2")]
-    [InlineData("app create web --out new", "app rotate web --out new", "app bundle --out new")]
+    [InlineData("app create web --out new", "app rotate web --out new", "bundle create --out new")]
     [InlineData("app list", "app show web", "app revoke web", "app delete web")]
     [InlineData("backup create", "backup test", "store accept", "store move --machine one")]
-    [InlineData("certificate request --out new", "certificate renew-hsms", "certificate renew-roots", "certificate renew-etcd")]
-    [InlineData("certificate renew-cluster --signed-cert file --trust-anchor file", "certificate renew-client-ca --trust-anchor file")]
-    [InlineData("cluster csr show", "cluster certificate export", "cluster list", "cluster rotate-key")]
+    [InlineData("cluster certificate request --out new", "hsm certificate renew", "ceremony renew", "etcd certificate renew")]
+    [InlineData("cluster certificate renew --signed-cert file --trust-anchor file", "cluster client-ca renew --trust-anchor file")]
+    [InlineData("cluster csr show", "cluster certificate export", "cluster list", "cluster key rotate")]
     [InlineData("cluster initialize --signed-cert file --trust-anchor file", "cluster activate")]
     [InlineData("hsm set-address --address 127.0.0.2", "hsm set-root-of-trust")]
     [InlineData("setting list", "setting set auto-join on", "key trust escrow", "key distrust escrow")]
@@ -89,7 +89,7 @@ public sealed class ClusterChoiceTests
         AddOther(machine);
         var root = machine.Layout.Root;
 
-        var renewed = await Printed.RunAsync(root, $"certificate renew-hsms --hsm {hsm}");
+        var renewed = await Printed.RunAsync(root, $"hsm certificate renew --hsm {hsm}");
         var moved = await Printed.RunAsync(root, $"hsm set-address {hsm} --cluster {Other.Cluster} --address 127.0.0.2");
 
         Assert.Contains($"There are no identity CAs in {machine.Layout.Ceremony}.", renewed.Errors, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ public sealed class RotationIntervalTests
     [InlineData("--every 3650", true, 3650)]
     public void Interval_is_a_number_of_days_or_never(string option, bool isGiven, int? expected)
     {
-        Assert.Equal(isGiven, RotationInterval.TryRead(RealCommands.Root.Parse($"cluster rotate-key {option}"), out var days));
+        Assert.Equal(isGiven, RotationInterval.TryRead(RealCommands.Root.Parse($"cluster key rotate {option}"), out var days));
         Assert.Equal(expected, days);
     }
 
@@ -23,5 +23,5 @@ public sealed class RotationIntervalTests
     [InlineData("3651")]
     [InlineData("30d")]
     public void Other_interval_is_refused(string value) =>
-        Assert.Throws<RefusalException>(() => RotationInterval.TryRead(RealCommands.Root.Parse($"cluster rotate-key --every {value}"), out _));
+        Assert.Throws<RefusalException>(() => RotationInterval.TryRead(RealCommands.Root.Parse($"cluster key rotate --every {value}"), out _));
 }

@@ -94,59 +94,59 @@ $ strongroom app create batch --kms-only --out batch.bundle
 $ strongroom certificate list
 $CLUSTER … 29
 2> certificate
-$ strongroom certificate request --out renewal.csr
+$ strongroom cluster certificate request --out renewal.csr
 ok wrote renewal.csr
 openssl x509 -req -in renewal.csr -CA renewedCA.crt
-certificate renew-cluster --dir $PWD/a --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor renewedCA.crt
+cluster certificate renew --dir $PWD/a --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor renewedCA.crt
 $ openssl x509 -req -days 200 -in renewal.csr -CA safe/customerCA.crt -CAkey safe/customerCA.key -out renewed.crt
-$ strongroom certificate renew-cluster --signed-cert renewed.crt --trust-anchor safe/customerCA.crt --wait --approval unused.token
+$ strongroom cluster certificate renew --signed-cert renewed.crt --trust-anchor safe/customerCA.crt --wait --approval unused.token
 2> --wait is for a request that other admins approve.
 [exit 1]
-$ strongroom certificate renew-client-ca --trust-anchor safe/customerCA.crt --wait --approval unused.token
+$ strongroom cluster client-ca renew --trust-anchor safe/customerCA.crt --wait --approval unused.token
 2> --wait is for a request that other admins approve.
 [exit 1]
-$ strongroom certificate renew-cluster --signed-cert renewed.crt --trust-anchor safe/customerCA.crt $ADMIN
+$ strongroom cluster certificate renew --signed-cert renewed.crt --trust-anchor safe/customerCA.crt $ADMIN
 ok the cluster has its new certificate
 $ strongroom certificate list --json
 "days_left": 199
 "source":
 "renewal":
-$ strongroom certificate renew-client-ca --trust-anchor safe/customerCA.crt $ADMIN
+$ strongroom cluster client-ca renew --trust-anchor safe/customerCA.crt $ADMIN
 ok the CA is trust anchor {ANCHOR}
 $ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=clients -days 123 -keyout clients.key -out clients.crt
-$ strongroom certificate renew-client-ca --trust-anchor clients.crt --replace-anchor $ANCHOR $ADMIN
+$ strongroom cluster client-ca renew --trust-anchor clients.crt --replace-anchor $ANCHOR $ADMIN
 ok the CA is trust anchor
 $ strongroom certificate list --json
 "days_left": 122
 $ mv safe unmounted
-$ strongroom certificate renew-roots
+$ strongroom ceremony renew
 2> that were in $PWD/safe, and are not there now.
 [exit 1]
 $ mv unmounted safe
-$ strongroom certificate renew-roots
+$ strongroom ceremony renew
 ok the identity CAs in $PWD/safe are renewed
-certificate renew-hsms --dir $PWD/a --ceremony $PWD/safe
+hsm certificate renew --dir $PWD/a --ceremony $PWD/safe
 $ cmp -s safe/owner-root.crt $KIT/safe/owner-root.crt
 [exit 1]
-$ strongroom certificate renew-hsms --hsm hsm-abcdefghijk
+$ strongroom hsm certificate renew --hsm hsm-abcdefghijk
 2> hsm-abcdefghijk
 [exit 1]
 $ cp a/hsms/$HSM/owner-hardware.crt before.crt
-$ strongroom certificate renew-hsms --hsm $HSM
+$ strongroom hsm certificate renew --hsm $HSM
 ok $HSM has new hardware certificates
 $ cmp -s a/hsms/$HSM/owner-hardware.crt before.crt
 [exit 1]
 
-$ strongroom cluster rotate-key --every 30 --end-logins $ADMIN
+$ strongroom cluster key rotate --every 30 --end-logins $ADMIN
 2> --end-logins can't be used with --every
 [exit 1]
-$ strongroom cluster rotate-key --every 30 $ADMIN
+$ strongroom cluster key rotate --every 30 $ADMIN
 ok the HSMs replace the key of $CLUSTER every 30 days
 ! has begun
-$ strongroom cluster rotate-key $ADMIN
+$ strongroom cluster key rotate $ADMIN
 ok epoch 2 has begun
 Login tickets of the old key end within 16 minutes.
-$ strongroom cluster rotate-key --end-logins $ADMIN
+$ strongroom cluster key rotate --end-logins $ADMIN
 ok epoch 3 has begun
 All logins have ended.
 

@@ -112,7 +112,7 @@ public sealed class LocalOptionsTests : IDisposable
     public async Task Endpoint_shows_the_list_that_was_set(string list, string entry)
     {
         new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
-        await RunAsync("endpoint", list, "set", "--allow", entry);
+        await RunAsync("endpoint", list, "set", entry);
 
         await Assert.ThrowsAsync<RefusalException>(() => RunAsync("endpoint", list, "set"));
 

@@ -24,7 +24,7 @@ public sealed class PassedOptionsTests
     public void Repository_record_has_the_region_and_the_encryption(string option, string region, string? encryption)
     {
         const string Store = "s3://vault/site";
-        var parsed = RealCommands.Root.Parse($"backup region set --repository {Store} --region-key key --s3-credentials credentials {option}");
+        var parsed = RealCommands.Root.Parse($"backup repository set {Store} --region-key key --s3-credentials credentials {option}");
 
         var record = BackupRepositoryOptions.Parse(parsed, Store);
 

@@ -40,29 +40,29 @@ $ strongroom hsm host enroll --cluster $OWN --zone c
 [exit 1]
 $ strongroom hsm host enroll --cluster $OWN --out request
 ok $NEW runs and applies to $OWN: request
-hsm host admit … --application request --sha256 {APPLIED} --as admin
+hsm host admit … request --sha256 {APPLIED} --as admin
 
 $ machine a
-$ strongroom hsm host admit --application request --sha256 00 $ADMINS
+$ strongroom hsm host admit request --sha256 00 $ADMINS
 2> it has another SHA-256.
 2> Copy it again
 [exit 1]
-$ strongroom hsm host admit --application request --sha256 $APPLIED --no-wait $ADMINS
+$ strongroom hsm host admit request --sha256 $APPLIED --no-wait $ADMINS
 2> --no-wait is only for a machine that joins with its servers.
 [exit 1]
-$ strongroom hsm host admit --application request --sha256 $APPLIED
+$ strongroom hsm host admit request --sha256 $APPLIED
 2> $NEW is not admitted
 2> Repeat the command with --as admin.
 [exit 1]
-$ strongroom hsm host admit --application request --sha256 $APPLIED $ADMINS
+$ strongroom hsm host admit request --sha256 $APPLIED $ADMINS
 ok $NEW, which will serve on $NEW_ADDRESS, is admitted to $OWN: $NEW.admission
-hsm host join --dir $PWD/b --admission $NEW.admission --sha256 {ADMITTED}
-$ strongroom hsm host join --admission $NEW.admission --sha256 $ADMITTED
+hsm host join --dir $PWD/b $NEW.admission --sha256 {ADMITTED}
+$ strongroom hsm host join $NEW.admission --sha256 $ADMITTED
 2> is for $NEW, which is not in $PWD/a.
 [exit 1]
 
 $ machine b
-$ strongroom hsm host join --admission $NEW.admission --sha256 $ADMITTED
+$ strongroom hsm host join $NEW.admission --sha256 $ADMITTED
 ok $NEW has joined $OWN; it serves on $NEW_ADDRESS in zone d
 $ test -s b/env
 $ until strongroom cluster list
@@ -104,18 +104,18 @@ $ strongroom hsm list
 $ machine c
 $ strongroom hsm host enroll $ENROLL --address $MACHINE_ADDRESS --with-servers --out servers.request
 ok {THIRD} runs and applies
---application servers.request --sha256 {APPLIED}
+servers.request --sha256 {APPLIED}
 ! --as admin
 $ machine a
-$ strongroom hsm host admit --application servers.request --sha256 $APPLIED --ceremony safe --no-wait
+$ strongroom hsm host admit servers.request --sha256 $APPLIED --ceremony safe --no-wait
 2> --ceremony is not for a machine that joins with its servers.
 [exit 1]
-$ strongroom hsm host admit --application servers.request --sha256 $APPLIED --no-wait
+$ strongroom hsm host admit servers.request --sha256 $APPLIED --no-wait
 2> (code {CODE})
 [exit 1]
 $ mkdir sent
-$ strongroom hsm host admit --application servers.request --sha256 $APPLIED --ceremony safe --out sent/answer $ADMINS
+$ strongroom hsm host admit servers.request --sha256 $APPLIED --ceremony safe --out sent/answer $ADMINS
 is admitted to $OWN: sent/answer
-hsm host join --dir $PWD/c --admission answer --sha256 {ADMITTED}
+hsm host join --dir $PWD/c answer --sha256 {ADMITTED}
 $ sha256sum sent/answer
 $ADMITTED

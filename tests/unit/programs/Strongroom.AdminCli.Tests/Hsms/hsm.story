@@ -184,27 +184,27 @@ $ strongroom shares create --out third --holders ann,ben --threshold 2
 $ awk 1 first/share-*.txt >> hsm-input
 $ strongroom hsm set-root-of-trust --root-of-trust shares --share-set first
 $ awk 1 first/share-*.txt second/share-*.txt > hsm-input
-$ strongroom shares replace --share-set second $ADMINS
+$ strongroom shares replace second $ADMINS
 ok every HSM of … has set {SET}, and the cluster key is replaced
 $ grep -F $SET second/share-set.json
 
 # Without the shares, the approved job stays open.
 $ : > hsm-input
-$ strongroom shares replace --share-set first $ADMINS
+$ strongroom shares replace first $ADMINS
 2> has not accepted the shares.
 [exit 1]
 $ strongroom job cancel shares
 ok the job shares is cancelled
-$ strongroom shares replace --share-set third $ADMINS
+$ strongroom shares replace third $ADMINS
 2> has not accepted the shares.
 [exit 1]
 $ awk 1 second/share-*.txt third/share-*.txt > hsm-input
 $ strongroom job continue
 ok the job shares is done
-$ strongroom shares replace --share-set third
+$ strongroom shares replace third
 2> every HSM already has set
 
-$ strongroom cluster rotate-key $ADMINS
+$ strongroom cluster key rotate $ADMINS
 ok epoch … has begun
 
 $ receive-logs &

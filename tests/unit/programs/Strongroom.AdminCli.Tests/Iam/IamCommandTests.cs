@@ -43,12 +43,12 @@ public sealed class IamCommandTests : IDisposable
     {
         Assert.Equal(Account, await RunAsync($"account create {Account}"));
         await RunAsync($"user create app {InAccount}");
-        var exported = await RunAsync($"key create --user app {InAccount}");
+        var exported = await RunAsync($"access-key create --user app {InAccount}");
         var user = Stored.Find(Account, "app");
         var key = Assert.Single(user.Keys);
         var unused = $"{key.Id} app {Account} {key.Created.UtcDateTime:yyyy-MM-dd} active";
         Assert.Equal($"export AWS_ACCESS_KEY_ID={key.Id}\nexport AWS_SECRET_ACCESS_KEY={key.Secret}", exported);
-        Assert.Contains($"{unused} never", await RunAsync("key list"), StringComparison.Ordinal);
+        Assert.Contains($"{unused} never", await RunAsync("access-key list"), StringComparison.Ordinal);
 
         var clock = new TestClock();
         using (var uses = new AccessKeyUses(_files.Records.Folder, clock))
@@ -56,7 +56,7 @@ public sealed class IamCommandTests : IDisposable
             uses.Note(key.Id, "kms", "xx-west-1");
         }
 
-        Assert.Contains($"{unused} {clock.GetUtcNow().UtcDateTime:yyyy-MM-dd}, kms", await RunAsync("key list"), StringComparison.Ordinal);
+        Assert.Contains($"{unused} {clock.GetUtcNow().UtcDateTime:yyyy-MM-dd}, kms", await RunAsync("access-key list"), StringComparison.Ordinal);
         var listedKey = await FindAsync("key");
         Assert.Equal("kms xx-west-1", $"{listedKey["last_service"]} {listedKey["last_region"]}");
         Assert.Equal((key.Created, clock.GetUtcNow()), ((DateTimeOffset)listedKey["created"]!, (DateTimeOffset)listedKey["last_used"]!));
@@ -83,7 +83,7 @@ public sealed class IamCommandTests : IDisposable
     public async Task Role_is_created_in_its_account_and_the_console_finds_it_there()
     {
         await RunAsync($"account create {Account}");
-        await RunAsync($"role create auditor --trust trust {InAccount}");
+        await RunAsync($"role create auditor --trust-policy trust {InAccount}");
         var role = Stored.FindRole(Account, "auditor");
         var listed = await FindAsync("role");
         Assert.Equal(
@@ -93,7 +93,7 @@ public sealed class IamCommandTests : IDisposable
 
         await File.WriteAllTextAsync(_folder["ca"], SmallCa.Pem, TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(_folder["secret"], "hidden\n", TestContext.Current.CancellationToken);
-        string[] needed = ["--issuer https://login.test", "--client-id console", "--group-role staff=auditor"];
+        string[] needed = ["--client-id console", "--group-role staff=auditor"];
         var files = $"--ca {_folder["ca"]} --client-secret-file {_folder["secret"]}";
         var least = ReadProvider(needed);
         var most = ReadProvider([.. needed, files, "--groups-claim teams --name-claim login --scopes openid"]);
@@ -114,7 +114,7 @@ public sealed class IamCommandTests : IDisposable
             """;
         await File.WriteAllTextAsync(_folder["keys"], Keys, TestContext.Current.CancellationToken);
         await RunAsync($"account create {Account}");
-        await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust trust");
+        await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust-policy trust");
         await ChangeAsync("role update job --longest-session 4000", "provider create https://ci.test --audience a --keys keys");
         await ChangeAsync("policy create g --group team --policy-file listing", "policy create r --role job --policy-file listing");
 
@@ -178,7 +178,7 @@ public sealed class IamCommandTests : IDisposable
     }
 
     private WebConsole.ProviderSettings ReadProvider(IEnumerable<string> options) =>
-        ProviderCommand.Read(RealCommands.Root.Parse($"console oidc set --dir {_folder.Path} {InAccount} {string.Join(' ', options)}"));
+        ProviderCommand.Read(RealCommands.Root.Parse($"console oidc set https://login.test --dir {_folder.Path} {InAccount} {string.Join(' ', options)}"));
 
     private async Task<JsonNode> FindAsync(string kind)
     {

@@ -5,7 +5,7 @@ ok created the user reader
 $ strongroom iam user create reader
 2> reader
 [exit 1]
-$ strongroom iam key create --user reader --json
+$ strongroom iam access-key create --user reader --json
 "user": "reader", "access_key_id": "{AWS_ACCESS_KEY_ID}", "secret_access_key": "{AWS_SECRET_ACCESS_KEY}"
 $ export KEY=$AWS_ACCESS_KEY_ID AWS_ENDPOINT_URL=https://$ADDRESS:2226
 $ kms ListKeys
@@ -27,16 +27,16 @@ reader $ACCOUNT 1 listing
 $ strongroom iam user list --json
 "account": "$ACCOUNT", "user": "reader", "arn": "arn:aws:iam::$ACCOUNT:user/team/reader"
 "access_keys": [ "$KEY" ], "policies": [ "listing" ]
-$ strongroom iam key disable $KEY
+$ strongroom iam access-key disable $KEY
 ok disabled $KEY
-$ strongroom iam key list
+$ strongroom iam access-key list
 $KEY reader $ACCOUNT … disabled
 $ kms ListKeys
 2> UnrecognizedClientException
 [exit 1]
-$ strongroom iam key enable $KEY
+$ strongroom iam access-key enable $KEY
 ok enabled $KEY
-$ strongroom iam key list --json
+$ strongroom iam access-key list --json
 "user": "reader", "access_key_id": "$KEY", "created": … "status": "Active"
 $ kms ListKeys
 $ strongroom iam policy delete listing --user reader
@@ -62,7 +62,7 @@ $ cat > trust.json
 $ cat > web.json
 < {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRoleWithWebIdentity",
 <   "Principal": {"Federated": "arn:aws:iam::$ACCOUNT:oidc-provider/ci.test"}, "Condition": {"StringEquals": {"ci.test:sub": "job"}}}]}
-$ strongroom iam role create lister --trust trust.json --path /team/ --longest-session 7200
+$ strongroom iam role create lister --trust-policy trust.json --path /team/ --longest-session 7200
 ok created the role arn:aws:iam::$ACCOUNT:role/team/lister
 $ strongroom iam policy create listing --role lister --policy-file list.json
 $ strongroom iam role list
@@ -76,7 +76,7 @@ $ strongroom iam policy list --json
 $ strongroom iam role update lister
 2> Nothing would change
 [exit 1]
-$ strongroom iam role update lister --trust web.json
+$ strongroom iam role update lister --trust-policy web.json
 2> oidc-provider/ci.test, which is not registered.
 $ strongroom iam role list --json
 "longest_session": 7200, "trust": "…WithWebIdentity…", "policies": [ "listing" ]
@@ -124,7 +124,7 @@ $ strongroom iam api disable
 ok the IAM API is off
 $ strongroom iam api show
 The IAM API is off.
-$ strongroom iam end-sessions
+$ strongroom iam session revoke
 ok all sessions have ended
 ! Until all KMS servers
 
@@ -132,7 +132,7 @@ $ strongroom iam account create 444455556666 --json
 "account": "444455556666"
 $ strongroom iam account list --json
 [ "$ACCOUNT", "444455556666" ]
-$ strongroom iam key create --user reader --account 444455556666
+$ strongroom iam access-key create --user reader --account 444455556666
 2> reader
 [exit 1]
 $ strongroom vault token create reading --user reader --account 444455556666
@@ -145,7 +145,7 @@ $ strongroom iam group delete readers
 ok deleted the group readers
 $ strongroom iam policy list
 ! listing
-$ strongroom iam key delete $KEY
+$ strongroom iam access-key delete $KEY
 ok deleted $KEY
 $ kms ListKeys
 2> UnrecognizedClientException

@@ -31,14 +31,14 @@ $ kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 2> AccessDeniedException
 [exit 1]
 $ strongroom kms policy replace $KEY $ADMINS
-$ strongroom kms set-aside $ADMINS
+$ strongroom kms record set-aside $ADMINS
 The KMS has found no damaged records.
-$ strongroom kms set-aside --give-up keys/xx-central-1/$KEY $ADMINS
+$ strongroom kms record set-aside --give-up keys/xx-central-1/$KEY $ADMINS
 2> is not set aside. No record is.
 [exit 1]
-$ strongroom kms restore-records --from-dir rescue $ADMINS
+$ strongroom kms record restore --from-dir rescue $ADMINS
 No records of the KMS were set aside.
-$ strongroom kms restore-records --from-dir rescue --kmip-object 1 $ADMINS
+$ strongroom kms record restore --from-dir rescue --kmip-object 1 $ADMINS
 2> rescue has no records of a KMS.
 [exit 1]
 
@@ -47,17 +47,17 @@ $ strongroom kms create $ADMINS
 [exit 1]
 $ strongroom kms server list $ADMIN
 of this machine {SERVER} {IDENTITY} yes
-$ strongroom kms rotate-key --every 0 $ADMINS
+$ strongroom kms rotate --every 0 $ADMINS
 2> --every must be a number of days from 1 to 3650
 [exit 1]
-$ strongroom kms rotate-key --cluster cluster-abcdefghijk $ADMINS
+$ strongroom kms rotate --cluster cluster-abcdefghijk $ADMINS
 2> The KMS makes its keys in $CLUSTER
 [exit 1]
-$ strongroom kms rotate-key --every 90 --cluster $CLUSTER $ADMINS
+$ strongroom kms rotate --every 90 --cluster $CLUSTER $ADMINS
 every 90 days
 $ strongroom kms server list $ADMIN
 $IDENTITY
-$ strongroom kms rotate-key $ADMINS
+$ strongroom kms rotate $ADMINS
 ok $SERVER has a new identity
 The schedule repeats this in 90 days.
 ! These servers keep their identities
@@ -65,7 +65,7 @@ $ strongroom kms server list --json $ADMIN
 "server": "$SERVER"
 "of_this_machine": true
 ! $IDENTITY
-$ strongroom kms rotate-key --every never $ADMINS
+$ strongroom kms rotate --every never $ADMINS
 ok the KMS has no schedule
 $ strongroom kms domain-key list $ADMIN
 number began ends waits for

@@ -59,7 +59,7 @@ $ strongroom config show haproxy --bind host
 [exit 1]
 $ strongroom config show prometheus
 $MACHINE_ADDRESS:9223
-$ strongroom machine set-address --address $FIRST --no-wait
+$ strongroom machine set-address $FIRST --no-wait
 2> $FIRST is the address of the machine a.
 [exit 1]
 $ strongroom cluster delete --yes
@@ -104,6 +104,6 @@ $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 $ machine spare
 $ export NEW_ADDRESS=$MACHINE_ADDRESS
 $ machine c
-$ strongroom machine set-address --address $NEW_ADDRESS --no-wait
+$ strongroom machine set-address $NEW_ADDRESS --no-wait
 2> (code {CODE})
 [exit 1]

@@ -54,27 +54,27 @@ $ strongroom endpoint certificate renew
 $ strongroom endpoint certificate renew --built-in
 $ until ! $CONNECT -CAfile $SAFE/customerCA.crt
 
-$ strongroom endpoint proxies set --allow 192.0.2.1 --allow 198.51.100.0/24
+$ strongroom endpoint proxies set 192.0.2.1 198.51.100.0/24
 must use the PROXY protocol: 192.0.2.1/32, 198.51.100.0/24
 $ strongroom endpoint proxies show --json
 [ "192.0.2.1/32", "198.51.100.0/24" ]
-$ strongroom endpoint proxies set --allow balancer
+$ strongroom endpoint proxies set balancer
 2> is neither an IP address nor a network.
 [exit 1]
 $ strongroom endpoint proxies set --none
 No load balancer uses the PROXY protocol.
-$ strongroom endpoint proxies set --allow 192.0.2.1 --none
-2> Give either --allow or --none.
+$ strongroom endpoint proxies set 192.0.2.1 --none
+2> Give either addresses or --none.
 [exit 1]
 $ strongroom endpoint proxies show
 No load balancer uses the PROXY protocol.
 
-$ strongroom endpoint origins set --allow https://a.test --allow https://b.test:8443
+$ strongroom endpoint origins set https://a.test https://b.test:8443
 Web pages that may call the endpoint: https://a.test, https://b.test:8443
-$ strongroom endpoint origins set --allow https://a.test --none
-2> Give either --allow or --none.
+$ strongroom endpoint origins set https://a.test --none
+2> Give either origins or --none.
 [exit 1]
-$ strongroom endpoint origins set --allow a.test
+$ strongroom endpoint origins set a.test
 2> 'a.test' is not an origin.
 [exit 1]
 $ strongroom endpoint origins show --json

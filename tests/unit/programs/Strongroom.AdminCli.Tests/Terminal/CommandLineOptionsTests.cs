@@ -81,7 +81,7 @@ public sealed class CommandLineOptionsTests
     {
         using var folder = new TemporaryDirectory();
         Assert.Null(OutputFile.Open(RealCommands.Parse("backup", "create")));
-        Assert.Null(OutputFile.Open(RealCommands.Parse("app", "bundle", "--out", folder["file"])));
+        Assert.Null(OutputFile.Open(RealCommands.Parse("bundle", "create", "--out", folder["file"])));
         Assert.Throws<RefusalException>(() => OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["missing/file"])));
 
         using var output = OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["file"]));

@@ -13,10 +13,12 @@ public sealed class GrammarTests
     // Add a verb only if no common one says what the command does.
     private const string Verbs = """
         create list show delete enable disable set update export install renew revoke rotate rename restore replace move copy verify follow
-        accept activate admit attach bundle cancel certify continue detach distrust enroll expire initialize invite join keep leave login
-        recover request restart seed test trust use zeroize change-passphrase change-password end-sessions receive-key renew-client-ca
-        renew-cluster renew-etcd renew-hsms renew-roots restore-records rotate-key send-key set-address set-aside set-root-of-trust
+        accept activate admit attach cancel certify continue detach distrust enroll expire initialize invite join keep
+        leave login receive recover request restart seed send test trust zeroize
         """;
+
+    // Don't add to these: in a new command, the noun is a group, as in `cluster key rotate`.
+    private const string Compounds = "change-passphrase change-password set-address set-aside set-root-of-trust";
 
     // The last word names a shell, a source or a program.
     private static readonly string[] WithChoice = ["completion ", "migrate ", "config show "];
@@ -26,7 +28,6 @@ public sealed class GrammarTests
     {
         ["--account"] = "ACCOUNT NUMBER",
         ["--address"] = "ADDRESS IP",
-        ["--allow"] = "IP ORIGIN",
         ["--dir"] = "DIR FOLDER",
         ["--hsm-key"] = "KEY LABEL",
         ["--machine"] = "MACHINE NAME",
@@ -54,7 +55,21 @@ public sealed class GrammarTests
         var named = Commands.Select(one => one.Key).Where(name => name.Contains(' ', StringComparison.Ordinal) && !HasChoice(name));
 
         // These two change a membership, and neither create nor delete anything.
-        Assert.All(named.Except(["iam group add", "iam group remove"]), name => Assert.Contains(name.Split(' ')[^1], Verbs.Split(' ', '\n')));
+        var verbs = named.Except(["iam group add", "iam group remove"]).Select(name => name.Split(' ')[^1]);
+        Assert.Empty(verbs.Except(Verbs.Split(' ', '\n')).Except(Compounds.Split(' ')));
+    }
+
+    [Fact]
+    public void No_new_name_joins_a_verb_and_a_noun()
+    {
+        var verbs = Verbs.Split(' ', '\n');
+        var compounds = RealCommands.Visible.Where(one => one.Value.Name.Contains('-', StringComparison.Ordinal));
+        var withVerb = compounds
+            .Where(one => !HasChoice(one.Key))
+            .Select(one => one.Value)
+            .Where(command => command.Subcommands.Count == 0 || command.Name.Split('-').Any(verbs.Contains));
+
+        Assert.Equal(Compounds.Split(' '), withVerb.Select(command => command.Name).Distinct().Order());
     }
 
     [Fact]

@@ -10,8 +10,8 @@ public sealed class CommandLogTests
         const string Reading = """
             status, ready, doctor, logs, dev, usage, usage show, config, config show, config show haproxy, config show prometheus,
             trail, trail list, trail follow, trail verify, cluster csr show, cluster certificate export, cluster list, quorum show,
-            setting list, user list, hsm list, certificate list, backup list, backup region list, iam account list, iam user list,
-            iam key list, iam role list, iam group list, iam policy list, kms access show, kms server list, kms domain-key list,
+            setting list, user list, hsm list, certificate list, backup list, backup repository list, iam account list, iam user list,
+            iam access-key list, iam role list, iam group list, iam policy list, kms access show, kms server list, kms domain-key list,
             kms partner list, xks store list, vault list, kmip client list, kmip object list, kmip scope list, volume show,
             iam provider list, iam api show, audit list, app list, app show, endpoint origins show, endpoint proxies show
             """;

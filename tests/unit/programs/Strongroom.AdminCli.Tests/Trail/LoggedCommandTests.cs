@@ -26,11 +26,11 @@ public sealed class LoggedCommandTests : IDisposable
 
     [Theory]
     [InlineData(Join, "Join", "join 10.0.0.1 --token …")]
-    [InlineData("kms rotate-key", "KmsRotateKey", "kms rotate-key")]
+    [InlineData("kms rotate", "KmsRotateKey", "kms rotate")]
     [InlineData(
-        "backup region set --s3-endpoint https://ann:pw@s3.test --repository r --region-key k",
+        "backup repository set r --s3-endpoint https://ann:pw@s3.test --region-key k",
         "BackupRegionStore",
-        "backup region set --s3-endpoint https://…@s3.test"
+        "backup repository set r --s3-endpoint https://…@s3.test"
     )]
     public void Successful_command_is_logged_with_its_released_name_and_without_secrets(string line, string name, string shown)
     {

@@ -13,7 +13,7 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
 {
     private const string Allow = "PolicyDocument=" + IamWorld.All,
         Deny = "PolicyDocument={'Statement':{'Effect':'Deny','Action':'*','Resource':'*'}}",
-        Trust = "PolicyDocument={'Statement':{'Effect':'Allow','Principal':'*','Action':'<--trust|sts:AssumeRole|sts:Assume*>'}}",
+        Trust = "PolicyDocument={'Statement':{'Effect':'Allow','Principal':'*','Action':'<--trust-policy|sts:AssumeRole|sts:Assume*>'}}",
         Session = "MaxSessionDuration=<--longest-session|7200|7300>",
         Provider = "PutOpenIDConnectProvider&Url=https://<ISSUER|a|b>.example&ClientIDList=['<--audience|a|b>']";
 
@@ -24,15 +24,15 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("console enable", "settings/new-console-proxies {'name':'new-console-proxies','value':'<--proxy|a|b>'}"),
         (
             "console oidc set",
-            "shared-settings/console {'provider':{'issuer':'<--issuer|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
+            "shared-settings/console {'provider':{'issuer':'<ISSUER|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
                 + "'client_secret':<--client-secret-file|'hidden1'|'hidden2'>,'groups_claim':'<--groups-claim|a|b>','name_claim':'<--name-claim|a|b>',"
                 + $"'authorities':'<--ca|{Ca()}|{Ca()}>',"
                 + "'roles':[{'group':'<--group-role|a|b>','role_id':'<--group-role|a|b>'}]}}"
         ),
-        ("endpoint proxies set", "settings/proxies {'name':'proxies','value':'<--allow|a|b>'}"),
+        ("endpoint proxies set", "settings/proxies {'name':'proxies','value':'<IP|a|b>'}"),
         ("iam group add", "AddUserToGroup&GroupName=<GROUP|a|b>&UserName=<--user|c|d>"),
         ("iam group remove", "RemoveUserFromGroup&GroupName=<GROUP|c|d>&UserName=<--user|a|b>"),
-        ("iam key create", "CreateAccessKey&UserName=<--user|a|b>"),
+        ("iam access-key create", "CreateAccessKey&UserName=<--user|a|b>"),
         ("iam policy delete", "DeleteUserPolicy&UserName=<--user|a|b>&PolicyName=<NAME|c|d>"),
         ("iam policy delete", "DeleteRolePolicy&RoleName=<--role|a|b>&PolicyName=c"),
         ("iam policy delete", "DeleteGroupPolicy&GroupName=<--group|c|d>&PolicyName=p"),
@@ -58,7 +58,7 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("console enable", "--listen --public-url --certificate --certificate-key --idle-minutes", "needs no approval"),
         ("endpoint proxies set", "--none", "needs no approval"),
         ("iam group delete", "GROUP", "RightsPairTests"),
-        ("iam key enable", "ID", "is in the text, but is random"),
+        ("iam access-key enable", "ID", "is in the text, but is random"),
         ("kmip client create", "--user NAME --scope --kms-key --days --client-cert", "KmipOperationTextsTests"),
         ("kmip client renew", "NAME --days --client-cert", "KmipOperationTextsTests"),
         ("kmip scope move", "SCOPE --kms-key", "KmipOperationTextsTests"),

@@ -107,7 +107,7 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
         await Assert.ThrowsAsync<RefusalException>(() => RequestAsync(-1, includesLast: true));
         await Assert.ThrowsAsync<RefusalException>(() => RequestAsync(0, includesLast: true, isConfirmed: false));
         await _second.SettleAsync(200 * Day);
-        Assert.Contains("backup region expire", Remedies, StringComparison.Ordinal);
+        Assert.Contains("backup repository expire", Remedies, StringComparison.Ordinal);
 
         await RequestAsync(300, includesLast: false);
         await _second.SettleAsync(96 * Day);

@@ -99,7 +99,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         if (authorityAfter.Trim() != authorityBefore.Trim())
         {
             progress.Warning(
-                "The CA in this file has changed. Copy the file to the clients on other machines. For clients with a bundle, use `strongroom app bundle` instead."
+                "The CA in this file has changed. Copy the file to the clients on other machines. For clients with a bundle, use `strongroom bundle create` instead."
             );
         }
 

@@ -100,7 +100,7 @@ public sealed class KmsEnrolment(
         var enrolled = await admin.ListKmsServersAsync(cancel);
         if (files.IsAmong(enrolled))
         {
-            throw new RefusalException($"{DescribeExistingKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
+            throw new RefusalException($"{DescribeExistingKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate"));
         }
 
         if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel)).Count == 0)

@@ -21,14 +21,14 @@ public sealed class MoveAdviceTests
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        var entry = new Strongroom.Deployment.Procedures.JournalEntry("machine set-address", "", ["--address", "10.0.0.31"], "move the HSM");
+        var entry = new Strongroom.Deployment.Procedures.JournalEntry("machine set-address", "", ["10.0.0.31"], "move the HSM");
         Assert.Empty(ProcedureRules.OfBegunMove(machine.Layout, entry));
 
         new NextIdentity(machine.List.Files).BeginUse();
         var findings = new FindingList([new(FindingKind.HsmNeedsRestart, "hsm", "text"), .. ProcedureRules.OfBegunMove(machine.Layout, entry)]);
 
         Assert.True(findings.HasFault);
-        Assert.Matches("machine set-address .*--address 10.0.0.31", Assert.Single(findings.AtLeast(Severity.Warning)).Remedy);
+        Assert.Matches("machine set-address --dir \\S+ 10.0.0.31", Assert.Single(findings.AtLeast(Severity.Warning)).Remedy);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class UpgradeCheckTests : IDisposable
             (plain with { WithoutRoom = ["hsm-a"] }, "The disk of hsm-a"),
             (plain with { SyslogReceivers = ["siem"] }, "If siem needs"),
             (plain with { Settings = ["wrap-with-trusted"] }, "will refuse AES-GCM"),
-            (plain with { Settings = ["require-fips-provider"] }, "strongroom fips use"),
+            (plain with { Settings = ["require-fips-provider"] }, "strongroom fips enable"),
             (plain with { IsInFipsMode = true }, "triple DES"),
             (plain with { HasRepository = true }, "will also keep the logs"),
         ];

@@ -24,7 +24,11 @@ public sealed class RootRenewalTests : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         var request = new CertificateRequest("CN=HSM", key, HashAlgorithmName.SHA384).CreateSigningRequestPem();
         var earlier = roots.Certify(request, [], Start);
-        Assert.Contains("renew-roots", Assert.Throws<RefusalException>(() => roots.Certify(request, [], Start.AddYears(21))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "ceremony renew",
+            Assert.Throws<RefusalException>(() => roots.Certify(request, [], Start.AddYears(21))).Message,
+            StringComparison.Ordinal
+        );
 
         roots.Renew([], now);
 

@@ -77,7 +77,7 @@ public sealed class RestoredPartsTests : IDisposable
         await _parts.InstallRepositoriesAsync(true, Cancel);
 
         Assert.Contains("don't arrive there yet", Assert.Single(_parts.Missing).Message, StringComparison.Ordinal);
-        Assert.Contains("backup region set", _parts.Missing[0].Remedy, StringComparison.Ordinal);
+        Assert.Contains("backup repository set", _parts.Missing[0].Remedy, StringComparison.Ordinal);
         Assert.False(Says("its daily backups go to"));
     }
 

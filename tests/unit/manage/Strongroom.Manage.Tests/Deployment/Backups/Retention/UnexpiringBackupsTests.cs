@@ -103,7 +103,7 @@ public sealed class UnexpiringBackupsTests : IDisposable
     public void Backups_of_a_lost_deployment_get_the_command_for_the_next_step()
     {
         _site.List(Entry('a', 100) with { IsForeign = true }, Entry('b', 95) with { IsForeign = true, NeverExpires = true });
-        var expire = OwnCommand.In(_site.Layout, "backup region expire", Region, "--cluster", Cluster);
+        var expire = OwnCommand.In(_site.Layout, "backup repository expire", "--region", Region, "--cluster", Cluster);
         var text = $"backups of {Cluster} by a deployment that has stored none for 95 days do not expire: {IdOf('a')}";
         Assert.Equal(new Finding(FindingKind.BackupsNotExpiring, "backups", text, $"If that deployment is lost: {expire}"), Find());
 

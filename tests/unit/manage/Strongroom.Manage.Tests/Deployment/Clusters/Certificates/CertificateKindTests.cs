@@ -15,7 +15,7 @@ public sealed class CertificateKindTests
         var renewAll = OwnCommand.In(layout, "certificate renew", "--cluster", "owner");
         Check(renewAll, CertificateKind.CustomerCa, CertificateKind.OwnerRoot, CertificateKind.ManufacturerRoot);
         Check(OwnCommand.In(layout, "certificate renew", "--cluster", "CLUSTER"), CertificateKind.HardwareOwner, CertificateKind.HardwareManufacturer);
-        Check(OwnCommand.In(layout, "certificate renew-etcd", "--cluster", "owner"), CertificateKind.OwnEtcd);
+        Check(OwnCommand.In(layout, "etcd certificate renew", "--cluster", "owner"), CertificateKind.OwnEtcd);
         Check(OwnCommand.In(layout, "endpoint certificate renew"), CertificateKind.Endpoint, CertificateKind.EndpointCa);
         Check(OwnCommand.In(layout, "kmip client renew", "owner"), CertificateKind.KmipClient);
         Check("configure-cli --hsm-ca-cert ", CertificateKind.ClientTrust);

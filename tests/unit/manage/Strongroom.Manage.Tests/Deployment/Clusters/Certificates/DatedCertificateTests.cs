@@ -21,7 +21,7 @@ public sealed class DatedCertificateTests
         Assert.Equal((needsAttention, isInvalid), (dated.NeedsAttention(Now), dated.IsInvalid(Now)));
         Assert.Equal($"The cluster certificate of c {summary}.", dated.Summarize(Now));
         Assert.StartsWith($"c: the cluster certificate {description}", dated.Describe(Now));
-        Assert.Contains(isInvalid ? "certificate request --dir" : "certificate renew --dir", dated.Renewal(machine.Layout, Now));
+        Assert.Contains(isInvalid ? "cluster certificate request --dir" : "certificate renew --dir", dated.Renewal(machine.Layout, Now));
     }
 
     [Fact]

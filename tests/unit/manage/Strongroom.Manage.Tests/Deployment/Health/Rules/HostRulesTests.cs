@@ -23,7 +23,7 @@ public sealed class HostRulesTests
     }
 
     [Theory]
-    [InlineData(true, "run:\nstrongroom machine set-address --dir /d --address IP")]
+    [InlineData(true, "run:\nstrongroom machine set-address --dir /d ADDRESS")]
     [InlineData(false, "`strongroom hsm set-address`.")]
     public void Lost_address_is_changed_for_the_machine_only_when_it_has_a_member(bool isMember, string step)
     {

@@ -34,7 +34,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
         var progress = await BeginAsync(cluster.Folder);
         var move = progress.Whole;
         var next = new NextIdentity(cluster.List.Files);
-        Assert.Equal($"--address {_address}", string.Join(' ', move.OptionsToContinue!));
+        Assert.Equal($"{_address}", string.Join(' ', move.OptionsToContinue!));
         Assert.Equal("await-admins-first, await-admins, await-service", move.ListWithoutLock());
         Assert.Equal($"Command: {OwnCommand.In(layout, "config show haproxy")}", progress.Lines[^1]);
 
@@ -119,7 +119,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
             await progress.Whole.ListPendingAsync()
         );
         Assert.StartsWith($"Done: a serves at {_address}\nWarning: Clients and admins", progress.Printed);
-        Assert.Contains($"Command: {OwnCommand.In(machine.Layout, "app bundle", "--out", "new.bundle")}", progress.Printed);
+        Assert.Contains($"Command: {OwnCommand.In(machine.Layout, "bundle create", "--out", "new.bundle")}", progress.Printed);
         Assert.DoesNotContain("load balancer", progress.Printed);
     }
 

@@ -27,7 +27,7 @@ public sealed class KmsKeyChangeTests
         await change.RunAsync([null], admins, cancel);
         Assert.Empty(hsms.Folder.Reports);
         await change.RunAsync(["kms-b"], admins, cancel);
-        Assert.Contains("run `strongroom iam end-sessions` on a machine with a KMS server", Assert.Single(hsms.Folder.Reports).Text);
+        Assert.Contains("run `strongroom iam session revoke` on a machine with a KMS server", Assert.Single(hsms.Folder.Reports).Text);
 
         var files = new KmsFiles(hsms.Layout);
         Directory.CreateDirectory(files.Folder);

@@ -56,7 +56,7 @@ public sealed class KmsRepairTests : IAsyncDisposable
     [Theory]
     [InlineData(null, null, "no damaged records")]
     [InlineData(Damage, null, "from a machine's copy")]
-    [InlineData(Damage, "keys/a", "kms restore-records")]
+    [InlineData(Damage, "keys/a", "kms record restore")]
     [InlineData(Damage, "kmip-objects/a", "can't search for keys")]
     public async Task SetAside_needs_an_approval_and_says_what_follows(string? damaged, string? setAside, string text)
     {

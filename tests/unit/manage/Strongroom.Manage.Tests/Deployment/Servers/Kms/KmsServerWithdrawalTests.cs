@@ -30,6 +30,6 @@ public sealed class KmsServerWithdrawalTests
         await withdrawal.RunAsync("kms-b", TestContext.Current.CancellationToken);
 
         Assert.StartsWith("approve WithdrawKmsServer kms-b", site.Calls, StringComparison.Ordinal);
-        Assert.Equal(isAdvised, site.Printed.Contains("kms rotate-key", StringComparison.Ordinal));
+        Assert.Equal(isAdvised, site.Printed.Contains("kms rotate", StringComparison.Ordinal));
     }
 }

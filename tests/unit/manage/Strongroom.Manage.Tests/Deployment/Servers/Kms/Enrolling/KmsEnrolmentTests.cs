@@ -136,7 +136,7 @@ public sealed class KmsEnrolmentTests
 
         Assert.StartsWith($"The store of {TestHsm.Cluster} is from before this KMS", tooOld.Message, StringComparison.Ordinal);
         Assert.Contains($"move {kms.Files.Folder} away", tooOld.Remedy, StringComparison.Ordinal);
-        Assert.Equal(OwnCommand.In(kms.Machine.Layout, "kms rotate-key"), enrolled.Remedy);
+        Assert.Equal(OwnCommand.In(kms.Machine.Layout, "kms rotate"), enrolled.Remedy);
         Assert.Equal(enrolled.Message, meanwhile.Message);
         Assert.Equal($"approve EnrolKmsServer {KmsFiles.NameOf(kms.ApprovedKey)}", kms.Site.Calls);
         Assert.True(kms.Files.IsAmong([own]));

@@ -7,20 +7,16 @@ using Strongroom.Deployment.Processes.Sandbox;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom backup region</c> configures where the backups of each region are stored.</summary>
-internal static class RegionCommand
+/// <summary><c>strongroom backup repository</c> configures where the backups of each region are stored.</summary>
+internal static class RepositoryCommand
 {
-    private static readonly Argument<string> Region = new("REGION") { Description = "the region's name, as clients of the CloudHSM API use it" };
-    private static readonly Argument<string?> OwnRegion = new("REGION")
+    private static readonly Option<string> Region = NewOption.Required("--region", "the region's name, as clients of the CloudHSM API use it", "REGION");
+    private static readonly Option<string?> OwnRegion = new("--region")
     {
         Description = "the region that gets this repository as its own (default: set or replace the repository that all regions without their own use)",
-        Arity = ArgumentArity.ZeroOrOne,
+        HelpName = "REGION",
     };
-    private static readonly Option<string> Store = NewOption.Required(
-        "--repository",
-        "a folder, or an S3 location (s3://BUCKET/PREFIX)",
-        "FOLDER|s3://BUCKET/PREFIX"
-    );
+    private static readonly Argument<string> Location = new("LOCATION") { Description = "a folder, or an S3 location (s3://BUCKET/PREFIX)" };
     private static readonly Option<string> Key = NewOption.Required(
         "--region-key",
         "key file that protects the keys of the backups; created if it is missing and the repository has no backups that need another. All deployments that share the repository need the same file",
@@ -38,27 +34,27 @@ internal static class RegionCommand
 
     public static Command Create() =>
         ExampleHelp.Group(
-            "region",
+            "repository",
             "Store a region's backups outside this deployment, where deployments on other machines can also use them.",
-            "strongroom backup region list",
+            "strongroom backup repository list",
             DeploymentCommand.Create(
                 "set",
                 "Choose the backup repository. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
-                "strongroom backup region set --repository /mnt/backups --region-key region.key",
+                "strongroom backup repository set /mnt/backups --region-key region.key",
                 SetAsync,
-                [OwnRegion, Store, Key, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. CommandApprovals.Options]
+                [Location, OwnRegion, Key, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. CommandApprovals.Options]
             ),
             DeploymentCommand.Create(
                 "expire",
                 "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the repository stay.",
-                "strongroom backup region expire xx-central-1 --cluster cluster-abcdefghijk",
+                "strongroom backup repository expire --region xx-central-1 --cluster cluster-abcdefghijk",
                 ExpireAsync,
                 [Region, Cluster, KeepDays, IncludingLast, Yes, .. CommandApprovals.Options]
             ),
             DeploymentCommand.Create(
                 "keep",
                 "Cancel the expiry of a lost deployment's backups.",
-                "strongroom backup region keep xx-central-1 --cluster cluster-abcdefghijk",
+                "strongroom backup repository keep --region xx-central-1 --cluster cluster-abcdefghijk",
                 KeepAsync,
                 Region,
                 Cluster
@@ -66,7 +62,7 @@ internal static class RegionCommand
             DeploymentCommand.Create(
                 "list",
                 "List the regions whose backups are stored outside this deployment.",
-                "strongroom backup region list",
+                "strongroom backup repository list",
                 List,
                 CommandLineOptions.Json
             )
@@ -77,7 +73,7 @@ internal static class RegionCommand
         var layout = parsed.Layout();
         var regions = new RegionFiles(layout);
         var region = parsed.GetValue(OwnRegion) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
-        var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(Store)!, region);
+        var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(Location)!, region);
         ServiceFolders.Require(layout, repository);
         layout.Create();
         var keyFile = Path.GetFullPath(parsed.GetValue(Key)!);
@@ -105,7 +101,7 @@ internal static class RegionCommand
         if (regions.ListUncopied(region).Any())
         {
             Screen.Progress.Warning(
-                "Each machine copies its backups and the logs in the background. Keep the former repository and its key until `strongroom backup region list` "
+                "Each machine copies its backups and the logs in the background. Keep the former repository and its key until `strongroom backup repository list` "
                     + "shows the new one without a warning on every machine. Backups of lost or removed machines are not copied, so keep both while you need those."
             );
         }
