@@ -20,6 +20,9 @@ namespace Strongroom.Deployment.Hsms.Adding;
 /// </remarks>
 public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    // A later command is a new job, whose success must mean that it has added an HSM.
+    private static readonly TimeSpan MaxMarkAge = TimeSpan.FromHours(1);
+
     private readonly ClusterControl _clusters = new(layout);
     private readonly HsmStateFolders _folders = new(layout);
 
@@ -102,7 +105,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         CancellationToken cancel
     )
     {
-        var hsm = FindMarked(cluster, wanted) ?? await FindUnjoinedAsync(cluster, cancel);
+        var hsm = await FindMarkedAsync(cluster, wanted, cancel) ?? await FindUnjoinedAsync(cluster, cancel);
         if (hsm is not null)
         {
             var remove = OwnCommand.In(layout, "hsm delete", "--cluster", cluster.Cluster, hsm.Hsm);
@@ -120,7 +123,9 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         {
             progress.Note($"{hsm.Hsm} joined in a run that did not finish. This run finishes it, and adds no HSM.");
             await new HsmApplicant(layout, time).FinishAsync(cluster, hsm, cancel);
-            progress.Done(DescribeJoined(hsm));
+            progress.Done(
+                $"finished the interrupted run for {hsm.Hsm}, and added no further HSM. To add one, repeat the command"
+            );
         }
         else
         {
@@ -151,7 +156,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
                 await applicant.JoinAsync(hsm, admission, cancel);
                 return hsm;
             },
-            DescribeJoined
+            joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"
         );
 
     /// <summary>Starts the HSM's process, and waits until it answers or keeps failing.</summary>
@@ -166,22 +171,51 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         return (await readiness.StartAsync(cancel)).Hsms.Single(status => status.Hsm == hsm.Hsm);
     }
 
-    private static string DescribeJoined(HsmRecord hsm) =>
-        $"{hsm.Hsm} has joined {hsm.Cluster}; it runs on {hsm.Address} in zone {hsm.Zone}";
-
     // Callers without a mark count the HSMs themselves, so they do want another one.
-    private HsmRecord? FindMarked(DeployedCluster cluster, NewHsm wanted)
+    private async Task<HsmRecord?> FindMarkedAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
         if (wanted.Mark is not { } mark)
         {
             return null;
         }
 
-        // The oldest HSM's mark is outdated: the HSM that admitted it is gone. A zeroized HSM never starts again.
-        return _clusters
-            .Hsms(cluster)
-            .Skip(1)
-            .FirstOrDefault(hsm => _folders.IsMarked(hsm.Id, mark) && !RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)));
+        // The oldest HSM's mark is outdated: the HSM that admitted it is gone.
+        foreach (var hsm in _clusters.Hsms(cluster).Skip(1).Where(listed => _folders.IsMarked(listed.Id, mark)))
+        {
+            if (IsRecent(_folders.MarkedAt(hsm.Id, mark)) && !await IsDeadAsync(hsm, cancel))
+            {
+                return hsm;
+            }
+
+            _folders.Unmark(hsm.Id, mark);
+        }
+
+        return null;
+    }
+
+    // The age of a mark from the future is unknown, because the clock has been set back.
+    private bool IsRecent(DateTimeOffset markedAt)
+    {
+        var age = time.GetUtcNow() - markedAt;
+        return age >= TimeSpan.Zero && age <= MaxMarkAge;
+    }
+
+    // A dead HSM must not block its own replacement.
+    private async Task<bool> IsDeadAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        if (RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)))
+        {
+            return true;
+        }
+
+        if (!layout.HasJoined(hsm.Id))
+        {
+            return false;
+        }
+
+        // Start it first, because a healthy HSM is also down after a restart of the machine.
+        var status = await StartProcessAsync(hsm, cancel);
+        return status.State is HsmRunState.Down or HsmRunState.Failed;
     }
 
     // The API's callers see a server's message, so it must not name this machine's processes and sockets.

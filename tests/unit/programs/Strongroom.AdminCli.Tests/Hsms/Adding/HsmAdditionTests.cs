@@ -78,11 +78,29 @@ public sealed class HsmAdditionTests : IAsyncDisposable
         await AddAsync(Wanted, []);
 
         Assert.Equal("certify; join 7", string.Join("; ", _calls));
-        Assert.EndsWith($"{hsm.Name} has joined {ClusterName}; it runs on 127.0.0.1 in zone a", _machine.Printed);
+        Assert.EndsWith($"{hsm.Name}, and added no further HSM. To add one, repeat the command", _machine.Printed);
         Assert.Empty(_machine.Commands);
 
         await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
         Assert.StartsWith("create --state ", _machine.Commands);
+    }
+
+    [Theory]
+    [InlineData(HsmState.Active, 2)]
+    [InlineData(HsmState.Active, -24)]
+    [InlineData(HsmState.Failed, 0)]
+    public async Task Add_creates_an_hsm_when_the_mark_is_outdated_or_its_hsm_has_failed(HsmState state, int ageInHours)
+    {
+        _machine.Add();
+        var marked = _machine.Add(state: state);
+        var mark = Path.Combine(marked.Folder, "joining-cluster");
+        HsmStateFolders.Mark(marked.Folder, UnfinishedCommand.HsmCreate);
+        File.SetLastWriteTimeUtc(mark, DateTime.UtcNow.AddHours(-ageInHours));
+
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+
+        Assert.StartsWith("create --state ", _machine.Commands);
+        Assert.False(File.Exists(mark));
     }
 
     [Fact]
