@@ -79,8 +79,11 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         (choices as CustomerChoices)?.Cluster = _cluster;
         if (choices is UnclaimedCluster)
         {
-            var earlier = new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault());
-            earlier.Require(choices.ChooseHsm(_cluster, 0).Given, HowToCreateAnother());
+            var wanted = choices.ChooseHsm(_cluster, 0);
+            var earlierHsm = Hsms.FirstOrDefault();
+            var howToBeginAgain = HowToCreateAnother();
+            new EarlierChoices(layout, _cluster, earlierHsm).Require(wanted.Given, howToBeginAgain);
+            EarlierChoices.RequireSameIdentityCas(layout, earlierHsm, wanted.Ceremony, howToBeginAgain);
         }
 
         if (Hsms is [var first, ..])

@@ -95,12 +95,10 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     /// <summary>Checks the identity CAs. An HSM is certified only once, so a repeated run can't change them.</summary>
     public void CheckIdentityCas(HsmRecord? existing)
     {
-        if (earlier is not null && IdentityCaId.Differs(input.Hsm.Ceremony, IdentityCaId.OfHsm(layout, existing?.Hsm)))
+        if (earlier is not null)
         {
-            throw new RefusalException(
-                $"An earlier run has certified the new HSM with other identity CAs than those in {input.Hsm.Ceremony}.",
-                $"To continue, name the earlier CAs with --ceremony. {EarlierChoices.InEmptyFolder(layout)}"
-            );
+            var howToBeginAgain = EarlierChoices.InEmptyFolder(layout);
+            EarlierChoices.RequireSameIdentityCas(layout, existing, input.Hsm.Ceremony, howToBeginAgain);
         }
 
         if (_options.IdentityCa is not null)

@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Procedures.Reporting;
 
@@ -24,6 +25,19 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
 
     /// <summary>The way to begin again for a command that creates the first HSM of a deployment.</summary>
     public static string InEmptyFolder(Layout layout) => $"To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir.";
+
+    /// <summary>An HSM is certified only once, so a repeated run can't change its identity CAs.</summary>
+    /// <param name="ceremony">This run's folder of the CAs, even if it is the default.</param>
+    public static void RequireSameIdentityCas(Layout layout, HsmRecord? hsm, string ceremony, string howToBeginAgain)
+    {
+        if (IdentityCaId.Differs(ceremony, IdentityCaId.OfHsm(layout, hsm?.Hsm)))
+        {
+            throw new RefusalException(
+                $"An earlier run has certified the new HSM with other identity CAs than those in {ceremony}.",
+                $"To continue, name the earlier CAs with --ceremony. {howToBeginAgain}"
+            );
+        }
+    }
 
     /// <param name="given">See <see cref="NewHsm.Given"/>.</param>
     public void Require(IEnumerable<(string Name, string Value)> given, string howToBeginAgain)

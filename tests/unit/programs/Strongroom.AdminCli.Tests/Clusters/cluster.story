@@ -33,6 +33,11 @@ $ strongroom cluster create --ceremony safe --cluster $CLUSTER --zone b
 
 # A run that is killed before it shows the code leaves its mark. The mark has no effect after the initialization.
 $ touch a/hsms/$HSM/creating-cluster
+$ strongroom ceremony create --out other-cas --no-passphrase
+$ strongroom cluster create --ceremony other-cas
+2> with other identity CAs than those in $PWD/other-cas.
+2> cluster delete --dir $PWD/a $CLUSTER
+[exit 1]
 $ strongroom cluster create --ceremony safe
 2> $CLUSTER already exists. Its activation code was shown once
 [exit 1]
