@@ -13,6 +13,18 @@ internal static class LoopDevices
         return names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
     }
 
+    /// <summary>
+    /// Returns a device whose file had this path, but was deleted or replaced. Returns null if there is none.
+    /// <see cref="OfAsync"/> misses such a device, because losetup compares inodes.
+    /// </summary>
+    public static async Task<string?> FindReplacedAsync(string volume, string devicesFolder = "/sys/block")
+    {
+        var deleted = $"{await ResolveAsync(volume)} (deleted)";
+        string[] folders = Directory.Exists(devicesFolder) ? Directory.GetDirectories(devicesFolder, "loop*") : [];
+        var found = Array.Find(folders, folder => ReadBackingFile(folder) == deleted);
+        return found is null ? null : $"/dev/{Path.GetFileName(found)}";
+    }
+
     public static async Task<string> AddAsync(string volume) =>
         (await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentAt.ToString(CultureInfo.InvariantCulture), volume])).Trim();
 
@@ -48,8 +60,8 @@ internal static class LoopDevices
             return false;
         }
 
-        var resolved = await HostProgram.RunAsync("realpath", ["--", Path.GetFullPath(folder)]);
-        return mounts.Contains(resolved.TrimEnd('\n'));
+        var resolved = await ResolveAsync(folder);
+        return mounts.Contains(resolved);
     }
 
     // proc(5): the mount point is the fifth field; type and source follow after a hyphen.
@@ -62,6 +74,21 @@ internal static class LoopDevices
             where hyphen > 4 && fields.Length > hyphen + 2 && fields[hyphen + 2] == device
             select Unescape(fields[4]);
         return [.. mounts.Reverse()];
+    }
+
+    private static async Task<string> ResolveAsync(string path) =>
+        (await HostProgram.RunAsync("realpath", ["--", Path.GetFullPath(path)])).TrimEnd('\n');
+
+    private static string? ReadBackingFile(string deviceFolder)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(deviceFolder, "loop", "backing_file")).TrimEnd('\n');
+        }
+        catch (IOException)
+        {
+            return null; // The device is not in use.
+        }
     }
 
     private static string Unescape(string path) =>

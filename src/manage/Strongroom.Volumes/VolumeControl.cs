@@ -123,12 +123,21 @@ public sealed class VolumeControl(VolumeKeys kms)
     }
 
     /// <summary>Unmounts a volume. The kernel then forgets its key. It also cleans up after an interrupted attempt to attach the volume.</summary>
-    /// <exception cref="VolumeException">The volume is in use.</exception>
+    /// <exception cref="VolumeException">The volume is in use, or its file was replaced.</exception>
     public static async Task DetachAsync(string path)
     {
         RequireRoot();
         using var file = VolumeHeader.Lock(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
+        if (await LoopDevices.FindReplacedAsync(path) is { } stale)
+        {
+            throw new VolumeException(
+                $"{path} was replaced while it was attached. The earlier file is still attached as {stale}.",
+                $"Run `lsblk {stale}` to find its mounts. Copy the data that you need, because unmounting deletes it. "
+                    + "Then run `umount`, and for LUKS2 also `cryptsetup close`."
+            );
+        }
+
         var devices = await LoopDevices.OfAsync(path);
         if (devices.Length == 0)
         {

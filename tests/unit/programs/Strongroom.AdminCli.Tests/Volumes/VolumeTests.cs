@@ -100,6 +100,19 @@ public sealed class VolumeTests : IDisposable
         Assert.Equal(["/srv/my data", "/tmp/whole"], LoopDevices.MountsIn(lines, "/dev/loop0"));
     }
 
+    [Theory]
+    [InlineData("/dev/null (deleted)", "/dev/loop1")]
+    [InlineData("/dev/null", null)]
+    [InlineData("/other/dev/null (deleted)", null)]
+    public async Task Device_of_a_replaced_file_is_found_by_its_path(string backingFile, string? device)
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, "loop0"));
+        var used = Directory.CreateDirectory(Path.Combine(_folder, "loop1", "loop")).FullName;
+        File.WriteAllText(Path.Combine(used, "backing_file"), backingFile + "\n");
+
+        Assert.Equal(device, await LoopDevices.FindReplacedAsync("/dev/null", _folder));
+    }
+
     [Fact]
     public async Task Mount_point_is_recognized_through_a_link()
     {
