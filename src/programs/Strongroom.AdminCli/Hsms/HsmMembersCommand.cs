@@ -85,18 +85,21 @@ internal static class HsmMembersCommand
         var cluster = parsed.FindCluster(); // Refuses an unknown cluster before any password is asked for.
         var id = HsmId.Parse(parsed.GetValue(Hsm)!).Value;
         var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
-
-        // Released scripts remove lost HSMs without a question.
-        if (!Console.IsInputRedirected)
+        using var approvals = new CommandApprovals(parsed);
+        var hasReceipt = parsed.GetValue(Receipt) is not null;
+        if (await removal.WarnOfLossAsync(cluster, id, hasReceipt, cancel) is { } warning)
         {
-            var warning = await removal.WarnOfLossAsync(cluster, id, parsed.GetValue(Receipt) is not null, cancel);
-            if (warning is not null && !Question.Confirm($"{warning}\nRemove it as lost?", noTerminal: ""))
+            // Released scripts expect no question, even if they inherit a terminal.
+            if (!approvals.AreTyped)
+            {
+                Screen.Warning($"Warning: {warning}");
+            }
+            else if (!Question.Confirm($"{warning}\nRemove it as lost?", noTerminal: ""))
             {
                 throw new RefusalException("Nothing was removed.");
             }
         }
 
-        using var approvals = new CommandApprovals(parsed);
         var credentials = approvals.AskAdmins($"to take out {id}");
         await approvals.RunAsync(() => removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), credentials, cancel), cancel);
     }

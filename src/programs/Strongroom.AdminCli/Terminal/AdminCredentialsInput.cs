@@ -33,10 +33,12 @@ internal static class AdminCredentialsInput
     /// <summary>The options for a repeated command. A password file is left out, because it may be a mistyped password.</summary>
     public static string[] Again(ParseResult parsed) => AreGiven(parsed) ? [.. NamesOf(parsed).SelectMany(name => new[] { As.Name, name })] : [];
 
+    public static bool HasPasswordFiles(ParseResult parsed) => parsed.GetValue(AsPasswordFile) is [_, ..];
+
     public static bool HasSignatures(ParseResult parsed) => parsed.GetValue(AsSignatureFile) is [_, ..];
 
     /// <summary>Whether the command line names an admin or a password file.</summary>
-    public static bool AreGiven(ParseResult parsed) => parsed.IsGiven(As) || parsed.GetValue(AsPasswordFile) is [_, ..];
+    public static bool AreGiven(ParseResult parsed) => parsed.IsGiven(As) || HasPasswordFiles(parsed);
 
     /// <summary>Reads the names, passwords and signatures of admins.</summary>
     /// <param name="credentials">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>

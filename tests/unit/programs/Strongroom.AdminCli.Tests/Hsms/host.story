@@ -70,7 +70,15 @@ $OWN ACTIVE NON_FIPS
 $ machine a
 $ until strongroom hsm list
 $NEW d $NEW_ADDRESS ACTIVE
-$ strongroom hsm delete $NEW $ADMINS
+
+# A script that inherits a terminal gets only a warning. The missing file then prevents the removal.
+$ strongroom hsm delete $NEW --as-password-file missing
+? no
+2> Warning: $NEW is on another machine
+2> missing can't be read
+! Remove it as lost?
+[exit 1]
+$ strongroom hsm delete $NEW
 ? no
 2> $NEW is on another machine, so its keys would stay on its disk.
 2> Remove it as lost?
