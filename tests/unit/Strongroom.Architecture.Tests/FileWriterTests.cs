@@ -24,6 +24,7 @@ public sealed partial class FileWriterTests
         "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals SeenKmsServers",
         // Backups, and the steps of a restore.
         "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerRepositoryFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRepository",
+        "LostKmsServersFile",
         "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups RepositoriesInBackups Transfers",
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",

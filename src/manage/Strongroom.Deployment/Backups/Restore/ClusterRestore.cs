@@ -188,6 +188,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private async Task CreateHsmAsync(CancellationToken cancel)
     {
         new KmsInBackups(layout).DiscardWaiting(Cluster.Cluster);
+        new LostKmsServersFile(layout, Cluster.Id).Delete(); // It may list the servers of another backup.
         await _provisioner.CreateAsync(Cluster, _newHsm, cancel);
     }
 
@@ -247,6 +248,11 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         progress.Done($"{Cluster.Cluster} is restored into {Hsm.Hsm}, which will serve on {Hsm.Address}");
         if (!_options.WithoutKms && input.Backup.HasKms)
         {
+            if (!IsTrial && !_options.KeepsKmsServers)
+            {
+                new LostKmsServersFile(layout, Cluster.Id).Create();
+            }
+
             new SharedSettings(layout).PrepareRestoreOfKms();
             await _parts.InstallKmsAsync(_options.Address ?? FindEarlierAddress(), _options.ReplaceEndpoint, cancel);
         }
@@ -305,7 +311,6 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             WaivesFipsProvider = input.WaivesFipsProvider,
             EndsRestore = false,
             AreAdminsNamed = _options.IsAcceptedNext,
-            KeepsKmsServers = _options.KeepsKmsServers,
         };
         try
         {

@@ -1,8 +1,11 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Metrics;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Restore;
@@ -12,22 +15,39 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// succeeds: it prints the commands, and <c>status</c> reports each server. Applications keep their temporary
 /// credentials, because a restore is not evidence of a theft.
 /// </summary>
-/// <param name="layout">A deployment whose KMS serves.</param>
 internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    private readonly LostKmsServersFile _file = new(layout, cluster.Id);
+
+    /// <summary>Whether a restore has left servers that were neither withdrawn nor printed yet.</summary>
+    public bool ArePending => _file.Exists;
+
+    /// <summary>Records the backup's servers. Call it right after an acceptance, before others can enrol.</summary>
+    public async Task RecordAsync(CancellationToken cancel)
+    {
+        if (ArePending && _file.Read() is [])
+        {
+            _file.Write((await ReadReportAsync(cancel)).KmsLagSeconds.Keys);
+        }
+    }
+
+    /// <summary>Withdraws the servers, or prints the commands that do so. The deployment's KMS must serve.</summary>
     /// <param name="askAdmins">Returns the admins' passwords. Null if the command must not ask for them.</param>
     public async Task WithdrawAsync(Func<WireAdminWord[]>? askAdmins, CancellationToken cancel)
     {
-        var clusters = new ClusterControl(layout);
-        var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
-        var report = (await clusters.ReportAsync(hsm, cancel)).Module;
+        var report = await ReadReportAsync(cancel);
         var kms = new KmsFiles(layout).Require();
-        var others = report.KmsLagSeconds.Keys.Where(server => server != kms.Server);
-        var enrolled = new Queue<string>(others.Order(StringComparer.Ordinal));
+        var others = report.KmsLagSeconds.Keys.Where(server => server != kms.Server && !HasMachine(server));
+
+        // If the names were not recorded, any server may have been enrolled after the restore. So a person decides.
+        var ofBackup = _file.Read();
+        var areKnown = ofBackup.Length > 0;
+        var lost = areKnown ? others.Intersect(ofBackup) : others;
+        var enrolled = new Queue<string>(lost.Order(StringComparer.Ordinal));
 
         // With an etcd that Strongroom does not run, servers on other machines may have survived the HSMs.
         var mayHaveSurvived = kms.IsShared && cluster.Member is null;
-        if (askAdmins is not null && !mayHaveSurvived && !report.Approvals.RefusesPasswords)
+        if (askAdmins is not null && areKnown && !mayHaveSurvived && !report.Approvals.RefusesPasswords)
         {
             await WithdrawEachAsync(enrolled, askAdmins, cancel);
         }
@@ -44,6 +64,17 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
 
         progress.Line("This KMS server has the identity from the backup. If the old machine was stolen, replace it:");
         progress.Command(OwnCommand.In(layout, "kms rotate"));
+        _file.Delete();
+    }
+
+    private bool HasMachine(string server) =>
+        cluster.Member is not null && new MachineList(layout, cluster).Known.Any(known => known.KmsServer == server);
+
+    private async Task<ModuleReport> ReadReportAsync(CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
+        return (await clusters.ReportAsync(hsm, cancel)).Module;
     }
 
     // Stops at the first failure, which leaves the other servers in the queue.

@@ -42,20 +42,25 @@ public sealed class StoreAcceptance(
     /// <summary>Whether the command line names the admins, who can then be asked for later steps too.</summary>
     internal bool AreAdminsNamed { get; init; }
 
-    /// <inheritdoc cref="RestoreOptions.KeepsKmsServers"/>
-    internal bool KeepsKmsServers { get; init; }
-
     /// <summary>Whether no HSM waits for the admins any more. The KMS may still do so.</summary>
     internal bool IsClusterAccepted { get; private set; }
+
+    // A recovery ignores an unfinished restore, because a recovery must not stop halfway.
+    private bool IsRecovering => cluster.Member is { IsRecovering: true };
 
     /// <summary>Lets the admins accept the store. Throws unless the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
         RequireRestoredParts();
-        var withdrawsLostServers = !KeepsKmsServers && EndsRealRestore();
         await AwaitForkBackupsAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         IsClusterAccepted = true;
+        var lostServers = new LostKmsServers(layout, cluster, progress, time);
+        if (isDecided)
+        {
+            await lostServers.RecordAsync(cancel);
+        }
+
         if (EndsRestore)
         {
             EndRestore();
@@ -84,10 +89,10 @@ public sealed class StoreAcceptance(
                 time,
                 cancel
             );
-            if (withdrawsLostServers)
+            if (lostServers.ArePending && !IsRecovering)
             {
                 var askWithoutNewPrompt = isDecided || AreAdminsNamed ? askAdmins : null;
-                await new LostKmsServers(layout, cluster, progress, time).WithdrawAsync(askWithoutNewPrompt, cancel);
+                await lostServers.WithdrawAsync(askWithoutNewPrompt, cancel);
             }
             else if (isDecided)
             {
@@ -131,19 +136,10 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Returns the unfinished restore. A recovery ignores it, because a recovery must not stop halfway.
-    private JournalEntry? FindRestore()
-    {
-        var isRecovering = cluster.Member is { IsRecovering: true };
-        return isRecovering ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
-    }
-
-    private bool EndsRealRestore() => FindRestore()?.Backup is { WithoutKms: false, WithoutRegionStore: false };
-
     // Refuses during a restore, whose open steps would then never run.
     private void RequireRestoredParts()
     {
-        var restore = FindRestore();
+        var restore = IsRecovering ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
         if (restore is { IsPaused: false, Backup: not null, StepId: not ClusterRestore.AcceptanceStepId })
         {
             throw new RefusalException(
@@ -230,7 +226,7 @@ public sealed class StoreAcceptance(
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
         var announcement = KmsReturn.Announce(layout, cluster);
-        var needsKmsDecision = isFork && cluster.Member is not { IsRecovering: true };
+        var needsKmsDecision = isFork && !IsRecovering;
         var shared = needsKmsDecision && FindSharedRecords() is { IsUndecided: false } records ? records : null;
         shared?.RequireDecision();
         var hsm = _clusters.Hsms(cluster).First(other => other.Hsm == id);

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
@@ -16,13 +17,21 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
     /// <exception cref="RefusalException">The cluster serves, but its restored KMS stays down.</exception>
     public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
     {
-        var cluster = new KmsInBackups(layout).WaitingCluster;
         var missing = await InstallAsync(cancel);
+        if (missing.Count > 0 || !new EndpointFiles(layout).Exist)
+        {
+            return missing;
+        }
 
         // The KMS can't serve before its cluster does. If admins must still accept that, `store accept` waits instead.
-        if (cluster is not null && missing.Count == 0 && await ServesAsync(cluster, cancel))
+        if (new KmsFiles(layout).Read() is { } kms && await ServesAsync(kms.Cluster, cancel))
         {
             await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
+            var lostServers = new LostKmsServers(layout, new ClusterControl(layout).Find(kms.Cluster), progress, time);
+            if (lostServers.ArePending)
+            {
+                await lostServers.WithdrawAsync(askAdmins: null, cancel);
+            }
         }
 
         return missing;
@@ -47,7 +56,13 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
 
         // A trial stays a trial, even if another command finishes it.
         var isTrial = options.WithoutRegionStore || new Journal(layout).Find(LoadedBackup.Command, waiting) is { Backup.WithoutRegionStore: true };
-        var parts = new RestoredParts(layout, new ClusterControl(layout).Find(waiting), progress, time) { IsTrial = isTrial };
+        var cluster = new ClusterControl(layout).Find(waiting);
+        if (!isTrial)
+        {
+            new LostKmsServersFile(layout, cluster.Id).Create();
+        }
+
+        var parts = new RestoredParts(layout, cluster, progress, time) { IsTrial = isTrial };
         new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
         await parts.InstallRepositoriesAsync(!isTrial, cancel);

@@ -287,8 +287,26 @@ public sealed class RestoredPartsTests : IDisposable
         var waiting = new WaitingKms(site.Layout, site.Folder, site.Time, options);
 
         var failure = await Record.ExceptionAsync(() => waiting.ReplaceEndpointAsync(Cancel));
+        var repeated = await Record.ExceptionAsync(() => waiting.ReplaceEndpointAsync(Cancel));
 
         Assert.Equal(refusal, failure?.Message);
+        Assert.Equal(refusal, repeated?.Message);
+    }
+
+    [Fact]
+    public async Task Replacing_the_endpoint_names_the_lost_KMS_servers()
+    {
+        await using var site = new SupervisedHsms();
+        var hsm = site.Add();
+        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0 } } };
+        new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        SupervisedHsms.AddKms(site.Layout.RestoredKms);
+        var options = new RestoreOptions(null, null, false, WithoutRegionStore: false, ReplaceEndpoint: true);
+
+        Assert.Empty(await new WaitingKms(site.Layout, site.Folder, site.Time, options).ReplaceEndpointAsync(Cancel));
+
+        Assert.True(site.Says("kms-lost"));
     }
 
     [Fact]

@@ -8,8 +8,10 @@ using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
@@ -322,7 +324,8 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
     [InlineData("password-approvals off", "", "kms-b kms-c")]
     [InlineData("own etcd", "", "kms-b kms-c")]
     [InlineData("accepted before", "", "kms-b kms-c")]
-    [InlineData("drill", "", "")]
+    [InlineData("restore is over", "", "")]
+    [InlineData("kms-c enrolled later", "kms-b anna", "")]
     public async Task Restore_withdraws_the_lost_KMS_servers_or_names_them(string obstacle, string sent, string named)
     {
         var hsm = obstacle == "accepted before" ? _site.Add() : AddUnaccepted();
@@ -349,18 +352,65 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
             var isRefused = obstacle == "refusal" && request.Name == "kms-c";
             return isRefused ? throw new HsmRefusedException("", Ckr.FunctionFailed, "refused") : new(2);
         });
-        var loaded = new LoadedBackup("", WithoutKms: false, WithoutRegionStore: obstacle == "drill");
+        var loaded = new LoadedBackup("", WithoutKms: false, WithoutRegionStore: false);
         var entry = new JournalEntry("restore", ClusterName, [], "step") { IsPaused = true, Backup = loaded };
         new Journal(_site.Layout).Change("restore", ClusterName, _ => entry);
+        var file = new LostKmsServersFile(_site.Layout, _site.Cluster.Id);
+        if (obstacle == "kms-c enrolled later")
+        {
+            file.Write(["kms-a", "kms-b"]);
+        }
+        else if (obstacle != "restore is over")
+        {
+            file.Create();
+        }
 
         await RunAsync();
 
         string[] servers = ["kms-a", "kms-b", "kms-c"];
+        Assert.False(file.Exists);
         Assert.Equal(sent, string.Join(", ", requests));
         Assert.Equal(named, string.Join(' ', servers.Where(IsNamed)));
 
         bool IsNamed(string server) =>
             _site.Says(OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, server));
+    }
+
+    [Fact]
+    public async Task Repeated_acceptance_names_only_the_servers_of_the_backup_when_the_KMS_was_down()
+    {
+        var hsm = AddUnaccepted();
+        AddEndpointAndKms();
+        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0 } } };
+        new LostKmsServersFile(_site.Layout, _site.Cluster.Id).Create();
+        var running = _site.KmsReport;
+        _site.KmsReport = running with { State = ChildState.Waiting };
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync());
+        _site.KmsReport = running;
+        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0, ["kms-new"] = 0 } } };
+
+        await RunAsync();
+
+        Assert.True(_site.Says(OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, "kms-lost")));
+        Assert.False(_site.Says("kms-new"));
+    }
+
+    [Fact]
+    public async Task KMS_server_of_a_present_machine_is_not_lost()
+    {
+        var hsm = _site.Add();
+        AddKms(_site.Layout);
+        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0, ["kms-new"] = 0 } } };
+        var cluster = _site.Cluster with { Member = new("a", "127.0.0.1", "store") };
+        var machines = new MachineList(_site.Layout, cluster);
+        Directory.CreateDirectory(machines.Files.Folder);
+        machines.Notes.WriteMachines([new("b", "b", "127.0.0.2", "", "store") { KmsServer = "kms-new" }]);
+
+        var lost = new LostKmsServers(_site.Layout, cluster, _site.Folder, _site.Time);
+        await lost.WithdrawAsync(askAdmins: null, BackupSite.Cancel);
+
+        Assert.True(_site.Says("kms-lost"));
+        Assert.False(_site.Says("kms-new"));
     }
 
     [Fact]
