@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup.Development;
@@ -298,6 +299,13 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         if (await AskServersAsync(cancel) is not { } parts)
         {
             return "they have not answered";
+        }
+
+        // An endpoint is also unreported while it starts. Only its files show whether it was deleted instead.
+        var awaitsEndpoint = names.Contains(ChildReport.EndpointName) && new EndpointFiles(layout).Exist;
+        if (awaitsEndpoint && !Array.Exists(parts, part => part.Name == ChildReport.EndpointName))
+        {
+            return $"{ChildReport.EndpointName}: it is still starting";
         }
 
         var down = Array.Find(parts, part => names.Contains(part.Name) && part.State != ChildState.Running);

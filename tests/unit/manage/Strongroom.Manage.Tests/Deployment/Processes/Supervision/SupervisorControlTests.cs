@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
@@ -205,6 +206,7 @@ public sealed class SupervisorControlTests : IDisposable
     [InlineData("renew", "updated", "serve again")]
     [InlineData("renew", "updated", "are of the former supervisor")]
     [InlineData("renew", "updated", "never served")]
+    [InlineData("renew", "updated", "endpoint starts late")]
     public async Task Replacement_of_the_supervisor_waits_for_servers_that_served_before(string command, string program, string scenario)
     {
         // The pid file names a copy of `sleep` whose file is deleted. A program counts as moved if it was started with an absolute path.
@@ -227,7 +229,12 @@ public sealed class SupervisorControlTests : IDisposable
 
             // The servers also report a KMS that the deployment does not have. It must not be awaited.
             ChildState State() => Serve() ? ChildState.Running : ChildState.Waiting;
-            servers.Children = () => [Waits("kms"), Waits("endpoint") with { State = State() }];
+            bool IsUnreported() => scenario == "endpoint starts late" && IsInOutage();
+            servers.Children = () =>
+                IsUnreported() ? [Waits("kms")] : [Waits("kms"), Waits("endpoint") with { State = State() }];
+            var endpoint = new EndpointFiles(_machine.Layout);
+            endpoint.CreateFolder();
+            endpoint.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
             var control = new SupervisorControl(_machine.Layout, clock);
 
             var replacing = command == "start" ? control.StartAsync(Cancel) : control.RenewIfOutdatedAsync(Cancel);
