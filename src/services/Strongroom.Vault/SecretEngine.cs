@@ -37,6 +37,11 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         }
 
         var opened = await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() });
+        if (secret.IsUnread)
+        {
+            NoteFirstRead(secret);
+        }
+
         var key = opened.Blob("Plaintext")!;
         return new JsonObject
         {
@@ -49,6 +54,17 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
                 ["version"] = 1,
             },
         };
+    }
+
+    // An unread secret can be replaced, so the read must be stored before the client gets the data key.
+    private void NoteFirstRead(VaultSecret unread)
+    {
+        var read = unread with { IsUnread = false };
+        var changed = records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, read) : all);
+        if (Find(changed, unread.Path).Ciphertext != unread.Ciphertext)
+        {
+            throw new VaultRefusal(StatusCodes.Status409Conflict, $"{unread.Path} was just replaced. Read it again");
+        }
     }
 
     // A wrong data key would destroy a database. So among several, a token gets only the one of its own machine, at whichever server it asks.

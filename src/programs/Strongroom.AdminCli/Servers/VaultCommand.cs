@@ -186,7 +186,7 @@ internal static class VaultCommand
             return "retired";
         }
 
-        if (secret.Ciphertext is null)
+        if (secret.Ciphertext is null || secret.IsUnread)
         {
             return "not read yet";
         }

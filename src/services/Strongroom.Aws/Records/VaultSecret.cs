@@ -25,6 +25,13 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
     /// <summary>When an admin moved it away from another machine's secret at <see cref="FirstPath"/>. Its machine's earlier tokens still read it there.</summary>
     public DateTimeOffset? Separated { get; init; }
 
+    /// <summary>
+    /// Whether its data key awaits the first read. Data may still need that key: a restore can undo the note of a read,
+    /// and servers of earlier releases ignore this field.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnread { get; init; }
+
     public JsonObject ToEncryptionContext() => new() { ["vault:secret"] = FirstPath ?? Path };
 
     /// <summary>Returns the input of GenerateDataKeyWithoutPlaintext.</summary>

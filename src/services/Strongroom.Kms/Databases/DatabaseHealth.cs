@@ -55,6 +55,12 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
             return $"the KMS key {use.KeyId} of {use.Name} is {condition}. Make the key usable again. {use.Advice}";
         }
 
+        // The program's token may be created after the secret.
+        if (use.Secret.IsUnread)
+        {
+            return null;
+        }
+
         string[] readers = [.. state.Deployment.Records.All(VaultToken.Kind).Select(token => token.UserId).Distinct()];
         bool MayReadSecret(string reader) => keys.Any(key => MayRead(reader, use.Secret, key!, users!));
         if (users is not null && readers is not [] && !readers.Any(MayReadSecret))

@@ -147,7 +147,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 
         try
         {
-            var generated = secret with { Ciphertext = await GenerateAsync(secret, findAccess(), cancel) };
+            var ciphertext = await GenerateAsync(secret, findAccess(), cancel);
+            var generated = secret with { Ciphertext = ciphertext, IsUnread = true };
 
             // If a read has generated a data key meanwhile, that one stays.
             Change(all => VaultSecret.At(all, path).Contains(secret) ? all.With(VaultSecret.Kind, generated) : all);
@@ -211,7 +212,16 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     private static RecordSet Add(RecordSet all, VaultSecret secret)
     {
         RequirePath(secret.Mount, secret.Id);
-        if (VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..])
+        var atPath = VaultSecret.At(all, secret.Path);
+        if (atPath is [{ IsUnread: true } unread])
+        {
+            // The data key is retired instead of deleted, because its read may not have been noted.
+            var id = $"replaced-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+            var firstPath = unread.FirstPath ?? unread.Path;
+            var retired = unread with { Mount = VaultSecret.RetiredMount, Id = id, FirstPath = firstPath };
+            all = all.With(VaultSecret.Kind, retired);
+        }
+        else if (atPath is [{ Ciphertext: not null }, ..])
         {
             throw new RefusalException(
                 $"The secret {secret.Path} already exists. Replacing it would lose the data that it encrypts.",

@@ -29,7 +29,16 @@ $ strongroom vault list
 late/1 $SIGNING_KEY not read yet
 $ strongroom vault secret create 1 --mount late --kms-key $KEY
 $ strongroom vault list
-late/1 $KEY in use
+late/1 $KEY not read yet
+
+# Until its first read, a secret can get another KMS key. Its former data key is kept.
+$ kms CreateKey
+"KeyId": "{OTHER_KEY}"
+$ strongroom vault secret create 1 --mount late --kms-key $OTHER_KEY
+! no data key yet
+$ strongroom vault list
+retired/replaced-… $KEY retired
+late/1 $OTHER_KEY not read yet
 $ strongroom vault secret rename 1 --mount late --new-mount retired --new-id late
 
 $ strongroom vault token create db1 --user admin --account 999999999999
@@ -48,7 +57,7 @@ token user created
 db1 admin
 db2 shop
 secret key state
-mariadb/1 $KEY in use
+mariadb/1 $KEY not read yet
 
 # A token has the permissions of its user.
 $ vault $VAULT/mariadb/data/1 $TOKEN_OF_SHOP

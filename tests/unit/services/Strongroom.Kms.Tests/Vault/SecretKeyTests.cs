@@ -55,6 +55,27 @@ public sealed class SecretKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Tokens_are_checked_only_after_the_first_read()
+    {
+        await ExpectReadableAsync(true);
+        var unread = Secret with { IsUnread = true };
+        _vault.Records.Change(all => all.With(VaultSecret.Kind, unread));
+        await ExpectReadableAsync(true);
+        Assert.False(Secret.IsUnread);
+
+        _vault.Records.Change(all => all.With(VaultSecret.Kind, unread));
+        const string Policy = """
+            {"Statement":[{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"},
+            {"Effect":"Deny","Principal":"*","Action":"kms:Decrypt","Resource":"*"}]}
+            """;
+        _ = (await World.CallAsync("PutKeyPolicy", new() { ["KeyId"] = _vault.Key, ["Policy"] = Policy })).Ok;
+
+        Assert.NotEqual(200, (await _vault.AskAsync("GET", "db/data/1")).Status);
+        var identities = new IdentityStore(World.Folder);
+        Assert.Null(World.Kms.FindTroubleOfSecrets(new(identities, World.Kms, TimeProvider.System)));
+    }
+
+    [Fact]
     public async Task Imported_material_can_be_renewed_but_not_deleted_or_made_to_expire()
     {
         var key = await MoveAliasAsync("EXTERNAL");
