@@ -96,7 +96,12 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     {
         try
         {
-            var finished = new WireAuditSegment { Number = segment, Compressed = true, Finished = true };
+            var finished = new WireAuditSegment
+            {
+                Number = segment,
+                Compressed = true,
+                Finished = true,
+            };
             return SegmentReader.Of(await FetchAsync(finished, cancel));
         }
         catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)

@@ -76,8 +76,7 @@ internal static class LoopDevices
         return [.. mounts.Reverse()];
     }
 
-    private static async Task<string> ResolveAsync(string path) =>
-        (await HostProgram.RunAsync("realpath", ["--", Path.GetFullPath(path)])).TrimEnd('\n');
+    private static async Task<string> ResolveAsync(string path) => (await HostProgram.RunAsync("realpath", ["--", Path.GetFullPath(path)])).TrimEnd('\n');
 
     private static string? ReadBackingFile(string deviceFolder)
     {

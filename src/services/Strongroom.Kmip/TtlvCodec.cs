@@ -30,8 +30,7 @@ public static class TtlvCodec
 
     /// <summary>Has higher limits than a request, because Locate returns all objects at once before KMIP 1.3.</summary>
     /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
-    public static Ttlv ReadResponse(ReadOnlyMemory<byte> bytes) =>
-        ReadWhole(bytes, MaxResponseSize, maxItems: MaxResponseSize / HeadSize);
+    public static Ttlv ReadResponse(ReadOnlyMemory<byte> bytes) => ReadWhole(bytes, MaxResponseSize, maxItems: MaxResponseSize / HeadSize);
 
     /// <summary>The result is pinned, so that clearing it leaves no copy of a key.</summary>
     public static byte[] WriteSecret(Ttlv item) => Write(item, GC.AllocateArray<byte>(SizeOf(item), pinned: true));

@@ -338,8 +338,7 @@ internal sealed class TokenEpochs(
 
     private static Change Put(TokenEpoch epoch) => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch));
 
-    private async ValueTask LogAsync(AuditOperation operation, ulong epoch) =>
-        await journal.RecordAsync(operation, $"epoch {epoch} of key tokens");
+    private async ValueTask LogAsync(AuditOperation operation, ulong epoch) => await journal.RecordAsync(operation, $"epoch {epoch} of key tokens");
 
     private async ValueTask<bool> WriteAsync(Func<bool> isDue, string[] reliesOn, IReadOnlyList<Change> changes, CancellationToken cancel)
     {

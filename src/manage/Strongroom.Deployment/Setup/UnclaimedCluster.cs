@@ -19,14 +19,10 @@ public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, stri
     {
         var deployment = DeploymentFile.Read(layout);
         var folders = new HsmStateFolders(layout);
-        var markedClusters = deployment
-            .Hsms.Where(hsm => folders.IsMarked(hsm.Id, UnfinishedCommand.ClusterCreate))
-            .Select(hsm => hsm.Cluster)
-            .ToHashSet();
+        var markedClusters = deployment.Hsms.Where(hsm => folders.IsMarked(hsm.Id, UnfinishedCommand.ClusterCreate)).Select(hsm => hsm.Cluster).ToHashSet();
         return Array.Find(deployment.Clusters, IsUnfinished);
 
-        bool IsUnfinished(DeployedCluster listed) =>
-            markedClusters.Contains(listed.Cluster) && !new ClusterFolder(layout, listed.Id).HasTrustAnchor;
+        bool IsUnfinished(DeployedCluster listed) => markedClusters.Contains(listed.Cluster) && !new ClusterFolder(layout, listed.Id).HasTrustAnchor;
     }
 
     public override Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel) => Task.FromResult(cluster);

@@ -19,8 +19,7 @@ public sealed class ModuleMigration(string module, Func<string, byte[][]> askPin
     /// <summary>Whether Strongroom is the source.</summary>
     public bool IsOut { get; init; }
 
-    public Task RunAsync(OwnToken strongroom, MigrationReport report, IProgress<ProgressReport> progress) =>
-        strongroom.UseAsync(report, ownToken =>
+    public Task RunAsync(OwnToken strongroom, MigrationReport report, IProgress<ProgressReport> progress) => strongroom.UseAsync(report, ownToken =>
         {
             using var otherToken = Pkcs11Token.Open(File.Exists(module) ? Path.GetFullPath(module) : module, Token);
 

@@ -36,22 +36,15 @@ internal sealed class TransitClient : IDisposable
 
     /// <summary>Returns the member <c>data</c> of the answer, which is empty if Vault sent none.</summary>
     /// <exception cref="RefusalException">Vault refused the request or did not answer.</exception>
-    public Task<JsonObject> CallAsync(HttpMethod method, string path, JsonObject? input = null) =>
-        SendAsync(method, path, input, _cancel);
+    public Task<JsonObject> CallAsync(HttpMethod method, string path, JsonObject? input = null) => SendAsync(method, path, input, _cancel);
 
     /// <summary>Makes a call even if the migration is cancelled. The timeout of HttpClient still applies.</summary>
     /// <exception cref="RefusalException">Vault refused the request or did not answer.</exception>
-    public Task CallDespiteCancelAsync(HttpMethod method, string path, JsonObject? input = null) =>
-        SendAsync(method, path, input, CancellationToken.None);
+    public Task CallDespiteCancelAsync(HttpMethod method, string path, JsonObject? input = null) => SendAsync(method, path, input, CancellationToken.None);
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<JsonObject> SendAsync(
-        HttpMethod method,
-        string path,
-        JsonObject? input,
-        CancellationToken cancel
-    )
+    private async Task<JsonObject> SendAsync(HttpMethod method, string path, JsonObject? input, CancellationToken cancel)
     {
         using var request = new HttpRequestMessage(method, path) { Content = input is null ? null : new ByteArrayContent(JsonText.Bytes(input)) };
         try

@@ -48,8 +48,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public bool AreChosen => AdminCredentialsInput.AreGiven(parsed) || TokenPath is not null;
 
     /// <summary>Whether a person types the passwords on a terminal, and no file supplies an approval.</summary>
-    public bool AreTyped =>
-        !Console.IsInputRedirected && !AdminCredentialsInput.HasPasswordFiles(parsed) && TokenPath is null;
+    public bool AreTyped => !Console.IsInputRedirected && !AdminCredentialsInput.HasPasswordFiles(parsed) && TokenPath is null;
 
     // Whether the only admin of --as has logged in as the requester. One password approves nothing.
     private bool HasRequesterLoggedIn { get; set; }

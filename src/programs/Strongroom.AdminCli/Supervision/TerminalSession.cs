@@ -19,8 +19,7 @@ internal static partial class TerminalSession
     public static void Leave() => _ = NativeSetSession();
 
     /// <summary>Makes a signal cancel <paramref name="stop"/> instead of ending the process.</summary>
-    public static PosixSignalRegistration CancelOn(PosixSignal signal, CancellationTokenSource stop) =>
-        PosixSignalRegistration.Create(signal, context =>
+    public static PosixSignalRegistration CancelOn(PosixSignal signal, CancellationTokenSource stop) => PosixSignalRegistration.Create(signal, context =>
         {
             context.Cancel = true;
             stop.Cancel();

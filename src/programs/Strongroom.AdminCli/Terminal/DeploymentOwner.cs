@@ -92,8 +92,7 @@ internal static partial class DeploymentOwner
     }
 
     // Whether this user can't enter the folders above it.
-    private static bool IsHidden(string folder) =>
-        FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
+    private static bool IsHidden(string folder) => FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 
     [LibraryImport("libc")]
     private static partial nint getpwuid(uint user);

@@ -30,10 +30,7 @@ internal static class ReferencePem
         return kind switch
         {
             Rsa => Pem("RSA PRIVATE KEY", RsaKey(handle, publicKey)),
-            Ec => Pem(
-                EcLabel,
-                EcKey(legacy ? Reference(handle) : UnusableScalar(handle, publicKeyInfo.Span), algorithm.ReadEncodedValue(), publicKey)
-            ),
+            Ec => Pem(EcLabel, EcKey(legacy ? Reference(handle) : UnusableScalar(handle, publicKeyInfo.Span), algorithm.ReadEncodedValue(), publicKey)),
             _ => null,
         };
     }

@@ -92,8 +92,7 @@ internal static partial class SignatureCheck
         SignatureHashes.Mac(RequestSigningKey.Derive(secret, authorization.Date, authorization.Region, authorization.Service), text.WrittenSpan, expected);
         Span<byte> given = stackalloc byte[SHA256.HashSizeInBytes];
         var isWellFormed =
-            authorization.Signature.Length == 2 * given.Length
-            && Convert.FromHexString(authorization.Signature, given, out _, out _) == OperationStatus.Done;
+            authorization.Signature.Length == 2 * given.Length && Convert.FromHexString(authorization.Signature, given, out _, out _) == OperationStatus.Done;
         if (!isWellFormed || !CryptographicOperations.FixedTimeEquals(expected, given))
         {
             throw SignatureException.Mismatch;

@@ -164,8 +164,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
 
         var seconds = DefaultSession;
         var isValid =
-            !parameters.TryGetValue("DurationSeconds", out var asked)
-            || int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds);
+            !parameters.TryGetValue("DurationSeconds", out var asked) || int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds);
         if (!isValid || seconds is < MinSession or > MaxSession)
         {
             throw RoleRequest.Invalid(

@@ -158,9 +158,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        var isAlreadyRestored =
-            LocalHsmsOf(cluster.Cluster) is [var hsm]
-            && await _provisioner.StartAsync(hsm, again: "", cancel) != HsmRunState.Blank;
+        var isAlreadyRestored = LocalHsmsOf(cluster.Cluster) is [var hsm] && await _provisioner.StartAsync(hsm, again: "", cancel) != HsmRunState.Blank;
         if (!isAlreadyRestored)
         {
             await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);

@@ -112,9 +112,7 @@ public static class ObjectContent
     private static Ttlv ReadBlock(Ttlv given, AttributeSet attributes)
     {
         // pg_tde sends a KeyCompressionType with AES keys. It only describes the points of EC keys, which are stored as they come.
-        var block = given
-            .Require(KeyBlock)
-            .Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength, KeyWrappingData);
+        var block = given.Require(KeyBlock).Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength, KeyWrappingData);
         foreach (var field in block.Items.Where(field => field.Tag is CryptographicAlgorithm or CryptographicLength))
         {
             attributes.Fix(field);

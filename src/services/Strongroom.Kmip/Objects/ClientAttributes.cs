@@ -44,9 +44,7 @@ public static class ClientAttributes
             return Delete(set, request, current);
         }
 
-        var given = isV1
-            ? KmipAttribute.Read(payload.Require(KmipTag.Attribute))
-            : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
+        var given = isV1 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute)) : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
         var isAdded = request.Operation == Operation.AddAttribute;
         if (!IsSettable(set, given, now))
         {

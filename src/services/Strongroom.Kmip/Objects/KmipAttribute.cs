@@ -43,9 +43,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         };
 
     /// <summary>Whether a version has this attribute. 1.x lacks Key Format Type and names with a vendor.</summary>
-    public bool IsIn(int version) =>
-        Versions.Has(version, Value.Tag)
-        && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
+    public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
 
     public Ttlv Write(int version)
     {

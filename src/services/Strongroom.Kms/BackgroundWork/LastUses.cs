@@ -12,8 +12,7 @@ internal sealed class LastUses(TimeProvider time)
     private const int UsesPerCommit = 100;
     private readonly ConcurrentDictionary<KeyName, LastUse> _unwritten = new();
 
-    public void Add(AwsCall call, KnownKey key) =>
-        _unwritten[key.Record.Name] = new(call.Operation, time.GetUtcNow(), call.RequestId, Event: call.RequestId);
+    public void Add(AwsCall call, KnownKey key) => _unwritten[key.Record.Name] = new(call.Operation, time.GetUtcNow(), call.RequestId, Event: call.RequestId);
 
     public LastUse? Of(KmsState state, KeyName key) => _unwritten.GetValueOrDefault(key) ?? state.LastUseOf(key);
 

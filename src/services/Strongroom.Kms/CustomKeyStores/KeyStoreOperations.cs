@@ -65,7 +65,11 @@ internal sealed class KeyStoreOperations(
         static KeyStoreRecord Disconnect(KeyStoreRecord old) =>
             old.State == KeyStoreRecord.Disconnected
                 ? throw State(old, "is disconnected already")
-                : old with { State = KeyStoreRecord.Disconnected, Error = null };
+                : old with
+                {
+                    State = KeyStoreRecord.Disconnected,
+                    Error = null,
+                };
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)

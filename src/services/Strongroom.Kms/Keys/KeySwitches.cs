@@ -3,11 +3,9 @@ namespace Strongroom.Kms.Keys;
 /// <summary>EnableKey, DisableKey and UpdateKeyDescription.</summary>
 internal sealed class KeySwitches(KeyChange changes)
 {
-    public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel) =>
-        changes.ChangeAsync(call, key => key with { IsDisabled = false }, cancel);
+    public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel) => changes.ChangeAsync(call, key => key with { IsDisabled = false }, cancel);
 
-    public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) =>
-        changes.ChangeAsync(call, key => key with { IsDisabled = true }, cancel);
+    public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) => changes.ChangeAsync(call, key => key with { IsDisabled = true }, cancel);
 
     public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {

@@ -103,9 +103,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         if (withSameLabel.Except(copies).Any())
         {
             var kind = isSecretKey ? "secret" : "private";
-            notes.Add(
-                $"another {kind} key has this label, so programs that search by it can get either. Rename or delete one"
-            );
+            notes.Add($"another {kind} key has this label, so programs that search by it can get either. Rename or delete one");
         }
 
         return notes;
@@ -113,8 +111,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
-    private Task<ulong> ImportAsync(ImportTemplate wanted) =>
-        target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
+    private Task<ulong> ImportAsync(ImportTemplate wanted) => target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
 
     // Returns the CKA_ID of this key's stored certificate, by which programs pair the two. Empty if there is none.
     private async Task<byte[]> IdOfCertificateAsync()

@@ -83,7 +83,11 @@ public static class OperationTexts
     /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other operations.</summary>
     public static (int Role, string Name)? FindUser(string operations) =>
         // The roles are admin (1), crypto user (2) and auditor (6).
-        operations.Split(' ', ',') is ["as", _, _, var role, var name, ..] && role is "1" or "2" or "6" ? (role[0] - '0', name) : null;
+        operations.Split(' ', ',')
+            is ["as", _, _, var role, var name, ..]
+        && role is "1" or "2" or "6"
+            ? (role[0] - '0', name)
+            : null;
 
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
     public static byte[] DigestOfNewAdmin(string cluster, string name) => HashText($"strongroom new admin 1\n{cluster}\n{name}\n");

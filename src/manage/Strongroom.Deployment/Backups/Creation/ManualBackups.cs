@@ -164,7 +164,10 @@ public sealed class ManualBackups(Layout layout)
             };
         }
 
-        return made with { File = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}" };
+        return made with
+        {
+            File = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
+        };
     }
 
     /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>

@@ -110,8 +110,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     }
 
     /// <summary>Whether DIR has an HSM from a restore that is neither a drill nor without the KMS.</summary>
-    public static bool HasReplacedLostSite(Layout layout) =>
-        DeploymentFile.Read(layout).Hsms.Any(hsm => new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite);
+    public static bool HasReplacedLostSite(Layout layout) => DeploymentFile.Read(layout).Hsms.Any(hsm => new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite);
 
     /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
     public static string? FindEarlierMachine(Layout layout) =>

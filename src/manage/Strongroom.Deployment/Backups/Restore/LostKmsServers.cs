@@ -67,8 +67,7 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
         _file.Delete();
     }
 
-    private bool HasMachine(string server) =>
-        cluster.Member is not null && new MachineList(layout, cluster).Known.Any(known => known.KmsServer == server);
+    private bool HasMachine(string server) => cluster.Member is not null && new MachineList(layout, cluster).Known.Any(known => known.KmsServer == server);
 
     private async Task<ModuleReport> ReadReportAsync(CancellationToken cancel)
     {

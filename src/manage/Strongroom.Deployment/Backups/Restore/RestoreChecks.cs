@@ -73,8 +73,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     }
 
     // The journal stores --drill under its former name.
-    public static bool IsDrill(JournalEntry restore) =>
-        restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains("--without-region-store");
+    public static bool IsDrill(JournalEntry restore) => restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains("--without-region-store");
 
     /// <summary>Only warns if the CAs differ: their loss must not lose the keys, and manifests can be forged.</summary>
     public static void CompareIdentityCas(string ceremony, string? ofBackup, IProgress<ProgressReport> progress)

@@ -55,8 +55,7 @@ public sealed class HsmStateFolders(Layout layout)
 
     public bool IsMarked(HsmId hsm, UnfinishedCommand command) => File.Exists(PathOf(layout.Hsm(hsm), command));
 
-    public DateTimeOffset MarkedAt(HsmId hsm, UnfinishedCommand command) =>
-        File.GetLastWriteTimeUtc(PathOf(layout.Hsm(hsm), command));
+    public DateTimeOffset MarkedAt(HsmId hsm, UnfinishedCommand command) => File.GetLastWriteTimeUtc(PathOf(layout.Hsm(hsm), command));
 
     /// <summary>Deletes the mark durably, so that the next command is not taken for a repetition.</summary>
     public void Unmark(HsmId hsm, UnfinishedCommand command)

@@ -123,9 +123,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         {
             progress.Note($"{hsm.Hsm} joined in a run that did not finish. This run finishes it, and adds no HSM.");
             await new HsmApplicant(layout, time).FinishAsync(cluster, hsm, cancel);
-            progress.Done(
-                $"finished the interrupted run for {hsm.Hsm}, and added no further HSM. To add one, repeat the command"
-            );
+            progress.Done($"finished the interrupted run for {hsm.Hsm}, and added no further HSM. To add one, repeat the command");
         }
         else
         {

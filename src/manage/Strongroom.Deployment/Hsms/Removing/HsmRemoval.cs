@@ -47,12 +47,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
 
     /// <summary>Says why an HSM would be removed as lost, and how to avoid that.</summary>
     /// <returns>Null if it would not be lost, or if the person has no other choice.</returns>
-    public async Task<string?> WarnOfLossAsync(
-        DeployedCluster cluster,
-        string id,
-        bool hasReceipt,
-        CancellationToken cancel
-    )
+    public async Task<string?> WarnOfLossAsync(DeployedCluster cluster, string id, bool hasReceipt, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
         if (Array.Find(clusters.Hsms(cluster), listed => listed.Hsm == id) is { } hsm)
@@ -84,8 +79,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         }
 
         var remedy = status.State == HsmRunState.Sealed ? "unseal it first" : "repair it first";
-        return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. "
-            + $"{EndsTickets} To avoid that, {remedy}.";
+        return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. " + $"{EndsTickets} To avoid that, {remedy}.";
     }
 
     private async Task RemoveRemoteAsync(

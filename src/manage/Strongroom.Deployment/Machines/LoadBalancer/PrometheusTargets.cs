@@ -10,9 +10,7 @@ namespace Strongroom.Deployment.Machines.LoadBalancer;
 public sealed class PrometheusTargets(Layout layout)
 {
     public async Task<string> ReadAsync(CancellationToken cancel) =>
-        MachineList.Find(layout) is null
-            ? ReadWithoutMachineList()
-            : (await BalancerConfiguration.ReadAsync(layout, cancel)).OfPrometheus();
+        MachineList.Find(layout) is null ? ReadWithoutMachineList() : (await BalancerConfiguration.ReadAsync(layout, cancel)).OfPrometheus();
 
     private static string Job(string name, int port, IEnumerable<IPAddress> addresses) =>
         $"  - job_name: {name}\n    static_configs:\n"

@@ -8,8 +8,7 @@ namespace Strongroom.Manage.Tests.Migration;
 public sealed class OwnTokenTests : IProgress<ProgressReport>
 {
     private const string UsesApp = "Note: The migration uses Strongroom's crypto user app.";
-    private const string IgnoresDana =
-        "Warning: CLOUDHSM_PIN names dana, but is ignored. To use another user, change STRONGROOM_PIN.";
+    private const string IgnoresDana = "Warning: CLOUDHSM_PIN names dana, but is ignored. To use another user, change STRONGROOM_PIN.";
 
     private readonly List<string> _reports = [];
 

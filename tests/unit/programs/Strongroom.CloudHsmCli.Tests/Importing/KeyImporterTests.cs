@@ -39,8 +39,7 @@ public sealed class KeyImporterTests
         Assert.Equal(new byte[] { 0 }, await target.ReadAsync(probe, Cka.Token));
     }
 
-    private static ImportTemplate TokenKey(string label) =>
-        new([new(Cka.Label, Encoding.UTF8.GetBytes(label)), new(Cka.Token, new byte[] { 1 })], []);
+    private static ImportTemplate TokenKey(string label) => new([new(Cka.Label, Encoding.UTF8.GetBytes(label)), new(Cka.Token, new byte[] { 1 })], []);
 
     // An object's handle is its index in Created.
     private sealed class MemoryTarget : IImportTarget
@@ -76,10 +75,8 @@ public sealed class KeyImporterTests
 
         private static byte[] BytesOf(WireAttribute attribute) => attribute.Value.GetValueOrDefault().ToArray();
 
-        private byte[] Read(ulong handle, ulong type) =>
-            BytesOf(Array.Find(Created[(int)handle], attribute => attribute.Type == type));
+        private byte[] Read(ulong handle, ulong type) => BytesOf(Array.Find(Created[(int)handle], attribute => attribute.Type == type));
 
-        private bool Has(ulong handle, WireAttribute wanted) =>
-            Read(handle, wanted.Type).SequenceEqual(BytesOf(wanted));
+        private bool Has(ulong handle, WireAttribute wanted) => Read(handle, wanted.Type).SequenceEqual(BytesOf(wanted));
     }
 }

@@ -59,6 +59,5 @@ public sealed class PrometheusTargetsTests : IDisposable
 
     public void Dispose() => _machine.Dispose();
 
-    private Task<string> ReadAsync() =>
-        new PrometheusTargets(_machine.Layout).ReadAsync(TestContext.Current.CancellationToken);
+    private Task<string> ReadAsync() => new PrometheusTargets(_machine.Layout).ReadAsync(TestContext.Current.CancellationToken);
 }

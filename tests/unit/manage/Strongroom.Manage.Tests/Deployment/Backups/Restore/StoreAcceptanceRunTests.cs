@@ -231,7 +231,10 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         void Enrol(params string[] servers)
         {
             var lags = servers.ToDictionary(server => server, _ => 0UL);
-            hsm.Report = hsm.Report with { Module = new() { Users = 1, KmsLagSeconds = lags } };
+            hsm.Report = hsm.Report with
+            {
+                Module = new() { Users = 1, KmsLagSeconds = lags },
+            };
         }
 
         async Task SeeAsync(params string[] servers)
@@ -372,8 +375,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         Assert.Equal(sent, string.Join(", ", requests));
         Assert.Equal(named, string.Join(' ', servers.Where(IsNamed)));
 
-        bool IsNamed(string server) =>
-            _site.Says(OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, server));
+        bool IsNamed(string server) => _site.Says(OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, server));
     }
 
     [Fact]
@@ -387,7 +389,13 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         _site.KmsReport = running with { State = ChildState.Waiting };
         await Assert.ThrowsAsync<RefusalException>(() => RunAsync());
         _site.KmsReport = running;
-        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0, ["kms-new"] = 0 } } };
+        hsm.Report = hsm.Report with
+        {
+            Module = new()
+            {
+                KmsLagSeconds = new() { ["kms-lost"] = 0, ["kms-new"] = 0 },
+            },
+        };
 
         await RunAsync();
 
@@ -400,7 +408,13 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
     {
         var hsm = _site.Add();
         AddKms(_site.Layout);
-        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0, ["kms-new"] = 0 } } };
+        hsm.Report = hsm.Report with
+        {
+            Module = new()
+            {
+                KmsLagSeconds = new() { ["kms-lost"] = 0, ["kms-new"] = 0 },
+            },
+        };
         var cluster = _site.Cluster with { Member = new("a", "127.0.0.1", "store") };
         var machines = new MachineList(_site.Layout, cluster);
         Directory.CreateDirectory(machines.Files.Folder);

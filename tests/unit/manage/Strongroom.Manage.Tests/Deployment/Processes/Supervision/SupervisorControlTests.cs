@@ -230,8 +230,7 @@ public sealed class SupervisorControlTests : IDisposable
             // The servers also report a KMS that the deployment does not have. It must not be awaited.
             ChildState State() => Serve() ? ChildState.Running : ChildState.Waiting;
             bool IsUnreported() => scenario == "endpoint starts late" && IsInOutage();
-            servers.Children = () =>
-                IsUnreported() ? [Waits("kms")] : [Waits("kms"), Waits("endpoint") with { State = State() }];
+            servers.Children = () => IsUnreported() ? [Waits("kms")] : [Waits("kms"), Waits("endpoint") with { State = State() }];
             var endpoint = new EndpointFiles(_machine.Layout);
             endpoint.CreateFolder();
             endpoint.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
