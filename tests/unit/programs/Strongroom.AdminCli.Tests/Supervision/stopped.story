@@ -114,3 +114,22 @@ $ touch here/hsms/$B/zeroized
 $ strongroom unseal
 2> Nothing was unsealed, because every HSM on this machine was zeroized.
 [exit 1]
+
+# An incomplete identity CA ends quickstart after its check of the store, and before it starts anything.
+$ export STRONGROOM_DIR=$PWD/in-etcd
+$ mkdir -p in-etcd/ceremony && touch in-etcd/ceremony/owner-root.crt && cat > in-etcd/strongroom.json
+< {"format": 1, "hsms": [], "clusters": [{"cluster": "$ONE", "mode": "FIPS", "created": "2020-01-02T03:04:05Z",
+<  "etcd": [{"name": "etcd-a", "address": "127.0.0.2"}]}]}
+$ strongroom quickstart
+2> $PWD/in-etcd/ceremony already contains the owner identity CA
+[exit 1]
+$ strongroom quickstart --store sqlite
+2> $ONE in $PWD/in-etcd has its records in etcd, not in SQLite
+[exit 1]
+$ export STRONGROOM_DEFAULT_STORE=sqlite
+$ strongroom quickstart
+2> $ONE in $PWD/in-etcd has its records in etcd, not in SQLite
+[exit 1]
+$ strongroom quickstart --store etcd
+2> $PWD/in-etcd/ceremony already contains the owner identity CA
+[exit 1]
