@@ -49,6 +49,19 @@ public sealed class LocalOptionsTests : IDisposable
     }
 
     [Fact]
+    public async Task Usage_prefers_the_named_price_list_to_the_stored_one()
+    {
+        WriteUsage();
+        new PriceList("USD", 7, 0, 0).Write(_layout);
+        File.WriteAllText(_folder["list.json"], """{"currency":"EUR","hsm_hour":1.5}""");
+
+        var printed = await RunAsync("usage", "--csv", "--prices", _folder["list.json"]);
+
+        Assert.Equal($"{Headings},EUR\n{November},15.00\n{December},30.00\n", printed);
+        Assert.Equal($"{Headings},USD\n{November},70.00\n{December},140.00\n", await RunAsync("usage", "--csv"));
+    }
+
+    [Fact]
     public async Task Logs_prints_the_last_lines_as_text_or_as_json()
     {
         File.WriteAllText(_layout.ServersLog, "one\ntwo\nthree\n");
