@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Servers;
 using Strongroom.AdminCli.Tests.CommandOptions;
@@ -21,6 +22,13 @@ public sealed class IamCommandTests : IDisposable
     private const string Listing = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}]}""";
     private const string Trust =
         """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"AWS":"arn:aws:iam::444455556666:root"}}]}""";
+
+    // The key is that of RFC 7517, A.1.
+    private const string Keys = """
+        {"keys": [{"kty": "EC", "crv": "P-256", "kid": "1",
+                   "x": "MKBCTNIcKUSDii11ySs3526iDZ8AiTo7Tu6KPAqv7D4",
+                   "y": "4Etl6SRW2YiLUrN5vfvVHuhp7x8PxltmWWlbbM4IFyM"}]}
+        """;
 
     private readonly TemporaryDirectory _folder = new();
     private readonly EndpointFiles _files;
@@ -107,11 +115,7 @@ public sealed class IamCommandTests : IDisposable
     [Fact]
     public async Task Each_change_applies_to_the_named_account()
     {
-        // With stored keys, nothing connects to the issuer. The key is that of RFC 7517, A.1.
-        const string Keys = """
-            {"keys": [{"kty": "EC", "crv": "P-256", "kid": "1",
-                       "x": "MKBCTNIcKUSDii11ySs3526iDZ8AiTo7Tu6KPAqv7D4", "y": "4Etl6SRW2YiLUrN5vfvVHuhp7x8PxltmWWlbbM4IFyM"}]}
-            """;
+        // With stored keys, nothing connects to the issuer.
         await File.WriteAllTextAsync(_folder["keys"], Keys, TestContext.Current.CancellationToken);
         await RunAsync($"account create {Account}");
         await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust-policy trust");
@@ -141,6 +145,46 @@ public sealed class IamCommandTests : IDisposable
             {
                 await RunAsync($"{line} {InAccount}");
             }
+        }
+    }
+
+    [Fact]
+    public async Task Provider_changes_the_source_of_its_keys_only_with_an_option()
+    {
+        // The command tries to fetch the keys. This socket does not listen, so the attempt fails at once.
+        using var issuer = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        issuer.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var url = $"https://{issuer.LocalEndPoint}";
+        await File.WriteAllTextAsync(_folder["keys"], Keys, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(_folder["ca"], SmallCa.Pem, TestContext.Current.CancellationToken);
+
+        Assert.Equal("a keys", await PutAsync("--audience a --keys keys"));
+        Assert.Equal("b keys", await PutAsync("--audience b"));
+        Assert.Equal("a ca", await PutAsync("--audience a --ca ca"));
+        Assert.Equal("b ca", await PutAsync("--audience b"));
+        Assert.Equal("a", await PutAsync("--audience a --system-cas"));
+
+        var pinned = new Dictionary<string, string>
+        {
+            ["Url"] = url,
+            ["ClientIDList"] = """["a"]""",
+            ["ThumbprintList"] = $"[\"{new string('a', 40)}\"]",
+        };
+        _files.Identities.Run(new("PutOpenIDConnectProvider", Stored.Accounts[0], pinned), DateTimeOffset.UtcNow);
+        Assert.Equal("b thumbprint", await PutAsync("--audience b"));
+        Assert.Equal("a keys thumbprint", await PutAsync("--audience a --keys keys"));
+        Assert.Equal("b", await PutAsync("--audience b --system-cas"));
+
+        // Returns the stored audience, and the kinds of trust that are stored with it.
+        async Task<string> PutAsync(string options)
+        {
+            var printed = await RunAsync($"provider create {url} {options}");
+            var provider = Assert.Single(Stored.AllProviders());
+            Assert.Equal(provider.Keys is null, printed.Contains("keys can't be fetched", StringComparison.Ordinal));
+            var keys = provider.Keys is null ? "" : " keys";
+            var authority = provider.Authorities is null ? "" : " ca";
+            var thumbprint = provider.Thumbprints is [] ? "" : " thumbprint";
+            return Assert.Single(provider.Audiences) + keys + authority + thumbprint;
         }
     }
 
