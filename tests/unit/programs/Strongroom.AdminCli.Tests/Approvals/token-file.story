@@ -4,7 +4,7 @@ $ strongroom user create fred --password-file $PASSWORD --approval user.token $A
 2> When user.token is signed, press Enter:
 $ strongroom approve user.token --key $SAFE/alice.key
 alice approves one operation:
-operation … fred
+operation create the crypto-user fred
 requested by admin admin
 2> Nothing was signed: there is no terminal to ask on.
 [exit 1]

@@ -1,3 +1,4 @@
+using System.Formats.Cbor;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Wire;
@@ -43,6 +44,32 @@ public sealed class ApprovalTextTests
     [InlineData(QuorumService.KeyManagement, "one change of the key 0x00000000000000ff")]
     public void Of_describes_a_token_for_a_whole_service(QuorumService service, string text) =>
         Assert.StartsWith(text, ApprovalText.Of(RequestFor(service)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(ApprovedOperation.CreateUser, Role.Admin, "create the admin bob")]
+    [InlineData(ApprovedOperation.CreateUser, Role.CryptoUser, "create the crypto-user bob")]
+    [InlineData(ApprovedOperation.DeleteUser, Role.Auditor, "delete the auditor bob")]
+    [InlineData(ApprovedOperation.ChangePassword, Role.CryptoUser, "set a new password for the crypto-user bob")]
+    public void Of_names_the_role_of_the_user_that_a_token_changes(ApprovedOperation operation, Role role, string text)
+    {
+        const int FormatWithOperation = 2;
+        var token = new CborWriter(CborConformanceMode.Canonical);
+        token.WriteStartArray(11);
+        token.WriteInt32(FormatWithOperation);
+        token.WriteTextString("cluster-aaaaaaaaaaa");
+        token.WriteTextString("hsm-aaaaaaaaaaa");
+        token.WriteInt32((int)QuorumService.User);
+        token.WriteInt32((int)Role.Admin);
+        token.WriteTextString("alice");
+        token.WriteUInt64(0); // no key
+        token.WriteByteString(new byte[16]);
+        token.WriteInt32((int)operation);
+        token.WriteTextString("bob");
+        token.WriteInt32((int)role);
+        token.WriteEndArray();
+
+        Assert.Equal(text, ApprovalText.Of(ApprovalRequest.Read(token.Encode())));
+    }
 
     [Fact]
     public void Of_refuses_an_unknown_service() => Assert.Throws<InvalidDataException>(() => ApprovalText.Of(RequestFor((QuorumService)99)));
