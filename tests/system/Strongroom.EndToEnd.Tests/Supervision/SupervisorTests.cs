@@ -83,9 +83,17 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
         // Stopping a stopped deployment is not an error.
         own.Strongroom("stop").MustSucceed();
 
+        // A start must append to the logs, because their earlier lines say why a process has ended.
+        const string LastLine = "the last line before the start\n";
+        var hsm = own.OnlyHsm().GetProperty("hsm").GetString();
+        string[] logs = [$"{own.Dir}/supervisor.log", $"{own.Dir}/servers.log", $"{own.Dir}/hsms/{hsm}/hsm.log"];
+        Assert.All(logs, log => Assert.True(File.Exists(log), log));
+        Array.ForEach(logs, log => File.AppendAllText(log, LastLine));
+
         own.Strongroom("up").MustSucceed();
         Assert.Equal("active", own.OnlyHsm().GetProperty("state").GetString());
         own.Pkcs11LoggedIn("--list-objects").MustSucceed();
+        Assert.All(logs, log => Assert.Contains(LastLine, File.ReadAllText(log), StringComparison.Ordinal));
     }
 
     [Fact]
