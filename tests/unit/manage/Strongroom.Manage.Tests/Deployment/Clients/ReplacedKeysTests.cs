@@ -3,8 +3,11 @@ using System.Runtime.CompilerServices;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Manage.Tests.Deployment.Machines;
 
 namespace Strongroom.Manage.Tests.Deployment.Clients;
 
@@ -75,6 +78,46 @@ public sealed class ReplacedKeysTests : IDisposable
         );
 
         AccessKey[] ListKeys() => ApplicationPolicy.FindUser(files.Identities.Read().Record, "web")!.Keys;
+    }
+
+    // Each number is the hour on one machine's clock. This machine is the first. The overlap ends at hour 1.
+    [Theory]
+    [InlineData(new[] { 2, 0, 0 }, false)]
+    [InlineData(new[] { 0, 2, 0 }, false)]
+    [InlineData(new[] { 2, 0 }, false)]
+    [InlineData(new[] { 2, 2, 0 }, true)]
+    [InlineData(new[] { 2, 2 }, true)]
+    public async Task Overlap_ends_only_when_it_is_over_on_most_clocks(int[] hours, bool ends)
+    {
+        using var folder = new MachineFolder();
+        new EndpointSetup(folder.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        folder.AddMember();
+        List<Machine> machines = [MachineFolder.Named('a')];
+        await using var second = AddMachine('b', hours[1]);
+        await using var third = hours.Length > 2 ? AddMachine('c', hours[2]) : null;
+        folder.List.Keep([.. machines]);
+        var clock = new TestClock();
+        var end = clock.Now.AddHours(1 - hours[0]);
+        var replaced = new ReplacedKeys(folder.Layout, clock);
+
+        // A busy machine can miss an answer, and then decides without that clock.
+        await Waiting.UntilAsync(async () =>
+        {
+            replaced.Add(IdOf("old"), end);
+            await EndDueAsync(replaced, TestContext.Current.CancellationToken);
+            return replaced.Has(IdOf("old")) != ends;
+        });
+
+        ScriptedPort AddMachine(char name, int hour)
+        {
+            var address = TestHsm.RandomLoopback();
+            var (key, certificate) = MemberFiles.Generate($"{name}", address);
+            machines.Add(MachineFolder.Named(name) with { Address = $"{address}", Certificate = certificate });
+
+            // The offsets of other machines count from the system's clock.
+            var time = DateTimeOffset.UtcNow.AddHours(hour - hours[0]);
+            return new(address, MachinePort.Port, certificate, key) { Answer = (200, $"\"{time:O}\"") };
+        }
     }
 
     // The loop that calls this method pauses in real time.

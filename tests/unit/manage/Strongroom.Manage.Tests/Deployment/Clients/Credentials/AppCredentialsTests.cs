@@ -4,7 +4,10 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Machines;
 using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Manage.Tests.Deployment.Machines;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -262,6 +265,33 @@ public sealed class AppCredentialsTests : ApplicationSite
         Assert.StartsWith("There is no application shop.", first.Message);
         Assert.Contains("created or deleted meanwhile", second.Message);
         Assert.Null(Kms.Find("shop"));
+    }
+
+    [Fact]
+    public async Task Create_is_refused_when_the_clocks_of_two_machines_differ()
+    {
+        Kms.Create();
+        var address = TestHsm.RandomLoopback();
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
+        port.Answer = (200, "\"2001-01-01T00:00:00Z\"");
+        var own = MachineFolder.Named('a') with { Address = $"{Site.EndPoint.Address}" };
+        Site.Folder.AddMember(own.Address);
+        Site.Folder.List.Keep([own, own with { Name = "b", Address = $"{address}", Certificate = certificate }]);
+        var attempts = 0;
+
+        // A busy machine can miss the answer, and then creates the application.
+        var refusal = await Waiting.ForAsync(CreateAnotherAsync, failure => failure is not null);
+
+        Assert.StartsWith("The machines' clocks differ", Assert.IsType<RefusalException>(refusal).Message);
+        Assert.Null(Kms.Find($"shop{attempts}"));
+
+        async Task<Exception?> CreateAnotherAsync()
+        {
+            attempts++;
+            var name = $"shop{attempts}";
+            return await Record.ExceptionAsync(() => KmsOnly.CreateAsync(name, Site.Folder.PathOf(name), Cancel));
+        }
     }
 
     private void AddShop()
