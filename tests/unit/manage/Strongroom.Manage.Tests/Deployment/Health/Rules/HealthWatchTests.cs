@@ -5,11 +5,14 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Disk;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
 
@@ -51,6 +54,31 @@ public sealed class HealthWatchTests : EmptyDeployment
         Assert.Equal("the finding check-failed about health has ended", log.Lines.Last());
 
         Task CheckAsync() => Task.WhenAll(watch.CheckWhenDueAsync(Cancel), watch.ReadRecentAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task Check_records_the_withdrawal_of_a_KMS_server_that_it_has_seen()
+    {
+        await using var site = new ScriptedServingHsm();
+        site.Hsm.On((ProbeRequest _) => new ProbeReply("", 1, ""));
+        var log = new KeptLog();
+        var reader = new HealthReader(site.Layout, new TestClock(), () => [], new AbsentSetting(At("absent.json")));
+        using var watch = new HealthWatch(site.Layout, reader, new(site.Layout, log), log);
+
+        await SeeAsync("kms-kept", "kms-stolen");
+        await SeeAsync("kms-kept");
+
+        Assert.Equal("kms-stolen", Assert.Single(new SeenKmsServers(site.Layout, site.Cluster.Id).ReadWithdrawn()));
+
+        Task SeeAsync(params string[] servers)
+        {
+            var lags = servers.ToDictionary(server => server, _ => 0UL);
+            site.Hsm.Report = site.Hsm.Report with
+            {
+                Module = new() { Users = 1, KmsLagSeconds = lags },
+            };
+            return Task.WhenAll(watch.CheckWhenDueAsync(Cancel), watch.ReadRecentAsync(Cancel));
+        }
     }
 
     [Fact]
