@@ -49,7 +49,7 @@ internal sealed class QuoteFiles(string folder)
             identity[0]
                 .SubjectName.EnumerateRelativeDistinguishedNames()
                 .Any(part => !part.HasMultipleElements && part.GetSingleElementValue() == $"TPM key SHA-256 {keySha256}"),
-            $"the ceremony has not certified this TPM for {hsm}. If the HSM got its TPM after the ceremony, or the TPM was cleared, replace the HSM with strongroom hsm add and hsm remove"
+            $"the ceremony has not certified this TPM for {hsm}. If the HSM got its TPM after the ceremony, or the TPM was cleared, replace the HSM with `strongroom hsm create` and `strongroom hsm delete`"
         );
 
         var bytes = AttestationFiles.Read(Quote);

@@ -89,7 +89,10 @@ internal static class ExportLogCommand
     // Finds gaps in the exported folder, because earlier exports can contain events that the HSMs no longer have.
     private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory)
     {
-        var archive = new AuditArchive { Unreachable = "To copy logs from the backup repository too, run `strongroom evidence` on a machine of the cluster." };
+        var archive = new AuditArchive
+        {
+            Unreachable = "To copy logs from the backup repository too, run `strongroom evidence create` on a machine of the cluster.",
+        };
         foreach (var log in ExportedLog.Find(directory, hsm: null, certificateFile: null))
         {
             archive.Segments.AddRange(LogFiles.Segments(log.Directory).Select(file => SegmentCopy.Of(log.Hsm ?? "", file)));

@@ -37,7 +37,7 @@ internal static class AdminZeroizeCommand
         call.IsIncomplete = !reply.Complete;
         return Call.Message(
             reply.Complete
-                ? $"{hsm.Name} is zeroized. Remove it from the cluster with strongroom hsm remove"
+                ? $"{hsm.Name} is zeroized. Remove it from the cluster with strongroom hsm delete"
                 : $"{hsm.Name} has stopped, but its TPM or its disk has not confirmed the zeroization. Run strongroom hsm zeroize on its machine"
         );
     }

@@ -13,10 +13,7 @@ public sealed partial class ShownCommandsTests
 
     [Fact]
     public void Messages_show_the_present_commands() =>
-        AssertNoFaults(
-            FilesIn("src", "*.cs").Where(file => !Regex.IsMatch(file[Repository.Folder.Length..], "/(obj|bin|Strongroom.CloudHsmCli)/")),
-            InSource()
-        );
+        AssertNoFaults(FilesIn("src", "*.cs").Where(file => !Regex.IsMatch(file[Repository.Folder.Length..], "/(obj|bin)/")), InSource());
 
     [Fact]
     public void Pages_show_the_present_commands()
