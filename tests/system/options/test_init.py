@@ -93,8 +93,8 @@ def test_endpoint_is_certified_for_the_given_host_name(production: Folder) -> No
 
 
 def test_haproxy_listens_on_the_given_address(production: Folder) -> None:
-    assert find(r"bind (.*)", production.run("config show haproxy")) == ":2226"
-    assert find(r"bind (.*)", production.run("config show haproxy --bind 127.0.0.99")) == "127.0.0.99:2226"
+    assert find(r"bind (.*)", production.run("config haproxy")) == ":2226"
+    assert find(r"bind (.*)", production.run("config haproxy --bind 127.0.0.99")) == "127.0.0.99:2226"
 
 
 def test_approver_signs_the_clusters_certificate_with_the_given_ca(production: Folder) -> None:

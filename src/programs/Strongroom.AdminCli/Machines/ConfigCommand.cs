@@ -11,19 +11,15 @@ internal static class ConfigCommand
         ExampleHelp.Group(
             "config",
             "Print the configuration of HAProxy or Prometheus for the cluster's machines.",
-            "strongroom config show haproxy",
-            ExampleHelp.Group(
-                "show",
-                "Print the configuration of a program.",
-                DeploymentCommand.Create(
-                    "haproxy",
-                    "Print haproxy.cfg for the KMS, and for Vault's API and KMIP if they are served.",
-                    "strongroom config show haproxy >haproxy.cfg",
-                    ShowHaproxyAsync,
-                    Bind
-                ),
-                DeploymentCommand.Create("prometheus", "Print the targets for prometheus.yml.", "strongroom config show prometheus", ShowPrometheusAsync)
-            )
+            "strongroom config haproxy",
+            DeploymentCommand.Create(
+                "haproxy",
+                "Print haproxy.cfg for the KMS, and for Vault's API and KMIP if they are served.",
+                "strongroom config haproxy >haproxy.cfg",
+                ShowHaproxyAsync,
+                Bind
+            ),
+            DeploymentCommand.Create("prometheus", "Print the targets for prometheus.yml.", "strongroom config prometheus", ShowPrometheusAsync)
         );
 
     private static async Task ShowHaproxyAsync(ParseResult parsed, CancellationToken cancel)

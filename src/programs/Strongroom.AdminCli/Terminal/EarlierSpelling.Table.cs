@@ -36,8 +36,6 @@ internal sealed partial record EarlierSpelling
         cluster delete | | --cluster>CLUSTER
         cluster describe | cluster list
         cluster rotate-key | cluster key rotate
-        config haproxy | config show haproxy
-        config prometheus | config show prometheus
         console | console login
         console oidc | console oidc delete | | --remove
         console oidc | console oidc set | --issuer>ISSUER --role>--group-role --authority>--ca

@@ -62,7 +62,7 @@ class Prometheus:
 
     def _configure(self) -> None:
         common = f"global: {{ scrape_interval: 5s, evaluation_interval: 1s }}\nrule_files: [{ROOT}/monitoring/strongroom.rules.yml]\n"
-        (self._lab.client.disk / "prometheus.yml").write_text(common + self._lab["a"].run("strongroom config show prometheus"))
+        (self._lab.client.disk / "prometheus.yml").write_text(common + self._lab["a"].run("strongroom config prometheus"))
 
     def _query(self, expression: str) -> Any:
         answer = wait_for("Prometheus", lambda: _get(f"http://{self._lab.client.address}:9090/api/v1/query?query={expression}"))

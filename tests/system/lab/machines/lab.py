@@ -32,7 +32,6 @@ PAGE = ROOT / "docs/operate/machines.md"
 RESTORE_PAGE = ROOT / "docs/operate/restore.md"
 RELEASED_NAMES = {
     "shares create": "ceremony shares",
-    "config show": "config",
     "backup create": "backup",
     "endpoint proxies set": "endpoint proxies --allow",
     "machine delete": "machine remove",
@@ -206,7 +205,7 @@ class Lab:
 
     def balance(self) -> None:
         """Gives the load balancer the present machines."""
-        self[self.members[0]].run(f"{as_released(page('a', 'config show haproxy'))} >/media/haproxy.cfg")
+        self[self.members[0]].run(f"{page('a', 'config haproxy')} >/media/haproxy.cfg")
         self._is_balancing = False
         self.start_balancer()
 

@@ -100,7 +100,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
 
         progress.Line("Next, give the load balancer the new address. Programs that use the HSMs directly find it by themselves.");
-        progress.Command(OwnCommand.In(layout, "config show haproxy"));
+        progress.Command(OwnCommand.In(layout, "config haproxy"));
     }
 
     // Also skips the step once the move is complete. Another run may have finished it while this one waited.

@@ -91,7 +91,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         Array.ForEach(_leaving, machine => progress.Done($"{machine.Name} is removed"));
         ReceiverBacklog.Report(layout, _list.Cluster.Cluster, Names, progress);
         var balancerStep =
-            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config show haproxy` prints the new configuration.";
+            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config haproxy` prints the new configuration.";
         if (_mayKeepTickets.Count > 0)
         {
             throw new RefusalException(

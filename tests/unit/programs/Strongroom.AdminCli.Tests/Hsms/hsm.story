@@ -41,7 +41,7 @@ $ strongroom hsm create --zone d $ADMINS
 $ strongroom hsm list
 $FIRST a … ACTIVE
 {SECOND} d $SECOND_ADDRESS ACTIVE
-$ strongroom config show prometheus
+$ strongroom config prometheus
 $SECOND_ADDRESS:9223
 $ strongroom hsm restart $SECOND
 $ until strongroom status --json

@@ -51,13 +51,13 @@ $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 $ until strongroom status
 a a $FIRST
 b b $MACHINE_ADDRESS
-$ strongroom config show haproxy --bind $FIRST
+$ strongroom config haproxy --bind $FIRST
 bind $FIRST:2226
 server b $MACHINE_ADDRESS:2226
-$ strongroom config show haproxy --bind host
+$ strongroom config haproxy --bind host
 2> 'host' is not an IP address.
 [exit 1]
-$ strongroom config show prometheus
+$ strongroom config prometheus
 $MACHINE_ADDRESS:9223
 $ strongroom machine set-address $FIRST --no-wait
 2> $FIRST is the address of the machine a.

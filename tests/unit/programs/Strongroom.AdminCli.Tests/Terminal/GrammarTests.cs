@@ -21,7 +21,7 @@ public sealed class GrammarTests
     private const string Compounds = "change-passphrase change-password set-address set-aside set-root-of-trust";
 
     // The last word names a shell, a source or a program.
-    private static readonly string[] WithChoice = ["completion ", "migrate ", "config show "];
+    private static readonly string[] WithChoice = ["completion ", "migrate ", "config "];
 
     // These options have different kinds of value in their help, and still one meaning.
     private static readonly Dictionary<string, string> Meanings = new()

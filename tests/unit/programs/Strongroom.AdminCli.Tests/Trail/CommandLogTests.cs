@@ -8,7 +8,7 @@ public sealed class CommandLogTests
     public void Only_commands_that_change_nothing_are_not_logged()
     {
         const string Reading = """
-            status, ready, doctor, logs, dev, usage, usage show, config, config show, config show haproxy, config show prometheus,
+            status, ready, doctor, logs, dev, usage, usage show, config, config haproxy, config prometheus,
             trail, trail list, trail follow, trail verify, cluster csr show, cluster certificate export, cluster list, quorum show,
             setting list, user list, hsm list, certificate list, backup list, backup repository list, iam account list, iam user list,
             iam access-key list, iam role list, iam group list, iam policy list, kms access show, kms server list, kms domain-key list,

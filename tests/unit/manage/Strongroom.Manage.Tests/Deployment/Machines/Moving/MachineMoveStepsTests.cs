@@ -36,7 +36,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
         var next = new NextIdentity(cluster.List.Files);
         Assert.Equal($"{_address}", string.Join(' ', move.OptionsToContinue!));
         Assert.Equal("await-admins-first, await-admins, await-service", move.ListWithoutLock());
-        Assert.Equal($"Command: {OwnCommand.In(layout, "config show haproxy")}", progress.Lines[^1]);
+        Assert.Equal($"Command: {OwnCommand.In(layout, "config haproxy")}", progress.Lines[^1]);
 
         await move.RunStepAsync("create-certificate");
         Assert.Equal($"{Check}, await-admins-first, check-again, await-admins, check-others, {Switch}", await move.ListPendingAsync());
