@@ -83,6 +83,7 @@ internal static class HostCommand
                 Out
             ),
             PoolCommands.Add(),
+            PoolCommands.List(),
             PoolCommands.Remove()
         );
 

@@ -2,7 +2,7 @@ using Strongroom.Deployment.Hsms.Pool;
 
 namespace Strongroom.AdminCli.Hsms;
 
-/// <summary><c>strongroom hsm host create</c> and <c>delete</c> manage the other machines on which the API operation CreateHsm can create HSMs.</summary>
+/// <summary><c>strongroom hsm host create</c>, <c>list</c> and <c>delete</c> manage the other machines on which the API operation CreateHsm can create HSMs.</summary>
 internal static class PoolCommands
 {
     private static readonly Argument<string> Address = new("ADDRESS") { Description = "IP address of that machine, at which applications reach its HSMs" };
@@ -36,6 +36,15 @@ internal static class PoolCommands
             Key
         );
 
+    public static Command List() =>
+        DeploymentCommand.Create(
+            "list",
+            "List the other machines on which the CloudHSM API creates HSMs.",
+            "strongroom hsm host list",
+            ListHosts,
+            CommandLineOptions.Json
+        );
+
     public static Command Remove() =>
         DeploymentCommand.Create("delete", "Stop creating HSMs on a machine.", "strongroom hsm host delete 10.0.0.12", RemoveHost, Address);
 
@@ -58,6 +67,15 @@ internal static class PoolCommands
         {
             Screen.Warning($"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom hsm host enroll`.");
         }
+    }
+
+    // The command of --reach is left out, because it can contain a password.
+    private static void ListHosts(ParseResult parsed)
+    {
+        var pool = new PoolHosts(parsed.Layout(), TimeProvider.System).Read();
+        Cell HsmsOf(PoolHost host) => Cell.List(pool.Hsms.Where(hsm => hsm.Host == host.Address).Select(hsm => hsm.Hsm));
+        Cell[] RowOf(PoolHost host) => [host.Address, host.Zone, host.Directory, HsmsOf(host)];
+        Results.Print(parsed, ["address", "zone", "directory", "HSMs"], pool.Hosts, RowOf);
     }
 
     private static void RemoveHost(ParseResult parsed)

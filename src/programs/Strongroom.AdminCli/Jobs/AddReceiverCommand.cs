@@ -2,7 +2,7 @@ using Strongroom.Deployment.Procedures.Jobs;
 
 namespace Strongroom.AdminCli.Jobs;
 
-/// <summary><c>strongroom audit receiver create</c> lets all HSMs of a cluster send their logs to another server.</summary>
+/// <summary><c>strongroom audit receiver</c> lets all HSMs of a cluster send their logs to another server.</summary>
 internal static class AddReceiverCommand
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "the receiver's name in metrics and findings" };
@@ -27,8 +27,24 @@ internal static class AddReceiverCommand
                 "strongroom audit receiver create siem --to siem.example.com:6514 --ca siem-ca.crt",
                 RunAsync,
                 [Name, To, Authority, Calls, .. JobCommands.Options]
+            ),
+            DeploymentCommand.Create(
+                "list",
+                "List the receivers to which this machine's HSMs send their audit logs.",
+                "strongroom audit receiver list",
+                List,
+                Clusters.ClusterCommand.Cluster,
+                CommandLineOptions.Json
             )
         );
+
+    private static void List(ParseResult parsed)
+    {
+        var receivers = ReceiverDescription.ReadAll(parsed.Layout(), parsed.FindCluster());
+        Results.Print(parsed, ["receiver", "kind", "server", "calls"], receivers, receiver =>
+            [receiver.Name, receiver.Kind, receiver.Server, Cell.Flag(receiver.Calls)]
+        );
+    }
 
     private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {

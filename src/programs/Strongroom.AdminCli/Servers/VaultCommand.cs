@@ -27,6 +27,9 @@ internal static class VaultCommand
         HelpName = "MACHINE",
     };
 
+    private static readonly string[] TokenHeadings = ["token", "user", "created"];
+    private static readonly string[] SecretHeadings = ["secret", "key", "state"];
+
     public static Command Create() =>
         ExampleHelp.Group(
             "vault",
@@ -51,6 +54,13 @@ internal static class VaultCommand
                     Name,
                     CommandLineOptions.Json
                 ),
+                DeploymentCommand.Create(
+                    "list",
+                    "List the names and users of the tokens.",
+                    "strongroom vault token list",
+                    ListTokens,
+                    CommandLineOptions.Json
+                ),
                 DeploymentCommand.Create("delete", "Revoke a token.", "strongroom vault token delete db1", DeleteToken, Name)
             ),
             ExampleHelp.Group(
@@ -66,6 +76,13 @@ internal static class VaultCommand
                     Key
                 ),
                 DeploymentCommand.Create(
+                    "list",
+                    "List the paths, KMS keys and states of the secrets.",
+                    "strongroom vault secret list",
+                    ListSecrets,
+                    CommandLineOptions.Json
+                ),
+                DeploymentCommand.Create(
                     "rename",
                     "Give a secret another path, for example if two machines had different secrets at one path. Its data key stays the same.",
                     "strongroom vault secret rename 1 --mount mariadb --new-mount billing",
@@ -77,7 +94,7 @@ internal static class VaultCommand
                     Machine
                 )
             ),
-            DeploymentCommand.Create("list", "List tokens and secrets.", "strongroom vault list", List, CommandLineOptions.Json)
+            DeploymentCommand.Create("list", "List the URL, tokens and secrets.", "strongroom vault list", List, CommandLineOptions.Json)
         );
 
     private static async Task ServeAsync(ParseResult parsed, CancellationToken cancel)
@@ -151,31 +168,45 @@ internal static class VaultCommand
     private static void List(ParseResult parsed)
     {
         var record = Setup(parsed).Read();
-        var users = IamCommand.ReadRecord(parsed).Users;
-        string[] tokenHeadings = ["token", "user", "created"];
-        string[] secretHeadings = ["secret", "key", "state"];
-        Cell[] TokenRow(VaultToken token) => [token.Name, NameOf(token.UserId), Cell.Time(token.Created)];
-        string NameOf(string userId) => Array.Find(users, user => user.Id == userId)?.Name ?? "deleted";
-        Cell[] SecretRow(VaultSecret secret) => [secret.Path, KeyOf(secret), StateOf(secret, record.Secrets)];
-        static string KeyOf(VaultSecret secret) => SecretKeyUse.Of(secret)?.KeyId ?? secret.Key;
-        Cell[][] tokens = [.. record.Tokens.Select(TokenRow)];
-        Cell[][] secrets = [.. record.Secrets.Select(SecretRow)];
+        var tokens = TokenRows(parsed, record.Tokens);
+        var secrets = SecretRows(record.Secrets);
         if (parsed.WantsJson())
         {
             var document = new JsonObject
             {
                 ["url"] = $"https://{record.Listens}",
-                ["tokens"] = Results.ToJson(tokenHeadings, tokens),
-                ["secrets"] = Results.ToJson(secretHeadings, secrets),
+                ["tokens"] = Results.ToJson(TokenHeadings, tokens),
+                ["secrets"] = Results.ToJson(SecretHeadings, secrets),
             };
             Results.Print(document);
         }
         else
         {
             Screen.Line($"https://{record.Listens}");
-            Screen.Table(tokenHeadings, tokens);
-            Screen.Table(secretHeadings, secrets);
+            Screen.Table(TokenHeadings, tokens);
+            Screen.Table(SecretHeadings, secrets);
         }
+    }
+
+    private static void ListTokens(ParseResult parsed) =>
+        Results.Print(parsed, TokenHeadings, TokenRows(parsed, Setup(parsed).Read().Tokens));
+
+    private static void ListSecrets(ParseResult parsed) =>
+        Results.Print(parsed, SecretHeadings, SecretRows(Setup(parsed).Read().Secrets));
+
+    private static Cell[][] TokenRows(ParseResult parsed, VaultToken[] tokens)
+    {
+        var users = IamCommand.ReadRecord(parsed).Users;
+        Cell[] RowOf(VaultToken token) => [token.Name, NameOf(token.UserId), Cell.Time(token.Created)];
+        string NameOf(string userId) => Array.Find(users, user => user.Id == userId)?.Name ?? "deleted";
+        return [.. tokens.Select(RowOf)];
+    }
+
+    private static Cell[][] SecretRows(VaultSecret[] secrets)
+    {
+        Cell[] RowOf(VaultSecret secret) => [secret.Path, KeyOf(secret), StateOf(secret, secrets)];
+        static string KeyOf(VaultSecret secret) => SecretKeyUse.Of(secret)?.KeyId ?? secret.Key;
+        return [.. secrets.Select(RowOf)];
     }
 
     // Names the secret's machine only if several machines have different data keys at this path.

@@ -57,7 +57,7 @@ internal static class XksCommand
         HelpName = "ARN",
         AllowMultipleArgumentsPerToken = true,
     };
-    private static readonly Argument<string> AccessKeyId = new("ID") { Description = "the credential, as `xks store list` shows it" };
+    private static readonly Argument<string> AccessKeyId = new("ID") { Description = "the credential, as `xks credential list` shows it" };
 
     public static Command Create() =>
         ExampleHelp.Group(
@@ -115,6 +115,13 @@ internal static class XksCommand
                     AddCredential,
                     Prefix,
                     CommandLineOptions.AlwaysJson
+                ),
+                DeploymentCommand.Create(
+                    "list",
+                    "List the credentials of all key stores, without their secrets.",
+                    "strongroom xks credential list",
+                    ListCredentials,
+                    CommandLineOptions.Json
                 ),
                 DeploymentCommand.Create(
                     "delete",
@@ -201,6 +208,15 @@ internal static class XksCommand
             Screen.Line($"https://{record.Listens}, keys of {record.User} in {record.Cluster}");
             Screen.Table(headings, stores);
         }
+    }
+
+    private static void ListCredentials(ParseResult parsed)
+    {
+        var rows =
+            from store in Stores(parsed).Read().Stores
+            from credential in store.Credentials
+            select new Cell[] { credential.AccessKeyId, store.Path, Cell.Time(credential.Created) };
+        Results.Print(parsed, ["credential", "path", "created"], rows.ToArray());
     }
 
     private static Cell[] RowOf(XksStore store)

@@ -46,7 +46,15 @@ internal static class AdminCommands
             DeleteAsync,
             [.. CommandApprovals.LoginOptions, Name]
         );
-        return ExampleHelp.Group("admin", "Add and remove the admins of a cluster.", "strongroom admin create carol", create, delete);
+        var list = DeploymentCommand.Create(
+            "list",
+            "List the admins. Needs no login.",
+            "strongroom admin list",
+            (parsed, cancel) => UserCommands.ListAsync(parsed, Role.Admin, cancel),
+            Clusters.ClusterCommand.Cluster,
+            CommandLineOptions.Json
+        );
+        return ExampleHelp.Group("admin", "Manage the admins of a cluster.", "strongroom admin create carol", create, list, delete);
     }
 
     private static async Task PrepareAsync(ParseResult parsed, CancellationToken cancel)

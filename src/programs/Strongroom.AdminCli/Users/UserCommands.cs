@@ -45,7 +45,7 @@ internal static class UserCommands
                 "list",
                 "List the users. Needs no login.",
                 "strongroom user list --json",
-                ListAsync,
+                (parsed, cancel) => ListAsync(parsed, onlyRole: null, cancel),
                 [ClusterCommand.Cluster, CommandLineOptions.Json]
             ),
             CommandLineOptions.Command(
@@ -154,10 +154,11 @@ internal static class UserCommands
         }
     }
 
-    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
+    public static async Task ListAsync(ParseResult parsed, Role? onlyRole, CancellationToken cancel)
     {
         await using var users = await ClusterUsers.AnonymousAsync(new(parsed.Layout()), parsed.FindCluster(), cancel);
-        var list = await users.ListAsync(cancel);
+        var all = await users.ListAsync(cancel);
+        var list = onlyRole is { } role ? Array.FindAll(all, user => user.Role == RoleName.Of(role)) : all;
         Results.Print(parsed, list, PrintedJson.Default.UserDescriptionArray, ["user", "role", "locked"], user =>
             [user.Name, user.Role, user.Locked ? new Cell("yes", Tone.Bad) : new Cell("no")]
         );

@@ -30,6 +30,7 @@ internal sealed class ForwardingFiles(string folder, string name)
                 Kind = Enum.Parse<ForwardKind>($"{receiver["kind"] ?? "syslog"}", ignoreCase: true),
                 To = $"{receiver["to"]}",
                 Ca = (string?)receiver["ca"],
+                Calls = (bool?)receiver["calls"] == true,
             };
             if (settings.Check() is { } fault)
             {

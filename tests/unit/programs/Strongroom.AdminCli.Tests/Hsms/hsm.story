@@ -211,4 +211,7 @@ $ receive-logs &
 {RECEIVER} is ready
 $ strongroom audit receiver create siem --to $RECEIVER --ca receiver.crt $ADMINS
 sends its audit log to siem
+$ strongroom audit receiver list --json
+"receiver": "siem", "kind": "otlp", "server": "https://…", "calls": false
+! /v1/logs
 $ until grep -rq $FIRST received

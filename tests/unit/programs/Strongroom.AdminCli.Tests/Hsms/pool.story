@@ -19,6 +19,9 @@ $ cat here/hosts.json
 "/cert"
 "/key"
 ! ""
+$ strongroom hsm host list --json
+"address": "127.0.0.9", "zone": "c", "directory": "/there", "hsms": []
+! word
 $ strongroom hsm host delete 127.0.0.9
 ok 127.0.0.9 gets no more HSMs
 $ cat here/hosts.json

@@ -58,6 +58,13 @@ db1 admin
 db2 shop
 secret key state
 mariadb/1 $KEY not read yet
+$ strongroom vault token list --json
+"token": "db1", "user": "admin", "created":
+! $TOKEN
+! mariadb/1
+$ strongroom vault secret list
+mariadb/1 $KEY not read yet
+! db1
 
 # A token has the permissions of its user.
 $ vault $VAULT/mariadb/data/1 $TOKEN_OF_SHOP

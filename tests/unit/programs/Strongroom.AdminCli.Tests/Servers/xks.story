@@ -57,6 +57,11 @@ https://$ADDRESS:18443, keys of xks in $CLUSTER
 path credentials keys callers
 /kms/xks/v1 $OTHER three all
 /team/kms/xks/v1 $FIRST $SECOND one two arn:aws:iam::111122223333:root
+$ strongroom xks credential list --json
+"credential": "$OTHER", "path": "/kms/xks/v1", "created":
+"credential": "$FIRST", "path": "/team/kms/xks/v1"
+"credential": "$SECOND"
+! $FIRST_SECRET
 
 $ strongroom xks credential delete $FIRST
 2> /kms/xks/v1 has no credential $FIRST.

@@ -96,6 +96,17 @@ public sealed class GrammarTests
         });
 
     [Fact]
+    public void Noun_with_create_has_list()
+    {
+        // These create files for the user, or the only one of its kind. None has `delete`.
+        string[] exceptions = ["bundle", "ceremony", "endpoint", "evidence", "kms", "shares", "volume"];
+        static bool Has(string noun, string verb) => RealCommands.Visible.ContainsKey($"{noun} {verb}");
+
+        Assert.Equal(exceptions, RealCommands.Visible.Keys.Where(noun => Has(noun, "create") && !Has(noun, "list")).Order());
+        Assert.DoesNotContain(exceptions, noun => Has(noun, "delete"));
+    }
+
+    [Fact]
     public void Commands_that_list_or_show_take_json() =>
         Assert.All(Commands.Where(one => one.Value.Name is "list" or "show" or "status" or "doctor" or "logs" or "version"), one =>
             Assert.Contains(one.Value.Options, option => option.Name == "--json")

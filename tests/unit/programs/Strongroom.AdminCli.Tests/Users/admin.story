@@ -43,6 +43,11 @@ $ strongroom admin create carol --from-file carol.admin $ADMIN
 [exit 1]
 $ strongroom admin create carol --from-file carol.admin $ADMINS
 ok carol is an admin, and can approve
+$ strongroom admin list
+carol admin no
+! shop
+$ strongroom admin list --json
+"name": "carol", "role": "admin", "locked": false
 $ strongroom quorum show
 user 2 cluster 2 quorum 2
 These admins can approve: admin, alice, carol, zoe
