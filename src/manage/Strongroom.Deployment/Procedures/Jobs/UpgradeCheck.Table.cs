@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
@@ -60,6 +61,11 @@ public static class UpgradeCheck
                 "The backup repository will also keep the logs. Give it space for them, and protect it against deletion: docs/reference/log-retention.md"
             )
         ),
+        ("0.8.0", facts =>
+            For(facts.SetAsideObjects, paths =>
+                $"These KMIP objects are set aside: {paths}. Restore or discard them first: docs/operate/repair.md"
+            )
+        ),
         ("0.10.0", facts => $"Only a person can check the other steps for the versions above {facts.Oldest}: {Steps}"),
     ];
 
@@ -80,6 +86,9 @@ public static class UpgradeCheck
         var steps = FindSteps(facts);
         Array.ForEach(steps, progress.Warning);
         progress.Line(DescribeWayBack(facts.Oldest, target));
+
+        // Refuses settings that earlier releases accepted, such as 0 for trail_gigabytes.
+        _ = new KmsFiles(layout).Read();
         if (facts.Away is not "")
         {
             throw new RefusalException($"The upgrade would wait, because {facts.Away} does not serve.", OwnCommand.In(layout, "status"));

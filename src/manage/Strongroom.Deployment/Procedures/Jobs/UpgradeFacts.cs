@@ -7,6 +7,8 @@ using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
 
@@ -40,6 +42,9 @@ internal sealed record UpgradeFacts(Version Oldest)
     /// <summary>The users, groups, roles and managed policies whose policy tests the tags of keys.</summary>
     public string[] TagTesters { get; init; } = [];
 
+    /// <summary>The paths of the KMIP objects that are set aside.</summary>
+    public string[] SetAsideObjects { get; init; } = [];
+
     public string[] CopiedUnits { get; init; } = [];
 
     /// <summary>A stored passphrase that no drop-in names.</summary>
@@ -63,6 +68,8 @@ internal sealed record UpgradeFacts(Version Oldest)
 
         await using var client = await new ClusterControl(layout).ConnectAsync(cluster, cancel);
         var receivers = ownHsms.SelectMany(hsm => ForwardingFiles.ReadAll(layout, hsm));
+        var endpoint = new EndpointFiles(layout);
+        var setAside = new SetAsideRecords(new KmsFiles(layout).Folder, endpoint.Exist ? endpoint.Records : null);
         var facts = new UpgradeFacts(members.Min(member => member.Version)!)
         {
             Newest = members.Max(member => member.Version)!,
@@ -72,7 +79,8 @@ internal sealed record UpgradeFacts(Version Oldest)
             IsInFipsMode = cluster.Mode == "FIPS",
             HasRepository = new RegionFiles(layout).Stored is not [],
             SyslogReceivers = [.. receivers.Where(receiver => receiver.Kind == ForwardKind.Syslog).Select(receiver => receiver.Name).Distinct()],
-            TagTesters = new EndpointFiles(layout) is { Exist: true } endpoint && endpoint.Records.Read().Identities() is { } iam ? FindTagTesters(iam) : [],
+            TagTesters = endpoint.Exist && endpoint.Records.Read().Identities() is { } iam ? FindTagTesters(iam) : [],
+            SetAsideObjects = [.. setAside.Read().Where(KmsRepair.IsKmipObject)],
             WithoutRoom = [.. ownHsms.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
             Settings = [.. (await client.ListSettingsAsync(cancel)).Where(setting => setting.Value == "on").Select(setting => setting.Name)],
         };

@@ -143,7 +143,7 @@ public sealed class KmsRepair(
         progress.Done($"the KMS has the object {id}");
     }
 
-    private static bool IsKmipObject(string path) => path.StartsWith("kmip-objects/", StringComparison.Ordinal);
+    internal static bool IsKmipObject(string path) => path.StartsWith("kmip-objects/", StringComparison.Ordinal);
 
     private async Task PutBackAsync(KmsRecord kmsRecord, List<StoredRecord> found, CancellationToken cancel)
     {

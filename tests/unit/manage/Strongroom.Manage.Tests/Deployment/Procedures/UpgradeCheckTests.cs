@@ -25,6 +25,7 @@ public sealed class UpgradeCheckTests : IDisposable
             (plain with { Settings = ["require-fips-provider"] }, "strongroom fips enable"),
             (plain with { IsInFipsMode = true }, "triple DES"),
             (plain with { HasRepository = true }, "will also keep the logs"),
+            (plain with { Oldest = new(0, 7, 0), SetAsideObjects = ["kmip-objects/a"] }, "set aside: kmip-objects/a."),
         ];
 
         Assert.All(cases, row => Assert.Contains(row.Step, Assert.Single(UpgradeCheck.FindSteps(row.Facts)[..^1]), StringComparison.Ordinal));

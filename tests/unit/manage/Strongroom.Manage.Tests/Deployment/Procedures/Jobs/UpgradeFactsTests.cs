@@ -6,6 +6,8 @@ using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Manage.Tests.Deployment.Machines;
 using Strongroom.Wire;
 
@@ -32,6 +34,11 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
         Assert.EndsWith($"Done: {TestHsm.Cluster} can be upgraded from 0.9.0 to {installed} after the steps above", earlier);
         Assert.EndsWith($"from {installed} to {installed}, without further steps on this machine", await CheckAsync(installed));
         Assert.Contains("runs 999.0.0, which is newer", (await Assert.ThrowsAsync<RefusalException>(() => CheckAsync("999.0.0"))).Message);
+
+        var kms = new KmsFiles(own.Layout);
+        Directory.CreateDirectory(kms.Folder);
+        kms.Write(new KmsRecord(1, own.Folder.Cluster.Cluster, "server", TrailGigabytes: 0));
+        Assert.Contains("trail_gigabytes", (await Assert.ThrowsAsync<RefusalException>(() => CheckAsync("0.9.0"))).Message);
 
         own.Control.Enter(HsmState.Sealed);
         Assert.Contains("does not serve on this machine", (await Assert.ThrowsAsync<RefusalException>(() => CheckAsync(installed))).Message);
@@ -74,10 +81,14 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
         new RegionFiles(own.Layout).Replace("xx-west-1", new(1, own.Folder.PathOf("repository")), new string('a', 64), hasLogs: true);
         SettingFile.WriteMember(own.Layout.HsmSettings(own.Control.Deployed.Id), "audit", JsonNode.Parse(Audit));
         DeploymentFile.Change(own.Layout, all => all with { Hsms = [all.Hsms[0] with { RootOfTrust = "passphrase" }] });
+        var setAside = new SetAsideRecords(new KmsFiles(own.Layout).Folder, records: null).PendingFile;
+        Directory.CreateDirectory(Path.GetDirectoryName(setAside)!);
+        File.WriteAllText(setAside, "keys/a\nkmip-objects/b");
 
         var facts = await UpgradeFacts.ReadAsync(own.Layout, own.Folder.Cluster with { Mode = "NON_FIPS" }, TestContext.Current.CancellationToken);
 
         Assert.Equal("ann team deployer managed", string.Join(' ', facts.TagTesters));
+        Assert.Equal("kmip-objects/b", Assert.Single(facts.SetAsideObjects));
         Assert.Equal("siem", Assert.Single(facts.SyslogReceivers));
         Assert.Equal(own.Control.Name, Assert.Single(facts.WithoutRoom));
         Assert.Equal((false, true, true), (facts.IsInFipsMode, facts.HasRepository, facts.NeedsPerson));
