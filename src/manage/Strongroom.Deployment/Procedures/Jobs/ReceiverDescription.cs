@@ -1,5 +1,4 @@
 using Strongroom.AuditReceivers;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Procedures.Jobs;

@@ -64,7 +64,7 @@ $ strongroom vault token list --json
 ! mariadb/1
 $ strongroom vault secret list
 mariadb/1 $KEY not read yet
-! db1
+! admin
 
 # A token has the permissions of its user.
 $ vault $VAULT/mariadb/data/1 $TOKEN_OF_SHOP
