@@ -54,13 +54,7 @@ internal static class VaultCommand
                     Name,
                     CommandLineOptions.Json
                 ),
-                DeploymentCommand.Create(
-                    "list",
-                    "List the names and users of the tokens.",
-                    "strongroom vault token list",
-                    ListTokens,
-                    CommandLineOptions.Json
-                ),
+                DeploymentCommand.Create("list", "List the names and users of the tokens.", "strongroom vault token list", ListTokens, CommandLineOptions.Json),
                 DeploymentCommand.Create("delete", "Revoke a token.", "strongroom vault token delete db1", DeleteToken, Name)
             ),
             ExampleHelp.Group(
@@ -188,11 +182,9 @@ internal static class VaultCommand
         }
     }
 
-    private static void ListTokens(ParseResult parsed) =>
-        Results.Print(parsed, TokenHeadings, TokenRows(parsed, Setup(parsed).Read().Tokens));
+    private static void ListTokens(ParseResult parsed) => Results.Print(parsed, TokenHeadings, TokenRows(parsed, Setup(parsed).Read().Tokens));
 
-    private static void ListSecrets(ParseResult parsed) =>
-        Results.Print(parsed, SecretHeadings, SecretRows(Setup(parsed).Read().Secrets));
+    private static void ListSecrets(ParseResult parsed) => Results.Print(parsed, SecretHeadings, SecretRows(Setup(parsed).Read().Secrets));
 
     private static Cell[][] TokenRows(ParseResult parsed, VaultToken[] tokens)
     {

@@ -62,9 +62,7 @@ public static class UpgradeCheck
             )
         ),
         ("0.8.0", facts =>
-            For(facts.SetAsideObjects, paths =>
-                $"These KMIP objects are set aside: {paths}. Restore or discard them first: docs/operate/repair.md"
-            )
+            For(facts.SetAsideObjects, paths => $"These KMIP objects are set aside: {paths}. Restore or discard them first: docs/operate/repair.md")
         ),
         ("0.10.0", facts => $"Only a person can check the other steps for the versions above {facts.Oldest}: {Steps}"),
     ];
