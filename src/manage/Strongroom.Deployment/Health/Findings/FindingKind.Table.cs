@@ -27,7 +27,7 @@ public sealed partial record FindingKind
         Warning(
             "disk-nearly-full",
             "Less than 1 GiB is free on a disk.",
-            "Free some space. On a full disk, changes are refused, and later the use of keys too.",
+            "Free some space. When the disk is full, changes fail first. Later, keys can't be used either.",
             "HsmDiskNearlyFull"
         );
     public static FindingKind FolderReadOnly { get; } =
@@ -42,16 +42,16 @@ public sealed partial record FindingKind
         Warning(
             "supervisor-silent",
             "The supervisor has not answered.",
-            "Wait if the machine is overloaded. Otherwise, kill it and run `strongroom up`. The HSMs continue meanwhile."
+            "Wait if the machine is overloaded. If not, kill the supervisor and run `strongroom up`. HSMs keep running."
         );
     public static FindingKind OlderProgram { get; } =
         Warning(
             "older-program",
-            "A part runs an older version than the others, or code that an update has replaced.",
+            "A process runs an older version than the others, or still runs code that an update has replaced.",
             "Install the newest version on each machine, and run `strongroom upgrade`."
         );
     public static FindingKind NoStartAtBoot { get; } =
-        Fault("no-start-at-boot", "Strongroom would not start after a reboot.", "Let its service run it: docs/operate/hosts.md");
+        Fault("no-start-at-boot", "Strongroom would not start after a reboot.", "Run it as a service: docs/operate/hosts.md");
 
     public static FindingKind ProgramMissing { get; } =
         Warning("program-missing", "The deployment points to programs that no longer exist.", "Run `strongroom up`.");
@@ -71,12 +71,12 @@ public sealed partial record FindingKind
         Warning("procedure-unfinished", "A set-up, join or restore has stopped halfway.", "Repeat the command, as `strongroom status` prints it.");
 
     public static FindingKind JobOpen { get; } =
-        Warning("job-open", "A job waits for a machine or for a person.", "Let each machine serve, or follow the printed step: docs/operate/jobs.md");
+        Warning("job-open", "A job waits for a machine or for a person.", "Get all machines working, or follow the printed step: docs/operate/jobs.md");
     public static FindingKind JobFailed { get; } =
-        Fault("job-failed", "A job has stopped, because a machine's part has failed.", "Remove the cause, and run `strongroom job continue`.");
+        Fault("job-failed", "A job has stopped, because it failed on one machine.", "Remove the cause, and run `strongroom job continue`.");
 
     public static FindingKind CheckFailed { get; } =
-        Warning("check-failed", "A check could not run, so the list may lack findings.", "Remove the cause that `strongroom status` prints.");
+        Warning("check-failed", "A check could not run, so some findings may be missing.", "Remove the cause that `strongroom status` prints.");
 
     // ---- HSMs ----
     public static FindingKind HsmSealed { get; } =
@@ -85,7 +85,7 @@ public sealed partial record FindingKind
         Fault(
             "hsm-starting",
             "An HSM is starting.",
-            "Wait. It continues by itself when its store and its root of trust answer.",
+            "Wait. The HSM finishes starting when it can reach its store and its root of trust.",
             "HsmSealed",
             stops: Calls.Hsm
         );
@@ -93,7 +93,7 @@ public sealed partial record FindingKind
         Fault(
             "hsm-down",
             "An HSM's process has ended.",
-            "Read the cause with `strongroom logs`, and remove it. The supervisor keeps trying.",
+            "Find the cause with `strongroom logs`, and fix it. The supervisor keeps restarting the HSM.",
             "HsmNotReached",
             stops: Calls.Hsm
         );
@@ -129,7 +129,7 @@ public sealed partial record FindingKind
     public static FindingKind HsmNotProbed { get; } =
         Note(
             "hsm-not-probed",
-            "An HSM says that it serves, but this machine could not try a key there.",
+            "An HSM reports that it works, but this machine could not test it with a key operation.",
             "If the cluster enforces mTLS, give this machine a client certificate. If the HSM runs an earlier release, restart it."
         );
     public static FindingKind HsmPortClosed { get; } =
@@ -152,7 +152,7 @@ public sealed partial record FindingKind
         Warning(
             "limit-near",
             "A limit on connections or sessions is nearly reached.",
-            "Add a machine, or find the program that uses so many: docs/operate/monitoring.md",
+            "Add a machine, or find the program that opens too many of them: docs/operate/monitoring.md",
             "LimitNearlyReached"
         );
     public static FindingKind UsersNearLimit { get; } =
@@ -168,7 +168,7 @@ public sealed partial record FindingKind
     public static FindingKind AuditLogFull { get; } =
         Fault(
             "audit-log-full",
-            "An HSM uses no key, because its audit log is full or can't be written.",
+            "An HSM refuses to use keys, because its audit log is full or can't be written.",
             "Check the log's disk. If it has space, raise capacityMiB, or make room as docs/operate/audit.md describes.",
             "AuditLogStopped",
             stops: Calls.Hsm
@@ -176,7 +176,7 @@ public sealed partial record FindingKind
     public static FindingKind AuditLogSkipping { get; } =
         Warning(
             "audit-log-skipping",
-            "An HSM uses keys without logging that.",
+            "An HSM uses keys, but does not log these operations.",
             "Check the log's disk. If it has space, raise capacityMiB, or make room as docs/operate/audit.md describes.",
             "AuditLogStopped"
         );
@@ -188,11 +188,11 @@ public sealed partial record FindingKind
             "AuditLogFilling"
         );
     public static FindingKind ReceiverFailing { get; } =
-        Warning("receiver-failing", "An audit log does not reach a receiver.", "Read the cause with `strongroom logs`. The HSM keeps trying.");
+        Warning("receiver-failing", "An HSM can't forward its audit log to a receiver.", "Read the cause with `strongroom logs`. The HSM keeps trying.");
     public static FindingKind ReceiverRejecting { get; } =
         Warning(
             "receiver-rejecting",
-            "A receiver has rejected records of a log, and does not get them again.",
+            "A receiver has rejected log records, which will not be sent again.",
             "Read the cause with `strongroom logs`, and correct the receiver's settings. The warning ends after a day, or at a restart."
         );
     public static FindingKind TrailJobFailing { get; } =
@@ -200,7 +200,7 @@ public sealed partial record FindingKind
     public static FindingKind RecordsAtRisk { get; } =
         Warning(
             "records-at-risk",
-            "A log has lost records, or will lack the space for them within four weeks.",
+            "A log has lost records, or will run out of space within four weeks.",
             "Choose, repair or enlarge the backup repository, or raise the log's limit. See docs/reference/log-retention.md."
         );
     public static FindingKind TrailCut { get; } =
@@ -215,7 +215,7 @@ public sealed partial record FindingKind
         Fault(
             "servers-down",
             "The process of the servers has ended.",
-            "Read the cause with `strongroom logs`, and remove it. The supervisor keeps trying.",
+            "Find the cause with `strongroom logs`, and fix it. The supervisor keeps restarting the servers.",
             "ServersNotReached",
             stops: Calls.ToServers
         );
@@ -223,7 +223,7 @@ public sealed partial record FindingKind
         Fault(
             "servers-silent",
             "The servers have not answered.",
-            "Wait if they are starting, or the machine is overloaded. Otherwise, kill their process.",
+            "If the servers are starting or the machine is overloaded, wait. Otherwise, kill their process.",
             "ServersNotReached",
             stops: Calls.ToServers
         );
@@ -239,7 +239,7 @@ public sealed partial record FindingKind
         Fault(
             "endpoint-on-loopback",
             "The endpoint has a loopback address, so the load balancer can't reach it.",
-            "Move it with the commands that `strongroom status` prints."
+            "Change the address with the commands that `strongroom status` prints."
         );
     public static FindingKind KmsFailing { get; } =
         Fault(
@@ -266,15 +266,15 @@ public sealed partial record FindingKind
     public static FindingKind DatabaseKeyUnusable { get; } =
         Fault(
             "database-key-unusable",
-            "A database would not get its key.",
-            "Make the key usable again, or correct the policy. Don't restart the database before that.",
+            "A database could not get its key if it restarted now.",
+            "Make the key usable again, or correct the policy. Until then, don't restart the database.",
             isShared: true
         );
     public static FindingKind KeyStoreFailing { get; } =
         Fault(
             "key-store-failing",
             "The keys of a custom key store can't be used.",
-            "Repair its cluster or proxy, and connect the store again if it has failed.",
+            "Repair the key store's cluster or proxy. If the key store has failed, connect it again.",
             "KeyStoreNotWorking",
             isShared: true
         );
@@ -287,7 +287,7 @@ public sealed partial record FindingKind
     public static FindingKind KmsServerLagging { get; } =
         Warning(
             "kms-server-lagging",
-            "A KMS server delays the destruction of deleted keys.",
+            "A KMS server has not confirmed the new domain key, so deleted keys can't be destroyed.",
             "Start it. If it is lost, run `strongroom kms server delete`.",
             "KmsServerLagging",
             isShared: true
@@ -296,7 +296,7 @@ public sealed partial record FindingKind
         Warning(
             "kms-server-without-machine",
             "A KMS server is enrolled, but its machine is not in the cluster.",
-            "If it is lost, run `strongroom kms server delete`.",
+            "If the machine is lost, run `strongroom kms server delete`.",
             isShared: true
         );
     public static FindingKind SettingPending { get; } =
@@ -304,7 +304,7 @@ public sealed partial record FindingKind
     public static FindingKind SettingUnapproved { get; } =
         Warning(
             "setting-unapproved",
-            "An edit would keep fewer logs or backups, and admins have not approved it.",
+            "Admins have not approved an edited setting that would keep fewer logs or backups.",
             "Undo the edit, or approve the request that `strongroom status` names."
         );
     public static FindingKind SettingConflict { get; } =
@@ -341,13 +341,13 @@ public sealed partial record FindingKind
         Fault(
             "restored-elsewhere",
             "The cluster may have been restored on other machines.",
-            "Ask whether it was. If so, don't unseal these machines: stop them, because two copies of a cluster lose each other's writes. If not, unseal them."
+            "Ask whether somebody restored it. If not, unseal these machines. If so, stop them while sealed: two copies of a cluster lose each other's writes."
         );
     public static FindingKind StoreRefusesWrites { get; } =
         Fault(
             "store-refuses-writes",
             "The store refuses writes.",
-            "A machine replaces its own damaged member of etcd within a minute. If this lasts, see \"Limits\" in docs/operate/machines.md.",
+            "Wait a minute: a machine replaces its own damaged member of etcd. If the fault remains, see \"Limits\" in docs/operate/machines.md.",
             isShared: true
         );
     public static FindingKind MachineUnreachable { get; } =
@@ -381,8 +381,8 @@ public sealed partial record FindingKind
     public static FindingKind TooSlow { get; } =
         Fault(
             "too-slow",
-            "The machine is slow, so it leaves the calls to a faster one.",
-            "Repair its disk or its network. It takes calls again if no faster machine serves.",
+            "The machine is slow, so a faster machine handles its calls.",
+            "Repair its disk or its network. If no faster machine is available, the slow one accepts calls again.",
             stops: Calls.ToServers
         );
     public static FindingKind ClusterSlow { get; } =
@@ -394,7 +394,7 @@ public sealed partial record FindingKind
     public static FindingKind ClientPortClosed { get; } =
         Warning(
             "client-port-closed",
-            "A firewall closes a port for clients on only one machine.",
+            "A firewall blocks a client port on one machine, but not on the others.",
             "Check that the load balancer reaches that port, and give all machines the same firewall."
         );
 
@@ -420,7 +420,7 @@ public sealed partial record FindingKind
         Fault(
             "member-damaged",
             "A machine's member of etcd has an old or damaged database.",
-            "Wait. The member fetches a new copy of the store once this machine's HSM and KMS work.",
+            "Wait. When this machine's HSM and KMS are working, the member fetches a new copy of the store.",
             "EtcdMemberDown"
         );
     public static FindingKind EtcdMemberDown { get; } =
@@ -432,14 +432,14 @@ public sealed partial record FindingKind
             isShared: true
         );
     public static FindingKind EtcdWithoutSpare { get; } =
-        Note("etcd-without-spare", "One more failure of a member stops etcd.", "Run three members: docs/operate/etcd.md");
+        Note("etcd-without-spare", "If one more member fails, etcd stops.", "Run three members: docs/operate/etcd.md");
     public static FindingKind NoSpareMachine { get; } =
-        Advice("no-spare-machine", "The cluster has no machine to spare.", "Add machines until there are three.");
+        Advice("no-spare-machine", "Losing one machine can stop the cluster.", "Add machines until there are three.");
     public static FindingKind EtcdUnsafe { get; } = Advice("etcd-unsafe", "The installed etcd can lose writes in a crash.", "Install a later version.");
     public static FindingKind EtcdVersionSkipped { get; } =
         Advice(
             "etcd-version-skipped",
-            "The installed etcd skips a necessary version, so the member will not start.",
+            "The upgrade of etcd skipped a required version, so this machine's etcd member will not start.",
             "Run the skipped version on all machines first."
         );
 
@@ -526,7 +526,7 @@ public sealed partial record FindingKind
         Warning(
             "backups-deleted-early",
             "Backups will be deleted before their retention time is over.",
-            "If nobody wanted that, run `aws cloudhsmv2 restore-backup`.",
+            "If the deletion is a mistake, run `aws cloudhsmv2 restore-backup`.",
             isShared: true
         );
     public static FindingKind BackupsNotExpiring { get; } =
@@ -534,7 +534,7 @@ public sealed partial record FindingKind
     public static FindingKind FileNotBackedUp { get; } =
         Advice(
             "file-not-backed-up",
-            "Backups don't contain a file in a server's folder.",
+            "A server's folder has a file that backups don't contain.",
             "If you need it after a restore, keep a copy elsewhere. Otherwise delete it."
         );
 
@@ -559,20 +559,24 @@ public sealed partial record FindingKind
             "Repair the module, or name another one with `strongroom fips enable`."
         );
     public static FindingKind FipsLenient { get; } =
-        Advice("fips-lenient", "A cluster in FIPS mode allows more than the standard.", "Turn on strict-fips and require-fips-provider: docs/security/fips.md");
+        Advice(
+            "fips-lenient",
+            "A cluster in FIPS mode allows what FIPS does not approve.",
+            "Turn on strict-fips and require-fips-provider: docs/security/fips.md"
+        );
     public static FindingKind OlderTrustedKey { get; } =
-        Warning("older-trusted-key", "A trusted key may not protect the keys that it wraps.", "Replace the key: docs/operate/settings.md", isShared: true);
+        Warning("older-trusted-key", "A trusted key might be unsafe for wrapping other keys.", "Replace the key: docs/operate/settings.md", isShared: true);
     public static FindingKind UnnamedApprovals { get; } =
         Advice(
             "unnamed-approvals",
-            "Admins can sign tokens that permit any change of a kind.",
+            "Admins can sign tokens that name only a type of change, not the exact change.",
             "Run `strongroom setting set named-approvals on`: docs/operate/settings.md"
         );
     public static FindingKind SharedApprovalKey { get; } =
         Warning(
             "shared-approval-key",
             "Several users have the same approval key, so one person can approve twice.",
-            "Replace all of these users but one: docs/operate/approvals.md",
+            "Keep one of these users, and replace the others: docs/operate/approvals.md",
             isShared: true
         );
     public static FindingKind ShareSetsDiffer { get; } =
@@ -583,7 +587,12 @@ public sealed partial record FindingKind
             isShared: true
         );
     public static FindingKind FewApprovers { get; } =
-        Warning("few-approvers", "The quorum has no admin to spare.", "Let another admin register an approval key: docs/operate/approvals.md", isShared: true);
+        Warning(
+            "few-approvers",
+            "Losing one admin would block approvals.",
+            "Let another admin register an approval key: docs/operate/approvals.md",
+            isShared: true
+        );
     public static FindingKind TpmUnused { get; } =
         Warning("tpm-unused", "An HSM runs without its TPM.", "If you trust the machine, run `strongroom hsm set-root-of-trust`.");
     public static FindingKind OldRootStillOpens { get; } =
@@ -599,18 +608,18 @@ public sealed partial record FindingKind
     public static FindingKind SecretLeft { get; } =
         Warning(
             "secret-left",
-            "A file on this machine opens backups without a passphrase or shares.",
-            "Move it to another medium, or delete it, as `strongroom status` says."
+            "A file on this machine lets anyone decrypt backups without a passphrase or shares.",
+            "Move the file to another medium, or delete it, as `strongroom status` says."
         );
     public static FindingKind OldClusterKeysKept { get; } =
-        Warning("old-cluster-keys-kept", "An HSM delays the destruction of old cluster keys.", "Start and unseal that HSM.", isShared: true);
+        Warning("old-cluster-keys-kept", "Old cluster keys can't be destroyed while an HSM is unavailable.", "Start and unseal that HSM.", isShared: true);
     public static FindingKind ReplacedKeyInUse { get; } =
-        Warning("replaced-key-in-use", "A program still uses an access key that will end.", "Give that program the new bundle.");
+        Warning("replaced-key-in-use", "A program still uses a replaced access key that will expire.", "Give that program the new bundle.");
     public static FindingKind SeededKey { get; } =
         Advice(
             "seeded-key",
             "A key comes from a seed file, so it is not secret.",
-            "Use seeded keys only for tests. Before production, re-encrypt their data under new keys, and delete them."
+            "Use seeded keys only for tests. Before production, re-encrypt under new keys and delete the seeded ones."
         );
     public static FindingKind IssuerFailing { get; } =
         Warning(
@@ -621,13 +630,13 @@ public sealed partial record FindingKind
     public static FindingKind OutdatedPolicy { get; } =
         Advice(
             "outdated-policy",
-            "A stored policy would be refused now, or an earlier release read it differently.",
+            "A stored policy is no longer valid, or had a different meaning in an earlier release.",
             "Check that it means what you want. Correct it if necessary, and store it again."
         );
     public static FindingKind IdleStatement { get; } =
         Advice(
             "idle-statement",
             "A statement of a policy, or a part of it, never applies.",
-            "Correct or delete the statement. If it is a Deny, check who can do what it names."
+            "Correct or delete the statement. If it is a Deny, check who can perform the actions that it should deny."
         );
 }
