@@ -63,7 +63,7 @@ texts() {
     ls /usr/share/doc/strongroom{,-client,-pkcs11}/{copyright,README.md} /usr/share/doc/strongroom/{docs/{README.md,start/installing.md,images/overview.png},monitoring/strongroom.rules.yml} \
         /usr/share/{zsh/vendor-completions/_,bash-completion/completions/}{strongroom,cloudhsm-cli} /usr/share/fish/vendor_completions.d/{strongroom,cloudhsm-cli}.fish &&
         grep "^OpenSSL: Apache-2.0" /usr/share/doc/strongroom-pkcs11/copyright && grep "^Spectre.Console .*: MIT" /usr/share/doc/strongroom/copyright &&
-        zgrep -F 'strongroom iam access-key disable' /usr/share/man/man1/strongroom.1.gz && zgrep -F 'hsm\-ca\-cert' /usr/share/man/man1/configure-pkcs11.1.gz
+        zgrep -F 'strongroom iam access\-key disable' /usr/share/man/man1/strongroom.1.gz && zgrep -F 'hsm\-ca\-cert' /usr/share/man/man1/configure-pkcs11.1.gz
 }
 
 completes() (

@@ -92,7 +92,7 @@ def test_hsm_joins_despite_wrong_input_and_is_removed(lab: Lab) -> None:
 
     removed = b.hsm
     a.run(f"strongroom hsm delete {removed} {ADMIN}")
-    wait_for("the end of the removed HSM", lambda: hsms_of(b)[0]["state"] != "active")
+    wait_for("the end of the removed HSM", lambda: str(hsms_of(b)[0]["state"]) != "active")
     a.assert_refuses(f"{ADMIT} {with_hash('/media/application')}", "can't join again")
     b.run("strongroom cluster delete --yes")
     assert any(file.is_file() for file in b.files(f"audit-of-lost-hsms/{removed}/*"))
