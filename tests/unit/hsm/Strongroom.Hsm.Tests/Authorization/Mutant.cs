@@ -48,6 +48,9 @@ internal sealed partial record Mutant(string File, int Line, int Start, int End,
     ];
     private static readonly string[] Tables = ["Authorization/Permissions.Table.cs", "Authorization/UseRules.Table.cs"];
 
+    /// <summary>The part of the line that is disabled.</summary>
+    public string Piece => Text[Start..End];
+
     /// <summary>
     /// Returns all mutants. A condition that refuses never refuses; a condition that permits always permits; one operand of a condition is
     /// ignored; every key is shared with everyone; a cell of a table is negated; the required relation to the key is lowered; an approval
@@ -72,7 +75,7 @@ internal sealed partial record Mutant(string File, int Line, int Start, int End,
                 return (file.Key, string.Join('\n', lines));
             });
 
-    public override string ToString() => $"{File}:{Line + 1} {Before}{Text[Start..End]}{After}   in   {Text.Trim()}";
+    public override string ToString() => $"{File}:{Line + 1} {Before}{Piece}{After}   in   {Text.Trim()}";
 
     // Pieces can be nested: the outer piece's opening code comes first, and its closing code last.
     private static string Weave(string line, IEnumerable<(int Number, Mutant Mutant)> pieces)

@@ -13,16 +13,13 @@ namespace Strongroom.Hsm.Tests.Authorization;
 [SystemTest("a compiler and processes of its own")]
 public sealed class MutationTests
 {
+    private const string ChosenVariable = "STRONGROOM_MUTANTS";
+
     // Fast test classes run first. The slower ones run only if no fast one has failed for the disabled check.
     private static readonly string[][] QuickJudges =
     [
-        [
-            "Authorization.UseTableTests",
-            "Authorization.ExportTableTests",
-            "Authorization.QuorumGateTests",
-            "Authorization.TrustedWrappingTests",
-            "Quorum.QuorumTokensTests",
-        ],
+        ["Authorization.UseTableTests", "Authorization.ExportTableTests", "Authorization.QuorumGateTests", "Quorum.QuorumTokensTests"],
+        ["Authorization.TrustedWrappingTests", "Authorization.QuorumGateRequestTests"],
         ["Authorization.ClosedWorldTests"],
     ];
     private static readonly string[][] AllJudges =
@@ -37,6 +34,13 @@ public sealed class MutationTests
     // One check of ownership, one of approvals, and one cell of the table of roles.
     private static readonly string[] Samples = ["if (standing < rule.Least)", "if (gate.Pass(caller, login, rule.Service", "new(Permission.DestroyObjects,"];
 
+    // Mutants that no caller can tell from the original. Each entry must match exactly one mutant.
+    private static readonly (string Piece, string Line)[] Equivalents =
+    [
+        // QuorumGate.Refuse has just refused the login of a deleted user. Both run on the thread that applies commits, so the user still exists.
+        ("user is not null", "Cause? replaced = user is not null && proven.IsOf(user) ? null : Refusals.PasswordReplaced;"),
+    ];
+
     /// <summary>Disables three checks, as part of every test run.</summary>
     [Fact]
     public async Task Table_tests_fail_when_a_sampled_check_is_removed()
@@ -50,17 +54,38 @@ public sealed class MutationTests
         );
     }
 
-    /// <summary>Disables every check in turn. Takes 8 minutes on two cores, half an hour if they are busy.</summary>
+    /// <summary>
+    /// Disables every check in turn. Takes 8 minutes on two cores, half an hour if they are busy. To rerun only some mutants, list their
+    /// numbers: <c>STRONGROOM_MUTANTS=23,70</c>. A failure prints this list. The numbers change when a check is added or removed.
+    /// </summary>
     [Fact(Explicit = true)]
     public async Task Table_tests_fail_when_any_check_is_removed()
     {
         IReadOnlyList<Mutant> all = Mutant.Of(Module);
-        await JudgeAsync(all, [.. Enumerable.Range(0, all.Count)], AllJudges);
+        IEnumerable<int> equivalent = Equivalents.Select(entry =>
+            Assert.Single(all.Index(), mutant => mutant.Item.Piece == entry.Piece && mutant.Item.Text.Trim() == entry.Line).Index
+        );
+        int[] chosen = [.. ReadChosen(all.Count).Except(equivalent)];
+        Assert.NotEmpty(chosen);
+        await JudgeAsync(all, chosen, AllJudges);
     }
 
     private static string Module => Path.Combine(Repository.Folder, "src", "hsm", "Strongroom.Hsm");
 
-    private static async Task JudgeAsync(IReadOnlyList<Mutant> all, IReadOnlyList<int> chosen, string[][] judges)
+    private static int[] ReadChosen(int count)
+    {
+        string? list = Environment.GetEnvironmentVariable(ChosenVariable);
+        if (string.IsNullOrEmpty(list))
+        {
+            return [.. Enumerable.Range(0, count)];
+        }
+
+        int[] numbers = [.. list.Split(',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+        Assert.All(numbers, number => Assert.InRange(number, 0, count - 1));
+        return numbers;
+    }
+
+    private static async Task JudgeAsync(IReadOnlyList<Mutant> all, int[] chosen, string[][] judges)
     {
         string folder = Directory.CreateTempSubdirectory("strongroom-mutant-").FullName;
         try
@@ -68,17 +93,19 @@ public sealed class MutationTests
             CopyThisProgram(folder);
             await CompileAsync(all, folder);
             Assert.True(await PassesAsync(folder, judges, null), "The copy fails without any check taken out.");
-            var survivors = new ConcurrentBag<string>();
+            var survivors = new ConcurrentBag<int>();
             await Parallel.ForEachAsync(chosen, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, async (number, _) =>
             {
                 bool passes = await PassesAsync(folder, judges, number);
                 TestContext.Current.TestOutputHelper?.WriteLine($"{number} {(passes ? "goes unnoticed" : "is missed")}: {all[number]}");
                 if (passes)
                 {
-                    survivors.Add(all[number].ToString());
+                    survivors.Add(number);
                 }
             });
-            Assert.True(survivors.IsEmpty, $"{survivors.Count} of {chosen.Count} went unnoticed:\n{string.Join('\n', survivors)}");
+            string rerun = $"{ChosenVariable}={string.Join(',', survivors.Order())}";
+            string lines = string.Join('\n', survivors.Order().Select(number => $"{number} {all[number]}"));
+            Assert.True(survivors.IsEmpty, $"{survivors.Count} of {chosen.Length} went unnoticed. Rerun them with {rerun}\n{lines}");
         }
         finally
         {

@@ -36,7 +36,7 @@ internal sealed class PolicyWorld : IDisposable
         _sealed = new SealedKeys(_keys);
         _state = new ClusterView(new Clock(TimeProvider.System, BootClock));
         (_users, _objects) = (_state.Users, _state.Objects);
-        Logins = new Logins(_state, new Clock(TimeProvider.System, BootClock), _live.Forget, _ => { });
+        Logins = new Logins(_state, new Clock(TimeProvider.System, BootClock), _live.Forget, _ => AfterLoginEnded?.Invoke());
         Tokens = new QuorumTokens(TestHsm.ClusterName, TestHsm.HsmName, Logins, BootClock);
 
         // This world has no store and no requests. Looking for one reads only the state and the clock.
@@ -55,12 +55,27 @@ internal sealed class PolicyWorld : IDisposable
         AddUser("shared", 4, Role.CryptoUser);
         AddUser("other", 5, Role.CryptoUser);
         AddUser("unactivated", 6, Role.UnactivatedAdmin);
+        AddUser("admin2", 7, Role.Admin);
     }
 
     public TestBootClock BootClock { get; } = new TestClock().Boot;
 
     /// <summary>The cluster's settings, which an admin can change.</summary>
-    public ClusterSettings Settings { get; set; } = ClusterSettings.Default;
+    public ClusterSettings Settings
+    {
+        get => _state.Settings;
+        set => _state.Settings = value;
+    }
+
+    /// <summary>How many approvals the admins' services need.</summary>
+    public QuorumSettings Quorum
+    {
+        get => _state.Quorum;
+        set => _state.Quorum = value;
+    }
+
+    /// <summary>Runs when a request finds that its login has ended, before that request continues.</summary>
+    public Action? AfterLoginEnded { get; set; }
 
     public KeyRing Ring { get; }
 

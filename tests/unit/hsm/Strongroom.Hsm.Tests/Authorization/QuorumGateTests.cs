@@ -8,7 +8,7 @@ using Strongroom.Hsm.Tests.Quorum;
 namespace Strongroom.Hsm.Tests.Authorization;
 
 /// <summary>The users whose approvals count for a key. This is checked when approvals are submitted and again when an operation uses them.</summary>
-public sealed class QuorumGateTests
+public sealed partial class QuorumGateTests
 {
     [Fact]
     public void Only_the_keys_owner_and_users_it_is_shared_with_can_approve()

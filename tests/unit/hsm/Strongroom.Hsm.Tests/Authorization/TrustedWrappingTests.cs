@@ -122,6 +122,35 @@ public sealed class TrustedWrappingTests
         Assert.Equal(isTaken ? null : refusal, Ask(Everything));
     }
 
+    // For CKM_RSA_AES_KEY_WRAP, Bits is the size of the AES key. The mechanism itself reports a wrong size.
+    [Fact]
+    public void Tag_length_is_checked_only_for_GCM()
+    {
+        using var world = new PolicyWorld { Settings = ClusterSettings.Default with { WrapWithTrusted = true } };
+        Assert.Null(world.Wrapping.RefuseTag(AddPrivateHalf(world, Untrusted), new MechanismCall(RsaAesWrap, ParameterShape.RsaAesWrap, Bits: 64)));
+    }
+
+    [Theory]
+    [InlineData(Use.Unwrap, RsaAesWrap, false)]
+    [InlineData(Use.Unwrap, Oaep, true)]
+    [InlineData(Use.Decrypt, RsaAesWrap, true)]
+    public void Private_half_of_a_trusted_key_can_only_unwrap_with_RSA_AES(Use use, ulong mechanism, bool isRefused)
+    {
+        using var world = new PolicyWorld();
+        HsmObject half = AddPrivateHalf(world, Untrusted);
+        Assert.Equal([null, isRefused ? Refusals.TrustedPairOnlyUnwraps : null], OffAndOn(world, () => world.Wrapping.RefuseUse(half, use, mechanism)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Owner_can_destroy_the_private_half_of_a_trusted_key_only_if_it_is_a_session_key(bool isToken)
+    {
+        using var world = new PolicyWorld();
+        HsmObject half = AddPrivateHalf(world, ObjectFlags.Destroyable | (isToken ? ObjectFlags.Token : ObjectFlags.None));
+        Assert.Equal([null, isToken ? Refusals.TrustedKeyNotDestroyed : null], OffAndOn(world, () => world.Ring.Destroyed(half).Cause));
+    }
+
     [Fact]
     public void Trusted_secret_key_cannot_be_copied_and_unwrapped_keys_are_sensitive()
     {
@@ -314,6 +343,14 @@ public sealed class TrustedWrappingTests
                 TestHsm.Cancel,
                 KeyTerms.None
             );
+    }
+
+    // Adds a trusted RSA key and its private half. Only their attributes are those of RSA keys, so they can't be opened.
+    private static HsmObject AddPrivateHalf(PolicyWorld world, ObjectFlags flags)
+    {
+        var modulus = new RawAttribute(AttributeType.Modulus, Enumerable.Repeat((byte)0xC5, 256).ToArray());
+        world.Put(world.AddKey(ObjectClass.PublicKey, Everything, modulus) with { KeyType = KeyType.Rsa });
+        return world.Put(world.AddKey(ObjectClass.PrivateKey, flags, modulus) with { KeyType = KeyType.Rsa });
     }
 
     private static Cause?[] OffAndOn(PolicyWorld world, Func<Cause?> ask)

@@ -83,6 +83,37 @@ public sealed class UseTableTests
     }
 
     [Fact]
+    public void Wrapping_key_cannot_derive_by_encrypting_chosen_data()
+    {
+        using var world = new PolicyWorld();
+        Rv refused = Refusals.WrappingKeyEncryptsNoData.Rv;
+        (ObjectFlags Flags, ulong Mechanism, Rv Expected)[] table =
+        [
+            (ObjectFlags.None, Ckm.AesEcbEncryptData, Ok),
+            (ObjectFlags.Wrap, Ckm.AesEcbEncryptData, refused),
+            (ObjectFlags.Unwrap, Ckm.AesEcbEncryptData, refused),
+            (ObjectFlags.Wrap | ObjectFlags.Unwrap, Ckm.HkdfDerive, Ok),
+        ];
+        foreach ((ObjectFlags flags, ulong mechanism, Rv expected) in table)
+        {
+            HsmObject key = world.AddKey(ObjectClass.SecretKey, flags | ObjectFlags.Derive);
+            Assert.Equal(expected, Release(world.Ring.Use(key.Handle, Use.Derive, world["owner"], mechanism)));
+        }
+    }
+
+    [Theory]
+    [InlineData("owner", false, true)]
+    [InlineData("owner", true, false)]
+    [InlineData("other", false, false)]
+    public void Key_counts_as_used_only_when_an_operation_starts(string caller, bool judgeOnly, bool isUsed)
+    {
+        using var world = new PolicyWorld();
+        HsmObject key = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Sign);
+        _ = Release(world.Ring.Use(key.Handle, Use.Sign, world[caller], 1, judgeOnly));
+        Assert.Equal(isUsed, world.Ring.UnusedFor(key) is not null);
+    }
+
+    [Fact]
     public void Every_use_needs_the_approvals_for_use_and_those_that_can_copy_a_key_also_those_for_management()
     {
         using var world = new PolicyWorld();

@@ -1,3 +1,4 @@
+using System.Formats.Cbor;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
@@ -84,6 +85,39 @@ public sealed class QuorumTokensTests
 
         bool Take(CallingInstance caller, Login? login, QuorumService service, ObjectHandle handle, bool isGood) =>
             world.Tokens.Take(caller, login, service, handle, _ => isGood, judgeOnly: false, out TakenApproval? _);
+    }
+
+    [Fact]
+    public void Token_that_names_an_operation_is_accepted_only_for_that_operation()
+    {
+        using var world = new PolicyWorld();
+        CallingInstance admin = world["admin"];
+        var named = new NamedOperation(ApprovedOperation.DeleteUser, "owner", Role.CryptoUser);
+        world.Tokens.Note(world.Tokens.Issue(admin, admin.Login!, QuorumService.User, ObjectHandle.None, Lifetime, named).Value, [], isEnough: true, Lifetime);
+        Assert.False(Accepts(null));
+        Assert.False(Accepts(named with { Operation = ApprovedOperation.ChangePassword }));
+        Assert.False(Accepts(named with { Target = "other" }));
+        Assert.False(Accepts(named with { Role = Role.Admin }));
+        Assert.True(Accepts(named));
+
+        bool Accepts(NamedOperation? operation) =>
+            world.Tokens.Take(admin, admin.Login, QuorumService.User, ObjectHandle.None, _ => true, judgeOnly: true, out TakenApproval? _, operation);
+    }
+
+    [Fact]
+    public void Approval_data_ends_with_the_named_operation()
+    {
+        using var world = new PolicyWorld();
+        var named = new NamedOperation(ApprovedOperation.DeleteUser, "owner", Role.CryptoUser);
+        QuorumToken token = world.Tokens.Issue(world["admin"], world["admin"].Login!, QuorumService.User, ObjectHandle.None, Lifetime, named).Value;
+        var reader = new CborReader(token.ApprovalData);
+        Assert.Equal(11, reader.ReadStartArray());
+        for (int i = 0; i < 8; i++)
+        {
+            reader.SkipValue();
+        }
+
+        Assert.Equal(named, new NamedOperation((ApprovedOperation)reader.ReadInt32(), reader.ReadTextString(), (Role)reader.ReadInt32()));
     }
 
     [Fact]
