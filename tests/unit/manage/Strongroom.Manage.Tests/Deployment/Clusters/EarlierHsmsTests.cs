@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Wire;
 
@@ -55,5 +56,26 @@ public sealed class EarlierHsmsTests
         Assert.Equal(isEarlier, (await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
         hsm.Stop();
         Assert.False((await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData("0.10.0", "0.9.0", true)]
+    [InlineData("0.9.0", "0.10.0", true)]
+    [InlineData("0.10.0", "0.10.0", false)]
+    public async Task Key_is_dropped_when_any_machine_has_an_earlier_hsm(string local, string remote, bool isDropped)
+    {
+        await using var site = new ScriptedServingHsm();
+        site.Hsm.Report = site.Hsm.Report with { Version = local };
+
+        // The port of the site's own HSM answers for the remote one.
+        site.Hsm.On((GetClusterInfoRequest _) => new GetClusterInfoReply("", "", 0, "", false, "", remote));
+        var place = new HsmPlace(ScriptedHsms.Remote, $"{site.EndPoint.Address}", site.EndPoint.Port, "b");
+        HsmPlace.Keep(site.Layout.Hsm(site.Hsm.Deployed.Id), [place]);
+        var earlier = new EarlierHsms(new(site.Layout), site.Cluster);
+        var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west") { Key = new byte[32] };
+
+        var adapted = await earlier.AdaptAsync(change, TestContext.Current.CancellationToken);
+
+        Assert.Equal(isDropped, adapted.Key.IsEmpty);
     }
 }
