@@ -87,4 +87,20 @@ public sealed class HealthReaderTests : EmptyDeployment
         site.Hsm.Report = site.Hsm.Report with { Module = new() { Audit = new(0, 100, false, true) } };
         Assert.Empty((await reader.ReadOwnAsync(Cancel)).Probes);
     }
+
+    [Fact]
+    public async Task Each_hsm_is_probed_at_its_own_address()
+    {
+        await using var site = new ScriptedServingHsm();
+        await using var other = new ScriptedServingHsm();
+        var second = site.Folder.AddHsm(address: $"{other.EndPoint.Address}");
+        File.CreateSymbolicLink(site.Layout.ControlSocket(second.Id), other.Folder.PathOf("hsm.sock"));
+        site.Hsm.On((ProbeRequest _) => new ProbeReply("", 1, ""));
+        other.Hsm.On((ProbeRequest _) => new ProbeReply("it is broken", 1, ""));
+
+        var facts = await new HealthReader(site.Layout, new TestClock(), () => [], null!).ReadOwnAsync(Cancel);
+
+        Assert.Equal("", facts.Probes[site.Hsm.Name]?.Failure);
+        Assert.Equal("it is broken", facts.Probes[second.Hsm]?.Failure);
+    }
 }
