@@ -1,13 +1,20 @@
 using System.Net.Sockets;
+using System.Text;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Manage.Tests.Deployment.Machines.Etcd.Pods;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.ControlPlane;
 
 public sealed class KmsGateTests
 {
+    // The fields of etcd's RequestOp.
+    private const int Put = 2;
+    private const int Delete = 3;
+
     [Fact]
     public void Open_refuses_the_store_of_the_cluster_itself()
     {
@@ -23,7 +30,6 @@ public sealed class KmsGateTests
     [Fact]
     public async Task Gate_answers_only_after_it_is_opened_and_follows_the_newest_store()
     {
-        var cancel = TestContext.Current.CancellationToken;
         using var machine = new MachineFolder();
         Directory.CreateDirectory(Path.GetDirectoryName(machine.Layout.EtcdGateSocket)!);
         using var gate = new KmsGate(machine.Layout, UnixUser.Own);
@@ -42,19 +48,61 @@ public sealed class KmsGateTests
 
         await stop.CancelAsync();
         await serving;
+    }
 
-        async Task<string> AskAsync(string path, byte[] frame)
+    [Theory]
+    [InlineData(true, 1, Put, true)]
+    [InlineData(true, 0, Put, false)]
+    [InlineData(true, 1, Delete, false)]
+    [InlineData(false, 1, Put, false)]
+    public async Task Quota_refuses_only_new_records_in_the_own_etcd(bool isOwn, int excess, int action, bool isRefused)
+    {
+        using var machine = new MachineFolder();
+        var address = HsmAddress.Choose(new HashSet<string>(), 2379);
+        machine.AddMember($"{address}");
+        var files = machine.List.Files;
+        using var identity = files.LoadIdentity();
+        var usedBytes = MemberProgram.KmsQuotaBytes + excess;
+        await using var etcd = new ScriptedVoter(address, identity) { UsedBytes = usedBytes };
+        await etcd.StartAsync();
+        Directory.CreateDirectory(Path.GetDirectoryName(machine.Layout.EtcdGateSocket)!);
+        using var gate = new KmsGate(machine.Layout, UnixUser.Own);
+        using var stop = new CancellationTokenSource();
+        var serving = gate.ServeAsync(_ => { }, stop.Token);
+        var store = $"{MachineFolder.ClusterName}-kms";
+        var location = $"etcd://{address}:2379/{store}?ca={files.Trusted}&cert={files.Certificate}&key={files.Key}";
+        var path = gate.Open(isOwn ? machine.Cluster : machine.Cluster with { Member = null }, location);
+
+        var answer = await AskAsync(path, EncodeTransaction($"{address}:2379", action, $"{store}/a"));
+        await stop.CancelAsync();
+        await serving;
+
+        Assert.Equal(isRefused, answer.Contains("reserved for the HSMs", StringComparison.Ordinal));
+        Assert.Equal(isRefused, etcd.Changes.IsEmpty);
+    }
+
+    // The frame of a GateCall with one operation. Its classes are internal, and all lengths fit into seven bits.
+    private static byte[] EncodeTransaction(string member, int action, string key)
+    {
+        var operation = Field(action, Field(1, Encoding.ASCII.GetBytes(key)));
+        byte[] call = [.. Field(1, Encoding.ASCII.GetBytes(member)), .. Field(3, Field(2, operation))];
+        return [0, 0, 0, (byte)call.Length, .. call];
+
+        static byte[] Field(int number, byte[] value) => [(byte)((number << 3) | 2), (byte)value.Length, .. value];
+    }
+
+    private static async Task<string> AskAsync(string path, byte[] frame)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancel);
+        await using var stream = new NetworkStream(socket);
+        if (frame.Length > 0)
         {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancel);
-            await using var stream = new NetworkStream(socket);
-            if (frame.Length > 0)
-            {
-                await stream.WriteAsync(frame, cancel);
-            }
-
-            using var reader = new StreamReader(stream);
-            return await reader.ReadToEndAsync(cancel).WaitAsync(Waiting.Limit, cancel);
+            await stream.WriteAsync(frame, cancel);
         }
+
+        using var reader = new StreamReader(stream);
+        return await reader.ReadToEndAsync(cancel).WaitAsync(Waiting.Limit, cancel);
     }
 }
