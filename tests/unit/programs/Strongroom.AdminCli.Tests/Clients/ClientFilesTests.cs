@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Clients;
@@ -41,5 +42,26 @@ public sealed class ClientFilesTests
 
         ClientFiles.Remove(layout, machine.Cluster);
         Assert.False(File.Exists(Path.Combine(layout.Client, "env")));
+    }
+
+    [Theory]
+    [InlineData("cluster-devonlyabcdefghi", "chosen", "chosen")]
+    [InlineData("cluster-devonlyabcdefghi", null, "hsm1")]
+    [InlineData(AnsweringMachine.ClusterName, "chosen", "hsm1")]
+    public async Task Both_files_have_the_chosen_label_only_in_development_mode(string id, string? chosen, string label)
+    {
+        await using var machine = new AnsweringMachine { Cluster = new(id, "NON_FIPS", default) };
+        using var customer = new TestAuthority("customer", ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+        using var certificate = customer.IssueServer(IPAddress.Loopback);
+        var pem = certificate.ExportCertificatePem();
+        var layout = machine.Layout;
+        machine.Add().On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", pem, ""));
+        new ClusterControl(layout).KeepTrust(machine.Cluster, customer.Pem);
+        (DevelopmentRecord.Default with { Label = chosen }).Write(layout);
+
+        await ClientFiles.WriteAsync(layout, machine.Cluster, pin: null, TestContext.Current.CancellationToken);
+
+        Assert.Equal(label, (string?)ClientConfiguration.FindEntry(layout, id)!["label"]);
+        Assert.Contains($"export STRONGROOM_TOKEN_LABEL={label}\n", File.ReadAllText(layout.EnvironmentFile));
     }
 }

@@ -63,7 +63,7 @@ internal sealed class AnsweringMachine : IProgress<ProgressReport>, IHsmCommands
 
     public AnsweringHsm Add(string root = "file", HsmState state = HsmState.Active, bool hasJoined = true, string address = "127.0.0.1")
     {
-        var deployed = new HsmRecord(HsmId.New().Value, ClusterName, address, root, "a");
+        var deployed = new HsmRecord(HsmId.New().Value, Cluster.Cluster, address, root, "a");
         Directory.CreateDirectory(Layout.Hsm(deployed.Id));
         Directory.CreateDirectory(Layout.Cluster(Cluster.Id));
         File.WriteAllText(Layout.HsmSettings(deployed.Id), $$"""{"address":"{{address}}"}""");
