@@ -235,6 +235,38 @@ so it may still run. Its backups stay.
 $ power-off d
 $ rm -r repository && mv kept repository
 
+# A listing succeeds only while at least one backup is whole.
+$ cp -a repository damaged && touch damaged/backup-abcdefghijk.backup
+$ strongroom backup list --repository damaged
+backup-abcdefghijk … it has no card
+$ rm -f damaged/$BACKUP.backup
+$ strongroom backup list --repository damaged
+$BACKUP … its file is missing
+2> No backup is whole.
+[exit 1]
+$ echo short > damaged/$BACKUP.backup
+$ strongroom backup list --repository damaged --json
+"fault": "its size has changed"
+2> No backup is whole.
+[exit 1]
+$ mkdir no-backups
+$ strongroom backup list --repository no-backups
+2> has no backups.
+[exit 1]
+
+# An expiry fails when its repository or its options are wrong, but not because of damaged backups.
+$ strongroom backup expire --repository damaged
+ok deleted 0 of 2 backups
+$ strongroom backup expire --repository no-backups
+2> has no backups.
+[exit 1]
+$ strongroom backup expire --repository repository --keep-days 3651
+2> Backups can be kept for 0 to 3650 days
+[exit 1]
+$ strongroom backup expire --repository repository --including-last-of cluster-abcdefghijk
+2> has no backup of cluster-abcdefghijk.
+[exit 1]
+
 # The deletion of the only backup is announced.
 $ touch repository/$BACKUP.deleting
 $ strongroom backup list --repository repository
