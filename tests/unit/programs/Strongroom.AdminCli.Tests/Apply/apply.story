@@ -7,6 +7,21 @@ $ strongroom apply wanted.json
 2> Nothing was done: there is no terminal to ask on.
 [exit 1]
 $ strongroom apply wanted.json
+?
+2> Go on?
+! ok
+[exit 1]
+$ strongroom apply wanted.json
+? ye
+2> Go on?
+! ok
+[exit 1]
+$ strongroom apply wanted.json
+? maybe
+2> Go on?
+! ok
+[exit 1]
+$ strongroom apply wanted.json
 ? no
 - serve AWS's clients at a loopback address, port 12226, region xx-west-2
 - keep the backups of xx-west-2 in $PWD/repository

@@ -124,6 +124,18 @@ $ strongroom app delete web --new-owner alice $ADMINS
 2> there is no crypto-user alice.
 [exit 1]
 $ strongroom app delete web --new-owner shop $ADMINS
+?
+2> Nothing was deleted.
+[exit 1]
+$ strongroom app delete web --new-owner shop $ADMINS
+? ye
+2> Nothing was deleted.
+[exit 1]
+$ strongroom app delete web --new-owner shop $ADMINS
+? maybe
+2> Nothing was deleted.
+[exit 1]
+$ strongroom app delete web --new-owner shop $ADMINS
 ? no
 These KMS keys stay
 $KEY alias/web/orders none

@@ -59,6 +59,8 @@ public sealed class RestoreCommandTests
     [InlineData(null, true)]
     [InlineData("yes\n", true)]
     [InlineData("\n", false)]
+    [InlineData("ye\n", false)]
+    [InlineData("maybe\n", false)]
     public async Task Other_identity_CAs_need_a_yes_only_on_a_terminal(string? typed, bool isAccepted) =>
         Assert.Equal($"{isAccepted}\n", (await Printed.OfAsync(() => Screen.Line($"{RestoreCommand.ConfirmOtherCas()}"), typed)).Results);
 }

@@ -213,13 +213,30 @@ $ strongroom cluster delete
 2> Nothing was deleted: there is no terminal
 [exit 1]
 $ strongroom cluster delete
+?
+2> Nothing was deleted.
+[exit 1]
+$ strongroom cluster delete
+? cluster-
+2> Nothing was deleted.
+[exit 1]
+$ strongroom cluster delete
+? $CLUSTER-2
+2> Nothing was deleted.
+[exit 1]
+$ strongroom cluster delete
+? $SECOND
+2> Nothing was deleted.
+[exit 1]
+$ strongroom cluster delete
 ? yes
 2> Nothing was deleted.
 [exit 1]
 $ strongroom cluster delete cluster-abcdefghijk --yes
 2> There is no cluster cluster-abcdefghijk
 [exit 1]
-$ strongroom cluster delete $CLUSTER --yes
+$ strongroom cluster delete
+? $CLUSTER
 ok $CLUSTER is deleted
 $ strongroom cluster list
 ! $CLUSTER

@@ -79,6 +79,18 @@ $ strongroom hsm delete $NEW --as-password-file missing
 ! Remove it as lost?
 [exit 1]
 $ strongroom hsm delete $NEW
+?
+2> Nothing was removed.
+[exit 1]
+$ strongroom hsm delete $NEW
+? ye
+2> Nothing was removed.
+[exit 1]
+$ strongroom hsm delete $NEW
+? maybe
+2> Nothing was removed.
+[exit 1]
+$ strongroom hsm delete $NEW
 ? no
 2> $NEW is on another machine, so its keys would stay on its disk.
 2> Remove it as lost?

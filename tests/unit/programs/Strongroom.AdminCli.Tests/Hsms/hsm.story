@@ -136,6 +136,18 @@ $ strongroom hsm zeroize hsm-abcdefghijk --yes
 2> has no HSM hsm-abcdefghijk. Nothing was zeroized.
 [exit 1]
 $ strongroom hsm zeroize $THIRD
+?
+2> Nothing was zeroized.
+[exit 1]
+$ strongroom hsm zeroize $THIRD
+? ye
+2> Nothing was zeroized.
+[exit 1]
+$ strongroom hsm zeroize $THIRD
+? maybe
+2> Nothing was zeroized.
+[exit 1]
+$ strongroom hsm zeroize $THIRD
 ? no
 2> Nothing was zeroized.
 [exit 1]

@@ -7,7 +7,7 @@ namespace Strongroom.AdminCli.Tests.Stories;
 internal sealed record StoryStep(string Place, string Command)
 {
     private const string Piped = "<",
-        Typed = "? ",
+        Typed = "?",
         Error = "2> ",
         Absent = "! ",
         Exit = "[exit ";
@@ -15,10 +15,10 @@ internal sealed record StoryStep(string Place, string Command)
     /// <summary>The lines below the command.</summary>
     public List<string> Lines { get; } = [];
 
-    public string PipedInput => string.Concat(Find(Piped).Select(line => $"{Story.Expand(line.TrimStart())}\n"));
+    public string PipedInput => InputOf(Piped);
 
     /// <summary>Null if the command has no terminal.</summary>
-    public string? TypedInput => Find(Typed).Any() ? string.Concat(Find(Typed).Select(line => $"{Story.Expand(line)}\n")) : null;
+    public string? TypedInput => Find(Typed).Any() ? InputOf(Typed) : null;
 
     /// <summary>Returns the first expectation that is not met, or null. Each <c>{NAME}</c> that matches sets that environment variable.</summary>
     public string? FindFault(CommandOutput output)
@@ -77,6 +77,9 @@ internal sealed record StoryStep(string Place, string Command)
                 _ => @"\s+",
             };
     }
+
+    private string InputOf(string mark) =>
+        string.Concat(Find(mark).Select(line => $"{Story.Expand(line.TrimStart())}\n"));
 
     private IEnumerable<string> Find(string mark) => Lines.Where(line => line.StartsWith(mark, StringComparison.Ordinal)).Select(line => line[mark.Length..]);
 }

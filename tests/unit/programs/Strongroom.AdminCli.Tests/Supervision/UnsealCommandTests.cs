@@ -64,6 +64,9 @@ public sealed class UnsealCommandTests : IAsyncDisposable
 
     [Theory]
     [InlineData(true, "no\n", true, false)]
+    [InlineData(true, "\n", true, false)]
+    [InlineData(true, "ye\n", true, false)]
+    [InlineData(true, "maybe\n", true, false)]
     [InlineData(true, "yes\n", true, true)]
     [InlineData(true, null, false, true)]
     [InlineData(false, "no\n", false, true)]

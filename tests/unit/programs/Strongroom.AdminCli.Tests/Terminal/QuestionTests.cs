@@ -17,6 +17,7 @@ public sealed class QuestionTests
     [Theory]
     [InlineData("")]
     [InlineData("\nmaybe\n")]
+    [InlineData("ye\n")]
     public void Decide_refuses_at_the_end_of_the_input(string typed) => Assert.Throws<RefusalException>(() => Decide(typed));
 
     private static bool Decide(string typed)

@@ -93,6 +93,8 @@ public sealed class ScreenTests
     [Theory]
     [InlineData("y\n", "True\n2> Go on? [y/N]")]
     [InlineData("\n", "False\n2> Go on? [y/N]")]
+    [InlineData("ye\n", "False\n2> Go on? [y/N]")]
+    [InlineData("yes or no\n", "False\n2> Go on? [y/N]")]
     [InlineData("maybe\n", "False\n2> Go on? [y/N]")]
     [InlineData("", "False\n2> Go on? [y/N]")]
     [InlineData(null, "2> strongroom: No terminal.\n[exit 1]")]
