@@ -78,8 +78,7 @@ internal sealed record StoryStep(string Place, string Command)
             };
     }
 
-    private string InputOf(string mark) =>
-        string.Concat(Find(mark).Select(line => $"{Story.Expand(line.TrimStart())}\n"));
+    private string InputOf(string mark) => string.Concat(Find(mark).Select(line => $"{Story.Expand(line.TrimStart())}\n"));
 
     private IEnumerable<string> Find(string mark) => Lines.Where(line => line.StartsWith(mark, StringComparison.Ordinal)).Select(line => line[mark.Length..]);
 }
