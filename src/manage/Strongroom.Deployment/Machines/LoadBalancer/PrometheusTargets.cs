@@ -12,7 +12,7 @@ public sealed class PrometheusTargets(Layout layout)
     public async Task<string> ReadAsync(CancellationToken cancel) =>
         MachineList.Find(layout) is null ? ReadWithoutMachineList() : (await BalancerConfiguration.ReadAsync(layout, cancel)).OfPrometheus();
 
-    private static string Job(string name, int port, IEnumerable<IPAddress> addresses) =>
+    private static string FormatScrapeJob(string name, int port, IEnumerable<IPAddress> addresses) =>
         $"  - job_name: {name}\n    static_configs:\n"
         + string.Concat(addresses.Select(address => $"      - {{ targets: [\"{new IPEndPoint(address, port)}\"] }}\n"));
 
@@ -32,8 +32,8 @@ public sealed class PrometheusTargets(Layout layout)
         var local = Array.ConvertAll(hsms, hsm => IPAddress.Parse(hsm.Address));
         var note = elsewhere is [] ? "" : "# Add the servers of the other machines to the job strongroom-servers.\n";
         return $"{note}scrape_configs:\n"
-            + Job("strongroom", HsmAddress.MetricsPort, local.Concat(elsewhere))
-            + Job("strongroom-servers", EndpointRecord.MetricsPort, [FindServersAddress(local[0])]);
+            + FormatScrapeJob("strongroom", HsmAddress.MetricsPort, local.Concat(elsewhere))
+            + FormatScrapeJob("strongroom-servers", EndpointRecord.MetricsPort, [FindServersAddress(local[0])]);
     }
 
     // The servers choose the address of their metrics in this order. Prometheus can't connect to "all addresses".
