@@ -3,6 +3,7 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
@@ -11,8 +12,12 @@ namespace Strongroom.Deployment.Hsms.Removing;
 /// <summary>Removes an HSM on any machine from its cluster, and reports whether its keys are destroyed.</summary>
 public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private const string NotErased = "so it may still have the old keys. Logins go on, but programs that connect again must log in again";
+    private const string LoginsGoOn = "Logins go on, but programs that connect again must log in again";
+    private const string NotErased = $"so it may still have the old keys. {LoginsGoOn}";
+    private const string OnlyDeleted = $"Its folder is deleted, but a copy may still have the old keys. {LoginsGoOn}";
     private const string EndsTickets = "If you remove it as lost, programs that connect again must log in again.";
+
+    private static readonly TimeSpan NoteAfter = TimeSpan.FromSeconds(10);
 
     /// <param name="receiptFile">For an HSM on another machine: its proof that it has destroyed its keys.</param>
     /// <param name="credentials">The admins who approve this, at least one.</param>
@@ -28,13 +33,17 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
             return;
         }
 
-        var removal = await new HsmMembership(layout, time).RemoveAsync(cluster, hsm, credentials, cancel);
+        var membership = new HsmMembership(layout, time);
+        var removal = await NoteIfSlowAsync(
+            $"Still removing {id}. If it does not answer, this takes more than a minute.",
+            () => membership.RemoveAsync(cluster, hsm, credentials, cancel)
+        );
         progress.Done(
             removal switch
             {
                 Removal.Erased => $"{id} has destroyed its keys and is removed",
                 Removal.NeverJoined => $"{id} had not joined {cluster.Cluster} yet, and is deleted",
-                _ => $"{id} is removed; it did not serve, {NotErased}",
+                _ => $"{id} is removed; it did not serve. {OnlyDeleted}",
             }
         );
         if (removal != Removal.NeverJoined)
@@ -72,14 +81,29 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
             return null;
         }
 
-        var status = await new StatusReader(layout, time) { WaitsForBusyHsms = true }.ReadHsmAsync(hsm.Hsm, cancel);
+        var reader = new StatusReader(layout, time) { WaitsForBusyHsms = true };
+        var note = $"Waiting for {hsm.Hsm} to answer.";
+        var status = await NoteIfSlowAsync(note, () => reader.ReadHsmAsync(hsm.Hsm, cancel));
         if (status.State is HsmRunState.Active or HsmRunState.Initialized)
         {
             return null;
         }
 
-        var remedy = status.State == HsmRunState.Sealed ? "unseal it first" : "repair it first";
+        var remedy = status switch
+        {
+            { State: HsmRunState.Sealed } => "unseal it first",
+            { State: HsmRunState.Down, IsSilent: false, IsSupervised: false } =>
+                $"start it first with `{OwnService.StartCommand(layout.Root)}`",
+            _ => "repair it first",
+        };
         return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. " + $"{EndsTickets} To avoid that, {remedy}.";
+    }
+
+    // A hung HSM can't be told from a busy one for about a minute. Without a note, the command seems to hang too.
+    private async Task<T> NoteIfSlowAsync<T>(string note, Func<Task<T>> work)
+    {
+        await using var timer = time.CreateTimer(_ => progress.Note(note), null, NoteAfter, Timeout.InfiniteTimeSpan);
+        return await work();
     }
 
     private async Task RemoveRemoteAsync(

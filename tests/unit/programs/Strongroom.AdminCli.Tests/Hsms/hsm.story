@@ -160,7 +160,7 @@ hsm delete --dir $PWD/a --cluster … $THIRD
 $ ls a/hsms/$THIRD/root.key
 [exit 2]
 $ strongroom hsm delete $THIRD $ADMINS
-ok $THIRD is removed; it did not serve
+ok $THIRD is removed; it did not serve. Its folder is deleted
 The cluster has begun epoch
 $ strongroom hsm list
 ! $THIRD
