@@ -121,7 +121,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         if (_state != HsmRunState.Blank)
         {
             throw new RefusalException(
-                $"{_cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
+                $"{_cluster.Cluster} already exists. Only the run that created it could show its activation code.",
                 $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", _cluster.Cluster)}"
             );
         }

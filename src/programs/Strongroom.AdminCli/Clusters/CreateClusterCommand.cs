@@ -71,7 +71,7 @@ internal static class CreateClusterCommand
 
         if (UnclaimedCluster.FindUnfinished(parsed.Layout()) is { } unfinished)
         {
-            Screen.Note($"An earlier run did not finish creating {unfinished.Cluster}. This run continues it.");
+            Screen.Note($"An earlier run did not finish creating {unfinished.Cluster}. This run continues it if possible.");
             return unfinished;
         }
 

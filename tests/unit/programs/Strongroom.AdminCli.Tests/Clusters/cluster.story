@@ -39,7 +39,7 @@ $ strongroom cluster create --ceremony other-cas
 2> cluster delete --dir $PWD/a $CLUSTER
 [exit 1]
 $ strongroom cluster create --ceremony safe
-2> $CLUSTER already exists. Its activation code was shown once
+2> $CLUSTER already exists. Only the run that created it could show its activation code
 [exit 1]
 $ strongroom cluster list
 $CLUSTER UNINITIALIZED NON_FIPS
