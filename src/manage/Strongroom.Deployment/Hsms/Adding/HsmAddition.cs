@@ -49,7 +49,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         catch (HsmRefusedException refusal) when (credentials.Length == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException(
-                $"The new HSM waits to be admitted: {refusal.Message}",
+                $"The new HSM waits to be admitted: {refusal.Cause}. Name each approving admin with --as.",
                 OwnCommand.In(layout, "hsm create", ["--cluster", cluster.Cluster, "--as", "admin", .. rootsOptions])
             );
         }

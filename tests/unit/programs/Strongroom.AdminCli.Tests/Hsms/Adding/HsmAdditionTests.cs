@@ -46,6 +46,7 @@ public sealed class HsmAdditionTests : IAsyncDisposable
         await Assert.ThrowsAsync<HsmRefusedException>(() => AddAsync(Wanted, Alice));
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
         Assert.Equal(Command("hsm create", "--cluster", ClusterName, "--as", "admin", "--ceremony", "roots"), refusal.Remedy);
+        Assert.Contains("admitted: too few admins. Name each", refusal.Message, StringComparison.Ordinal);
 
         member.On<AdmitRemoteHsmRequest, AdmitRemoteHsmReply>(asked =>
         {
