@@ -16,6 +16,8 @@ internal static class NextStep
             Problem.NoRoots => OwnCommand.Of("ceremony create", "--out", refusal.Subject),
             Problem.RootExists => "Choose another --out, or use that one.",
             Problem.PortsTaken => $"Look for a program that listens on 0.0.0.0:{refusal.Subject}: ss -ltnp",
+            Problem.AddressUnusable when parsed.CommandResult.Command.Name == "set-address" =>
+                "Choose another address: `ip -brief address` shows those of this machine.",
             Problem.AddressUnusable => "Choose another --address: `ip -brief address` shows those of this machine.",
             Problem.NewerFormat => "Use the newer strongroom that wrote it.",
             Problem.LastHsm =>

@@ -29,4 +29,14 @@ public sealed class NextStepTests
         Assert.Contains(step, NextStep.After(new RefusalException("cause", problem, "subject"), parsed), StringComparison.Ordinal);
         Assert.Null(NextStep.After(new RefusalException("cause"), parsed));
     }
+
+    [Fact]
+    public void After_names_no_option_when_the_address_is_an_argument()
+    {
+        var parsed = RealCommands.Parse("machine", "set-address", "0.0.0.0");
+
+        var step = NextStep.After(new RefusalException("cause", Problem.AddressUnusable, "subject"), parsed);
+
+        Assert.StartsWith("Choose another address", step, StringComparison.Ordinal);
+    }
 }
