@@ -161,6 +161,7 @@ def test_machines_of_release_0_1_are_upgraded_in_turn(lab: Lab) -> None:
     c.wait_until_shows(STATUS, "different secrets")
     promises.begin_session(lab, c)
     promises.kmip_clients.append("node")
+    c.wait_until_succeeds("ss -Hltn sport = :5696 | grep LISTEN")  # KMIP listens only after the import
     promises.add_kmip_key(lab, c, "node")
     promises.access_keys["unshared"] = (lab.media / "unshared.key").read_text().strip()
     promises.withdrawn.append("unshared")

@@ -34,9 +34,8 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         }
 
         var membership = new HsmMembership(layout, time);
-        var removal = await NoteIfSlowAsync(
-            $"Still removing {id}. If it does not answer, this takes more than a minute.",
-            () => membership.RemoveAsync(cluster, hsm, credentials, cancel)
+        var removal = await NoteIfSlowAsync($"Still removing {id}. If it does not answer, this takes more than a minute.", () =>
+            membership.RemoveAsync(cluster, hsm, credentials, cancel)
         );
         progress.Done(
             removal switch
@@ -92,8 +91,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         var remedy = status switch
         {
             { State: HsmRunState.Sealed } => "unseal it first",
-            { State: HsmRunState.Down, IsSilent: false, IsSupervised: false } =>
-                $"start it first with `{OwnService.StartCommand(layout.Root)}`",
+            { State: HsmRunState.Down, IsSilent: false, IsSupervised: false } => $"start it first with `{OwnService.StartCommand(layout.Root)}`",
             _ => "repair it first",
         };
         return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. " + $"{EndsTickets} To avoid that, {remedy}.";
