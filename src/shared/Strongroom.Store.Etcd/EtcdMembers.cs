@@ -25,13 +25,14 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     internal static readonly Metadata RequireLeader = new() { { "hasleader", "true" } };
 
     private readonly MemberRing _ring = new(location, FollowedAddresses.Read(file, location.Members));
-    private readonly LastSeen _lastSeen = new(location);
 
     // Set once, by Follow.
     private MemberList? _list;
 
     // In ticks. A lost update does no harm.
     private long _writeTakes;
+
+    public LastSeen LastSeen { get; } = new(location);
 
     public delegate AsyncUnaryCall<T> Call<T>(KV.KVClient records, CallOptions options);
 
@@ -91,7 +92,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     public IReadOnlyList<StoreMember> States => _list?.States ?? [];
 
     /// <summary>Begins to follow etcd's own list of members, so that the store still finds etcd after members were replaced.</summary>
-    public void Follow() => _list = new(_ring, _lastSeen, location, clock, file);
+    public void Follow() => _list = new(_ring, LastSeen, location, clock, file);
 
     public void Dispose()
     {
@@ -111,7 +112,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         {
             var member = _ring.First;
             var memberCount = _ring.Count;
-            var knownRevision = _lastSeen.Revision;
+            var knownRevision = LastSeen.Revision;
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(within);
             try
@@ -128,7 +129,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                     continue;
                 }
 
-                _lastSeen.Check(knownRevision, answer.Header);
+                LastSeen.Check(knownRevision, answer.Header);
                 return answer;
             }
             catch (RpcException failed) when (!EtcdErrors.IsOutsideHistory(failed) && !EtcdErrors.IsTooLong(failed))

@@ -135,10 +135,15 @@ internal sealed class EtcdStore : IStore
     /// <exception cref="StoreDamagedException">The store does not exist, or etcd was restored to an older state.</exception>
     public async Task<NewestCommit> ReadNewestAsync(CancellationToken cancel)
     {
+        var knownCommit = Etcd.LastSeen.Commit;
         var answer = await Etcd.ReadShortAsync((records, options) => records.RangeAsync(new() { Key = Keys.Newest }, options), cancel);
-        return answer.Kvs is [var newest]
-            ? new(new(newest.ModRevision), new(answer.Header.Revision))
-            : throw new StoreDamagedException(Location.ToString(), "there is no store of this name in etcd");
+        if (answer.Kvs is not [var newest])
+        {
+            throw new StoreDamagedException(Location.ToString(), "there is no store of this name in etcd");
+        }
+
+        Etcd.LastSeen.CheckCommit(knownCommit, newest.ModRevision);
+        return new(new(newest.ModRevision), new(answer.Header.Revision));
     }
 
     public ValueTask DisposeAsync()

@@ -39,7 +39,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
             var firstTry = await store.Etcd.WriteAsync((records, options) => records.TxnAsync(request, options), cancel);
             if (firstTry is { Succeeded: true })
             {
-                return CommitOutcome.Committed(new(firstTry.Header.Revision));
+                return NoteCommitted(firstTry);
             }
             _queued = true; // A failed transaction enters the queue, and an unanswered one may have.
             if (firstTry is null)
@@ -59,7 +59,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         if (answer is { Succeeded: true })
         {
             _queued = false;
-            return CommitOutcome.Committed(new(answer.Header.Revision));
+            return NoteCommitted(answer);
         }
         return answer is null ? CommitOutcome.Unknown : CommitOutcome.Conflict;
     }
@@ -85,5 +85,11 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         {
             store.ReleaseLock();
         }
+    }
+
+    private CommitOutcome NoteCommitted(TxnResponse answer)
+    {
+        store.Etcd.LastSeen.NoteCommit(answer.Header.Revision);
+        return CommitOutcome.Committed(new(answer.Header.Revision));
     }
 }

@@ -12,6 +12,7 @@ internal sealed class LastSeen(EtcdLocation location)
     // All fields below are protected by _lock.
     private ulong _cluster;
     private long _revision;
+    private long _commit;
     private StoreDamagedException? _putBack;
 
     public long Revision
@@ -23,6 +24,42 @@ internal sealed class LastSeen(EtcdLocation location)
                 return _revision;
             }
         }
+    }
+
+    /// <summary>The revision of the store's newest commit that this process has made or read.</summary>
+    public long Commit
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _commit;
+            }
+        }
+    }
+
+    public void NoteCommit(long commit)
+    {
+        lock (_lock)
+        {
+            _commit = Math.Max(_commit, commit);
+        }
+    }
+
+    /// <summary>Finds a rollback even if other writers have raised etcd's revision to its former value.</summary>
+    /// <param name="before">The value of <see cref="Commit"/> when the request was sent.</param>
+    /// <exception cref="StoreDamagedException">The store's newest commit is older than that.</exception>
+    public void CheckCommit(long before, long newest)
+    {
+        lock (_lock)
+        {
+            if (newest < before)
+            {
+                throw _putBack ??= PutBack($"its newest commit is at revision {newest}, after one at {before}");
+            }
+        }
+
+        NoteCommit(newest);
     }
 
     /// <param name="before">The value of <see cref="Revision"/> when the request was sent. A later value can't be used,

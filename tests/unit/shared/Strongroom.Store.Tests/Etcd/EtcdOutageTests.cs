@@ -145,6 +145,30 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await Assert.ThrowsAsync<StoreDamagedException>(async () => await store.ReadAsync(new(""), Cancel));
     }
 
+    [Fact]
+    public async Task Lost_commit_is_detected_after_other_writers_have_raised_the_revision()
+    {
+        await using var etcd = await EtcdServers.StartAsync(1);
+        await using var store = await NewStoreAsync(etcd);
+        await PutAsync(store, "a", "old");
+        await etcd.EtcdctlAsync("snapshot", "save", etcd.File("snapshot"));
+        var lost = await PutAsync(store, "a", "new");
+
+        await etcd.KillAsync(0);
+        await etcd.RestoreAsync(etcd.File("snapshot"));
+        etcd.Start(0);
+        for (var write = 0; write < 3; write++)
+        {
+            await etcd.EtcdctlAsync("--dial-timeout", "60s", "--command-timeout", "60s", "put", "other", "value");
+        }
+
+        await using var watch = store.Watch("", lost);
+        var waiting = watch.WaitAsync(Cancel).AsTask().WaitAsync(TimeSpan.FromSeconds(60), Cancel);
+        var damage = await Assert.ThrowsAsync<StoreDamagedException>(() => waiting);
+        Assert.Contains($"after one at {lost.Value}", damage.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<StoreDamagedException>(() => PutAsync(store, "a", "newer"));
+    }
+
     /// <summary>Uses the commands in docs/operate/etcd.md.</summary>
     [Fact]
     public async Task Full_quota_refuses_writes_until_there_is_space()
