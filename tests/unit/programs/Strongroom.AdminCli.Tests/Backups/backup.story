@@ -251,14 +251,14 @@ $ strongroom backup list --repository damaged --json
 [exit 1]
 $ mkdir no-backups
 $ strongroom backup list --repository no-backups
-2> has no backups.
+2> has no backups, and lacks the mark
 [exit 1]
 
 # An expiry fails when its repository or its options are wrong, but not because of damaged backups.
 $ strongroom backup expire --repository damaged
 ok deleted 0 of 2 backups
 $ strongroom backup expire --repository no-backups
-2> has no backups.
+2> has no backups
 [exit 1]
 $ strongroom backup expire --repository repository --keep-days 3651
 2> Backups can be kept for 0 to 3650 days
