@@ -64,8 +64,8 @@ const tests = {
     async "Links to pages and sources outside docs stay in the site"() {
         await open("/");
         await tab.locator("main").getByRole("link", { name: "ARCHITECTURE.md" }).click();
-        const source = await tab.getByRole("link", { name: "Hsm/Module.cs" }).first().getAttribute("href");
-        assert.equal(await (await tab.goto(source)).text(), read("src/hsm/Strongroom.Hsm/Module.cs"));
+        const source = await tab.getByRole("link", { name: "Supervisor.cs", exact: true }).first().getAttribute("href");
+        assert.equal(await (await tab.goto(source)).text(), read("src/manage/Strongroom.Deployment/Processes/Supervision/Supervisor.cs"));
     },
 
     async "Every diagram is drawn"() {
