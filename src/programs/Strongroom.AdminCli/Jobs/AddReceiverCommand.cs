@@ -35,6 +35,13 @@ internal static class AddReceiverCommand
                 List,
                 Clusters.ClusterCommand.Cluster,
                 CommandLineOptions.Json
+            ),
+            CommandLineOptions.Command(
+                "delete",
+                "Delete a receiver on all machines. Each HSM stops sending to it at its next start.",
+                "strongroom audit receiver delete siem",
+                DeleteAsync,
+                [Name, .. JobCommands.Options]
             )
         );
 
@@ -44,6 +51,18 @@ internal static class AddReceiverCommand
         Results.Print(parsed, ["receiver", "kind", "server", "calls"], receivers, receiver =>
             [receiver.Name, receiver.Kind, receiver.Server, Cell.Flag(receiver.Calls)]
         );
+    }
+
+    private static Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var run = JobCommands.Begin(parsed);
+        return JobCommands.RunApprovedAsync(parsed, run, TryAsync, cancel);
+
+        Task TryAsync()
+        {
+            ReceiverJob.Delete(run, parsed.GetValue(Name)!);
+            return Task.CompletedTask;
+        }
     }
 
     private static Task RunAsync(ParseResult parsed, CancellationToken cancel)

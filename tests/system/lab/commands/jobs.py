@@ -113,8 +113,16 @@ ROUTINE = Chain(
     "routine",
     [
         UPGRADE.row("--cluster cluster-aaaaaaaaaaa"),
-        Row("machine restart </dev/null", changes("stat -c %y strongroom/hsms/*/control.sock strongroom/supervisor.sock"), on="b", seen_on="b"),
         RECEIVER.row("--to 10.0.0.1:1"),
+        Row("audit receiver delete siem --no-wait", lacks("audit receiver list", "siem"), "missing", needs_approval=True, within=SETTINGS),
+        Row(
+            "machine restart </dev/null",
+            changes("stat -c %y strongroom/hsms/*/control.sock strongroom/supervisor.sock"),
+            on="b",
+            seen_on="b",
+            # The deletion of the receiver needs a restart of every machine.
+            before=lambda scene: [scene.lab[name].run("strongroom machine restart </dev/null") for name in "ac"],
+        ),
         # The first approval renews the CA's own certificate on the admin's computer.
         CERTIFICATES.row("--ceremony /media/none", keeps="media/vault/ca/customerCA.crt"),
         REPOSITORY.row("/proc/missing"),

@@ -62,6 +62,19 @@ public static class ReceiverJob
         run.Progress.Done($"every HSM of {run.Cluster.Cluster} sends its audit log to {receiver.Name}");
     }
 
+    /// <summary>Deletes a receiver from the shared settings. The HSMs guard those, so this needs no job.</summary>
+    /// <exception cref="RefusalException">There is no such receiver, or admins must still approve the change.</exception>
+    public static void Delete(JobRun run, string name)
+    {
+        run.Records.Shared.Change(records =>
+            records.With(SharedValue.Kind, WithoutReceiver(records.Find(SharedValue.Kind, Setting), name))
+        );
+        new SharedSettings(run.Layout).UpdateHsms(run.Cluster.Cluster);
+        run.Progress.Done($"deleted the receiver {name}");
+        run.Progress.Line("Each HSM sends to it until its next start. Run on each machine, one after the other:");
+        run.Progress.Line(OwnCommand.Elsewhere(run.Layout.Root, "machine restart"));
+    }
+
     internal static ProcedureStep[] Probe(JobTurn turn)
     {
         var arguments = turn.Job.ParseArguments();
@@ -127,6 +140,27 @@ public static class ReceiverJob
 
         receivers.Add(receiver.DeepClone());
         return SharedValue.After(stored, known: 0, isNew: true, Setting, SharedValue.JsonOf(audit));
+    }
+
+    private static SharedValue WithoutReceiver(SharedValue? stored, string name)
+    {
+        var audit = JsonNode.Parse(stored?.Json ?? "{}")!.AsObject();
+        var receivers = audit["forward"] as JsonArray ?? [];
+        var receiver = receivers.FirstOrDefault(candidate => (string?)candidate?["name"] == name);
+        if (receiver is null)
+        {
+            throw new RefusalException($"The cluster has no receiver named {name}.");
+        }
+
+        // Leave out what is empty, as HsmSetting.Read does. Otherwise no machine's file would equal the record.
+        receivers.Remove(receiver);
+        if (receivers.Count == 0)
+        {
+            audit.Remove("forward");
+        }
+
+        var json = audit.Count > 0 ? SharedValue.JsonOf(audit) : null;
+        return SharedValue.After(stored, known: 0, isNew: true, Setting, json);
     }
 
     private static async Task ProbeAsync(ForwardSettings settings, CancellationToken cancel)

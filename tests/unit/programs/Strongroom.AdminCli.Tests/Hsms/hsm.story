@@ -227,3 +227,11 @@ $ strongroom audit receiver list --json
 "receiver": "siem", "kind": "otlp", "server": "https://…", "calls": false
 ! /v1/logs
 $ until grep -rq $FIRST received
+$ strongroom audit receiver delete siem $ADMINS
+ok deleted the receiver siem
+machine restart
+$ until strongroom audit receiver list --json
+! siem
+$ strongroom audit receiver delete siem $ADMINS
+2> has no receiver named siem
+[exit 1]

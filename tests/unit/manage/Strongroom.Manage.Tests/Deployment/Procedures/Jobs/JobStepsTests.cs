@@ -51,6 +51,19 @@ public sealed class JobStepsTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("""{"forward":[{"name":"siem"}]}""", null)]
+    [InlineData("""{"forward":[{"name":"siem"}],"keepDays":9}""", """{"keepDays":9}""")]
+    [InlineData("""{"forward":[{"name":"other"},{"name":"siem"}]}""", """{"forward":[{"name":"other"}]}""")]
+    public void Deleting_a_receiver_keeps_the_other_audit_settings(string before, string? after)
+    {
+        _hsms.Store(_hsms.Stored.With(SharedValue.Kind, new SharedValue(Setting, before, 1)));
+
+        ReceiverJob.Delete(Run, "siem");
+
+        Assert.Equal(after, _hsms.Stored.Find(SharedValue.Kind, Setting)!.Json);
+    }
+
+    [Theory]
     [InlineData("siem", "--to: siem is not HOST:PORT.")]
     [InlineData("http://siem.test", "--to: http://siem.test is not an https URL.")]
     public async Task Invalid_receiver_is_refused_with_the_name_of_its_option(string to, string cause)
