@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Strongroom.Deployment.Procedures.Jobs;
 
 /// <summary>The steps of the machines in one kind of job.</summary>
@@ -18,15 +20,20 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
         {
             UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",
             CloseAsync = RepositoryJob.CloseAsync,
+            ToUndo = arguments => ("backup move", ["FORMER-LOCATION", "--region", (string)arguments["region"]!]),
         },
         new(JobNames.Receiver, "audit receiver create", ReceiverJob.Probe, ReceiverJob.Add)
         {
             UntilDone = "An HSM sends nothing to the receiver before its part or its next start.",
+            ToUndo = arguments => ("audit receiver delete", [(string)arguments["name"]!]),
         },
     ];
 
     /// <summary>A sentence for people who see the job unfinished; or empty.</summary>
     public string UntilDone { get; private init; } = "";
+
+    /// <summary>The command that reverses the job. Only for jobs that change a shared setting.</summary>
+    public Func<JsonNode, (string Command, string[] Words)>? ToUndo { get; private init; }
 
     /// <summary>The last steps of the command that has waited for the job's end.</summary>
     public Func<JobRun, Job, CancellationToken, Task> CloseAsync { get; private init; } = (_, _, _) => Task.CompletedTask;

@@ -48,6 +48,14 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         {
             progress.Line($"These have not done their parts: {JobProgress.TitlesOf(unfinished)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
         }
+
+        // The records can't show that nothing will spread, because a part that runs now may still change the setting.
+        if (JobKind.Find(job.Name)?.ToUndo is { } toUndo)
+        {
+            var (command, words) = toUndo(job.ParseArguments());
+            var undo = OwnCommand.In(layout, command, [.. words, "--cluster", cluster.Cluster]);
+            progress.Warning($"If one machine has made the change, the others still follow it. To undo it:\n{undo}");
+        }
     }
 
     /// <summary>Whether all machines have done the last job of this name, and it had these arguments.</summary>

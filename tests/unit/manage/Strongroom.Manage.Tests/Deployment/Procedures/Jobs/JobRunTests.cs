@@ -113,7 +113,20 @@ public sealed class JobRunTests : IAsyncDisposable
         Run.Cancel(JobNames.Shares);
 
         Assert.Contains($"have not done their parts: {late.Name}. Keep the old shares", _hsms.Printed);
+        Assert.DoesNotContain("To undo it", _hsms.Printed);
         Assert.Equal(receiver, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+    }
+
+    [Theory]
+    [InlineData(JobNames.Receiver, Receiver, "audit receiver delete .* siem")]
+    [InlineData(JobNames.Repository, """{"region":"eu-west-3"}""", "backup move .* --region eu-west-3")]
+    public void Cancel_prints_the_command_that_undoes_a_shared_setting(string name, string arguments, string command)
+    {
+        Put(new Job(name, "id", AddHsm().Name, arguments));
+
+        Run.Cancel(name);
+
+        Assert.Matches($"the others still follow it. To undo it:\n.*{command}", _hsms.Printed);
     }
 
     [Fact]
