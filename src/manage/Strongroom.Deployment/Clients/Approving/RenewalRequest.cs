@@ -19,6 +19,9 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     private const int MaxQuestionLength = 4096;
     private const int MaxAnswerLength = 8192;
 
+    // An answer has room for about seven. One fewer leaves room for a large CA.
+    private const int MaxHsms = 6;
+
     internal string OperationText => OperationTexts.RenewCertificates(Hsms, WithCluster);
 
     /// <summary>Parses a request by rebuilding its text from the HSMs in it. Null if it is not a renewal.</summary>
@@ -83,6 +86,10 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         return Pack([.. all, .. clusterPart], MaxAnswerLength);
     }
 
+    /// <summary>Returns the requests that renew these HSMs, one group after the other.</summary>
+    internal static RenewalRequest[] ForGroups(IEnumerable<string> hsms, bool withCluster) =>
+        [.. hsms.Order(StringComparer.Ordinal).Chunk(MaxHsms).Select(group => new RenewalRequest(group, withCluster))];
+
     /// <param name="present">The certificates of the HSMs, and then the cluster's.</param>
     internal static string QuestionOf(IEnumerable<string> present) => Pack(present, MaxQuestionLength);
 
@@ -106,15 +113,17 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         };
     }
 
-    /// <summary>Whether a job with these arguments renews the same kinds of certificates.</summary>
-    internal bool IsFor(JsonNode arguments) => (bool?)arguments["with_cluster"] == WithCluster;
+    /// <summary>Whether a job with these arguments renews these HSMs, and the same kinds of certificates.</summary>
+    internal bool IsFor(JsonNode arguments) =>
+        (bool?)arguments["with_cluster"] == WithCluster
+        && !Hsms.Except(arguments["hsms"]!.AsArray().Select(hsm => (string)hsm!), StringComparer.Ordinal).Any();
 
     private static string Pack(IEnumerable<string> certificates, int maxLength)
     {
         var packed = PackedCertificates.Pack(certificates);
         if (packed.Length > maxLength)
         {
-            throw new RefusalException("The cluster has too many certificates for one request.", "Renew them on each machine: docs/operate/certificates.md");
+            throw new RefusalException("The certificates are too large for a request.", "Renew them on each machine: docs/operate/certificates.md");
         }
 
         return packed;

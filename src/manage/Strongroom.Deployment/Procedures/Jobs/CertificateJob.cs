@@ -17,7 +17,8 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 /// <summary>The job of <c>strongroom certificate renew</c>: new certificates for the HSMs, the cluster and the endpoints.</summary>
 public sealed class CertificateJob(JobRun run, bool withCluster)
 {
-    private readonly RenewalRequest _request = new([.. run.Records.ListMembers().Select(member => member.Hsm).Order(StringComparer.Ordinal)], withCluster);
+    // The group of HSMs whose turn it is. RunAsync sets it before it asks for approvals.
+    private RenewalRequest _request = new([], withCluster);
 
     /// <summary>Issues the certificates on this machine, for admins who approve with passwords or a file.</summary>
     public async Task<string> AnswerAsync(CeremonyRoots roots, CustomerAuthority customer, byte[] passphrase, CancellationToken cancel)
@@ -48,7 +49,12 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     /// <exception cref="RefusalException">Admins must still approve it.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
-        await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
+        foreach (var group in await ListRemainingAsync(cancel))
+        {
+            _request = group;
+            await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
+        }
+
         var renewed = $"the HSMs of {run.Cluster.Cluster}{(withCluster ? ", the cluster" : "")}";
         run.Progress.Done($"{renewed} and the endpoints with the built-in CA have new certificates");
         if (new EndpointFiles(run.Layout) is { Exist: true, HasInstalledCertificate: true })
@@ -58,6 +64,27 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         }
 
         run.Progress.Line("Clients without a bundle need the CAs' new certificates before the old ones expire: docs/operate/certificates.md");
+    }
+
+    // A group gets its request only when the earlier groups are done. So a repeated command continues at the group
+    // that has an open job or request. Without either, it begins again, which does no harm.
+    private async Task<RenewalRequest[]> ListRemainingAsync(CancellationToken cancel)
+    {
+        var openJob = run.FindOpen(JobNames.Certificates)?.ParseArguments();
+        var groups = RenewalRequest.ForGroups(run.Records.ListMembers().Select(member => member.Hsm), withCluster);
+        var requests = new PendingRequests(run.Layout, run.Cluster);
+        for (var index = 1; index < groups.Length; index++)
+        {
+            var hasBegun = openJob is null
+                ? await requests.FindAsync(groups[index].OperationText, cancel) is not null
+                : groups[index].IsFor(openJob);
+            if (hasBegun)
+            {
+                return groups[index..];
+            }
+        }
+
+        return groups;
     }
 
     private async Task<JsonNode> ReadApprovedAsync(CancellationToken cancel)

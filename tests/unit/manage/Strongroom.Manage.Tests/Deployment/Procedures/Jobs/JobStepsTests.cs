@@ -147,6 +147,38 @@ public sealed class JobStepsTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("nothing", 0)]
+    [InlineData("the first job", 6)]
+    [InlineData("the second request", 6)]
+    public async Task Renewal_of_seven_hsms_continues_at_the_group_whose_turn_it_is(string open, int next)
+    {
+        ScriptedHsmSocket[] hsms = [_hsm, .. Enumerable.Range(0, 6).Select(_ => _hsms.Add())];
+        string[] names = [.. hsms.Select(hsm => hsm.Name).Order(StringComparer.Ordinal)];
+        var second = new WirePendingRequest(1, "id", 0, OperationTexts.RenewCertificates([names[6]], false), "", "", "", 1, false);
+        var hasRequest = open == "the second request";
+        foreach (var hsm in hsms)
+        {
+            hsm.On<OpenRequestRequest, OpenRequestReply>(asked => new(hasRequest && asked.Acts == second.Acts ? [second] : []));
+        }
+
+        if (open == "the first job")
+        {
+            var arguments = $$"""{"with_cluster":false,"hsms":["{{string.Join("\",\"", names[..6])}}"]}""";
+            _hsms.Store(_hsms.Stored.With(Job.Kind, new Job(JobNames.Certificates, "id", _hsm.Name, arguments)));
+            foreach (var name in names)
+            {
+                var part = new JobPart(JobNames.Certificates, name, "id") { State = PartState.Finished };
+                _hsms.Store(_hsms.Stored.With(JobPart.Kind, part));
+            }
+        }
+
+        // No HSM has a certificate, so the refusal names the first HSM of the group that needs a request.
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => new CertificateJob(Run, withCluster: false).RunAsync(Cancel));
+
+        Assert.Equal($"{names[next]} has not published its certificate yet.", refusal.Message);
+    }
+
+    [Theory]
     [InlineData("OWN", "OWN", "[1,2]", true)]
     [InlineData("other", "OWN", "[1,2]", false)]
     [InlineData("OWN", "other", "[1,2]", false)]
