@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
@@ -82,13 +83,23 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             }
 
             var status = await reader.ReadHsmsAsync(cancel);
-            var sealedHsms = status.Hsms.Where(hsm => hsm.State == HsmRunState.Sealed);
-            foreach (var hsm in sealedHsms.Where(hsm => passphraseFile is not null && MayTry(hsm)))
+            foreach (var hsm in status.Hsms.Where(hsm => passphraseFile is not null && MayTry(hsm)))
             {
+                var root = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
+                var hasNewRoot = root != _attempts.GetValueOrDefault(hsm.Hsm)?.RootVersion;
+                if (!NeedsAttempt(hsm, hasNewRoot, _results.GetValueOrDefault(hsm.Hsm).ExitCode))
+                {
+                    continue;
+                }
+
                 // The pause grows fourfold with each further attempt at the same HSM process.
                 // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
-                _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, passphraseFile!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
+                var unsealed = UnsealAsync(hsm, passphraseFile!, cancel);
+                _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm))
+                {
+                    RootVersion = root,
+                };
             }
 
             _faults = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, FaultOf);
@@ -119,6 +130,13 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         }
     }
 
+    // An active HSM is tried too. Otherwise only its next start would show that the stored passphrase is outdated.
+    internal static bool NeedsAttempt(HsmStatus hsm, bool hasNewRoot, int lastExitCode)
+    {
+        var isInDoubt = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && (hasNewRoot || lastExitCode == WrongPassphrase);
+        return hsm.State == HsmRunState.Sealed || (hsm.State == HsmRunState.Active && isInDoubt);
+    }
+
     // Whether a failed attempt to unseal still counts: always for a wrong passphrase, otherwise only while sealed.
     internal static bool IsFault(int exitCode, HsmRunState state) => exitCode == WrongPassphrase || (exitCode != 0 && state == HsmRunState.Sealed);
 
@@ -145,18 +163,21 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             _ => $"{hsm.Hsm} is {hsm.State.ToText()}",
         };
 
-    private async Task<bool> UnsealAsync(string hsm, string file, CancellationToken cancel)
+    private async Task<bool> UnsealAsync(HsmStatus hsm, string file, CancellationToken cancel)
     {
-        var start = TerminalHsmCommands.FromFile(["unseal", "--detailed-exit-code", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
+        var start = TerminalHsmCommands.FromFile(["unseal", "--detailed-exit-code", "--state", layout.Hsm(hsm.Id)], file);
         var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
         var cause = errors.Trim().ReplaceLineEndings(" ");
-        _results[hsm] = (exitCode, cause);
-        if (exitCode != 0)
+
+        // An active HSM also refuses the right passphrase, because it is not sealed.
+        var hasFailed = IsFault(exitCode, hsm.State);
+        _results[hsm.Hsm] = (hasFailed ? exitCode : 0, cause);
+        if (hasFailed)
         {
-            NotUnsealed(log, hsm, cause);
+            NotUnsealed(log, hsm.Hsm, cause);
         }
 
-        return exitCode == 0;
+        return !hasFailed;
     }
 
     [LoggerMessage(1020, LogLevel.Error, "{Hsm} was not unsealed with the passphrase of the service's credential: {Cause}")]
@@ -171,6 +192,9 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     /// <param name="IsRepeated">Whether the HSM refused an earlier attempt.</param>
     internal sealed record Attempt(Task<bool> Unsealed, int Pid, RetryPause Pause, long Began, bool IsRepeated)
     {
+        /// <inheritdoc cref="RootOfTrustFiles.VersionOf"/>
+        public string? RootVersion { get; init; }
+
         // If an HSM was restarted after the last attempt, it can be tried again immediately.
         public bool AllowsNext(int pid, long now) => Unsealed.IsCompleted && (Pid != pid || now - Began > Pause.Length.TotalMilliseconds);
 

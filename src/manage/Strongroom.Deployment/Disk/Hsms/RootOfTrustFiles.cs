@@ -57,7 +57,7 @@ public static class RootOfTrustFiles
     internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
 
     /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
-    internal static string? VersionOf(string stateDirectory) => Read(stateDirectory, file => file["tag"]);
+    public static string? VersionOf(string stateDirectory) => Read(stateDirectory, file => file["tag"]);
 
     /// <summary>Returns the name of an HSM's root of trust. Null if the HSM has no root.json.</summary>
     internal static string? NameOf(string stateDirectory) => Read(stateDirectory, file => file["rootOfTrust"]);

@@ -26,6 +26,20 @@ public sealed class ServiceStartTests
         Assert.Equal(expected, ServiceStart.IsFault(exitCode, state));
 
     [Theory]
+    [InlineData(HsmRunState.Sealed, "passphrase", false, 0, true)]
+    [InlineData(HsmRunState.Active, "passphrase", false, 0, false)]
+    [InlineData(HsmRunState.Active, "passphrase", true, 0, true)]
+    [InlineData(HsmRunState.Active, "passphrase", false, 3, true)]
+    [InlineData(HsmRunState.Active, "shares", true, 0, false)]
+    [InlineData(HsmRunState.Down, "passphrase", true, 3, false)]
+    public void Active_hsm_is_tried_after_a_new_root(HsmRunState state, string root, bool isNew, int last, bool tries)
+    {
+        var hsm = Hsm(state, "") with { RootOfTrust = root };
+
+        Assert.Equal(tries, ServiceStart.NeedsAttempt(hsm, isNew, last));
+    }
+
+    [Theory]
     [InlineData(HsmRunState.Sealed, "why", true, "hsm is sealed and refused the service's passphrase")]
     [InlineData(HsmRunState.Sealed, "why", false, "hsm is sealed")]
     [InlineData(HsmRunState.Active, "why", true, "hsm is active")]
