@@ -205,6 +205,11 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         var waits = Waits;
         var approvalsNeeded = await login.CountAsync(cancel);
+        if (approvalsNeeded > 1)
+        {
+            await login.CheckTargetAsync(change, cancel);
+        }
+
         if (TokenPath is { } file && approvalsNeeded > 1)
         {
             // This file has CloudHSM's format. Its signatures are valid only in this login.

@@ -1,4 +1,6 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -16,6 +18,26 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     {
         var settings = await client.GetQuorumSettingsAsync(cancel);
         return (int)(service == QuorumService.User ? settings.User : settings.Cluster);
+    }
+
+    /// <summary>Refuses a wrong name before admins approve it. The HSM checks names only afterwards.</summary>
+    public async Task CheckTargetAsync(ApprovedChange change, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        if (change.Operation == ApprovedOperation.WithdrawKmsServer)
+        {
+            var servers = await client.ListKmsServersAsync(cancel);
+            RequireListed(change.Target, servers.Select(server => server.Name), "KMS server", "kms server list");
+        }
+        else if (change.Operation == ApprovedOperation.WithdrawKeyPartner)
+        {
+            var partners = (await client.ListKeyPartnersAsync(cancel)).Partners;
+            RequireListed(change.Target, partners.Select(partner => partner.Name), "partner", "kms partner list");
+        }
+        else if (change.Role is { } role)
+        {
+            await CheckUsersAsync(change, role, cancel);
+        }
     }
 
     /// <summary>Writes or replaces the token file that the admins sign to approve only this change.</summary>
@@ -44,6 +66,37 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     {
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(file);
         return client.ApproveQuorumTokenAsync(approvalData, approvals, cancel);
+    }
+
+    private static void RequireListed(string name, IEnumerable<string> names, string kind, string listCommand)
+    {
+        if (!names.Contains(name))
+        {
+            var remedy = $"`strongroom {listCommand}` shows the names.";
+            throw new RefusalException($"There is no {kind} {Printable.Text(name)}.", remedy);
+        }
+    }
+
+    private async Task CheckUsersAsync(ApprovedChange change, Role role, CancellationToken cancel)
+    {
+        var users = await client.ListUsersAsync(cancel);
+        var names = users.Where(user => user.Role == (ulong)role).Select(user => user.Name).ToArray();
+
+        // The target begins with the user. The new owner or other details can follow.
+        var words = change.Target.ToLowerInvariant().Split(' ', ',');
+        if (change.Operation != ApprovedOperation.CreateUser)
+        {
+            RequireListed(words[0], names, RoleName.Of(role), "user list");
+        }
+        else if (names.Contains(words[0]))
+        {
+            throw new RefusalException($"The {RoleName.Of(role)} {words[0]} already exists.");
+        }
+
+        if (change.Operation == ApprovedOperation.DeleteKeyOwner)
+        {
+            RequireListed(words[1], names, RoleName.Of(role), "user list");
+        }
     }
 
     private async Task<ReadOnlyMemory<byte>> GenerateAsync(ApprovedChange change, CancellationToken cancel)

@@ -119,3 +119,17 @@ $ wait
 ok deleted the crypto-user dora
 $ strongroom user list
 ! dora
+
+# A wrong name is refused before a request is opened.
+$ strongroom user delete dora $ADMIN
+2> There is no crypto-user dora.
+[exit 1]
+$ strongroom user create Alice --role admin --password-file $PASSWORD $ADMIN
+2> The admin alice already exists.
+[exit 1]
+$ strongroom kms server delete other $ADMIN
+2> There is no KMS server other.
+[exit 1]
+$ strongroom kms partner delete other $ADMIN
+2> There is no partner other.
+[exit 1]
