@@ -128,6 +128,11 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         {
             MoveEndpoint(earlierTarget, IPAddress.Parse(former));
             await MoveHsmsAsync(earlierTarget, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
+
+            // Only an admin's signature can end a request.
+            var code = OperationTexts.Code(DescribeMove(earlierTarget));
+            progress.Line($"A request for {earlierTarget} has no effect now. If it is open, an admin can end it:");
+            progress.Command($"strongroom approve --key NAME.key --reject {code}");
         }
 
         _next.Delete();
@@ -260,12 +265,14 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     {
         if (ClusterRecords.HasQuorum(new ClusterRecords(layout, List.Cluster.Cluster).Change(records => records)))
         {
-            var operation = MachineOperationTexts.Move(List.Member.Name, FormerAddress, address.ToString(), MachinePort.PinOf(_next.Certificate));
             var isUnknownToAdmins = Others is [] && HasLeftOldAddress();
             var requests = new PendingRequests(layout, List.Cluster) { NewAddress = isUnknownToAdmins ? address : null };
-            await requests.AwaitAsync(operation, Waits, progress, Time, cancel);
+            await requests.AwaitAsync(DescribeMove(address.ToString()), Waits, progress, Time, cancel);
         }
     }
+
+    private string DescribeMove(string to) =>
+        MachineOperationTexts.Move(List.Member.Name, FormerAddress, to, MachinePort.PinOf(_next.Certificate));
 
     // Whether the list has the new certificate. The others then refuse the old one, so only they may be able to tell.
     private async Task<bool> IsCommittedAsync(CancellationToken cancel)

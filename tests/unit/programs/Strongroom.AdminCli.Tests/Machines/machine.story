@@ -107,3 +107,11 @@ $ machine c
 $ strongroom machine set-address $NEW_ADDRESS --no-wait
 2> (code {CODE})
 [exit 1]
+
+# Another address makes that request useless.
+$ machine other
+$ export NEW_ADDRESS=$MACHINE_ADDRESS
+$ machine c
+$ strongroom machine set-address $NEW_ADDRESS --no-wait
+approve --key NAME.key --reject $CODE
+[exit 1]
