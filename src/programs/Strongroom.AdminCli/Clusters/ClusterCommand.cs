@@ -180,9 +180,21 @@ internal static class ClusterCommand
             from hsm in cluster.Hsms
             select new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State.ToText(), hsm.Address, hsm.Zone };
         Screen.Table(["HSM", "cluster", "state", "address", "zone"], [.. hsmRows]);
-        foreach (var hsm in descriptions.SelectMany(cluster => cluster.Hsms).Where(hsm => hsm.Cause.Length > 0))
+        ExplainStates(layout, [.. descriptions.SelectMany(cluster => cluster.Hsms)]);
+    }
+
+    /// <summary>The names of the states come from AWS's API, and say neither why nor what to do.</summary>
+    public static void ExplainStates(Layout layout, HsmDescription[] hsms)
+    {
+        foreach (var hsm in hsms.Where(hsm => hsm.Cause.Length > 0))
         {
             Screen.Line($"{hsm.Hsm}: {hsm.Cause}");
+        }
+
+        foreach (var hsm in hsms.Where(hsm => hsm.State == CloudHsmState.CreateInProgress))
+        {
+            Screen.Line($"{hsm.Hsm} has not joined its cluster yet. For the next step, run:");
+            Screen.Command(OwnCommand.In(layout, "status"));
         }
     }
 

@@ -116,9 +116,6 @@ internal static class HsmMembersCommand
         Screen.Table(["HSM", "zone", "address", "state"], cluster.Hsms, hsm =>
             [hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State.ToText(), hsm.State == CloudHsmState.Active ? Tone.Good : Tone.Bad)]
         );
-        foreach (var hsm in cluster.Hsms.Where(hsm => hsm.Cause.Length > 0))
-        {
-            Screen.Line($"{hsm.Hsm}: {hsm.Cause}");
-        }
+        ClusterCommand.ExplainStates(parsed.Layout(), cluster.Hsms);
     }
 }

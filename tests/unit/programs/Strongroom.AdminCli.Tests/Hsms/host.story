@@ -29,6 +29,9 @@ $ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --fips-config fips.c
 [exit 1]
 $ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --hsm $NEW
 ok $NEW runs and applies to $OWN: $NEW.application
+$ strongroom cluster list
+CREATE_IN_PROGRESS
+$NEW has not joined its cluster yet.
 
 # A repeated command continues with the same HSM, but only with the same choices.
 $ strongroom hsm host enroll --cluster $OWN --root-of-trust passphrase
