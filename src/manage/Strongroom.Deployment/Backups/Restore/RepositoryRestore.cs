@@ -114,9 +114,15 @@ public sealed class RepositoryRestore(
     private string? FindLoaded(ListedBackup[] candidates) =>
         new Journal(layout)
             .Read()
-            .Where(entry => DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == entry.Cluster && layout.HasJoined(hsm.Id)))
+            .Where(entry => HasJoinedHsm(entry.Cluster))
             .Select(entry => entry.Backup?.Id)
             .FirstOrDefault(id => candidates.Any(backup => backup.Id == id));
+
+    private bool IsRestored(ListedBackup backup) =>
+        !ClusterRestore.HasBegun(layout) && HasJoinedHsm(backup.Entry?.Content);
+
+    private bool HasJoinedHsm(string? cluster) =>
+        DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
 
     private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
     {
@@ -183,7 +189,13 @@ public sealed class RepositoryRestore(
         await FetchAsync(backup, restore is null ? null : path, cancel);
         var usesManifestKey = options.RootKey is null && backup.Manifest?.RootKey is not null;
         var rootKey = usesManifestKey && regionKey is not null ? OpenRootKey(backup, regionKey) : null;
-        ShowPlan(backup);
+
+        // The restore refuses a cluster that is already here, so a plan would mislead.
+        if (restore is null || !IsRestored(backup))
+        {
+            ShowPlan(backup);
+        }
+
         IsDoubtful = later is not null;
         if (later is not null)
         {

@@ -226,6 +226,10 @@ accepted as it was
 ! other identity CAs
 $ until strongroom restore --repository repository --dry-run --dir nowhere
 It has epoch 2
+$ strongroom restore --repository repository --region-key $REGION_KEY --ceremony safe $ADMINS
+! The plan
+2> a backup is restored into a new HSM.
+[exit 1]
 $ until strongroom backup repository keep --region xx-central-1 --cluster $CLUSTER
 ok the remaining backups of $CLUSTER by lost deployments do not expire
 $ strongroom backup repository expire --region xx-central-1 --cluster $CLUSTER --yes
