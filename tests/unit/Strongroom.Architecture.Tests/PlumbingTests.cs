@@ -49,7 +49,6 @@ public sealed class PlumbingTests
             "AccessKeyUses", // Its timer lives as long as the object, which has no task.
             "ClusterApi", // Restarts a server. It pauses only after a failure, and a reload ends that pause.
             "EndpointService", // Like ClusterApi.
-            "HsmRemoval", // Its timer fires once, to print a note. It is not a loop.
             "KmsRunner", // Restarts a server after a RetryPause, which a reload ends.
             "LaunchedEtcd", // Repeats the start of a process, and returns its result.
             "SupervisedProcess", // Restarts a process.

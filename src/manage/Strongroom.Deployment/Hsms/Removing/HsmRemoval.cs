@@ -100,8 +100,15 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
     // A hung HSM can't be told from a busy one for about a minute. Without a note, the command seems to hang too.
     private async Task<T> NoteIfSlowAsync<T>(string note, Func<Task<T>> work)
     {
-        await using var timer = time.CreateTimer(_ => progress.Note(note), null, NoteAfter, Timeout.InfiniteTimeSpan);
-        return await work();
+        var working = work();
+        Task endOrTimeout = working.WaitAsync(NoteAfter, time);
+        await endOrTimeout.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!working.IsCompleted)
+        {
+            progress.Note(note);
+        }
+
+        return await working;
     }
 
     private async Task RemoveRemoteAsync(
