@@ -18,6 +18,14 @@ USE_KEY = as_admin("kms", "generate_data_key", KeyId="alias/old", NumberOfBytes=
 SEEDED = "bc436485-5092-42b8-92a3-0aa8b93536dc"
 
 
+def has_new_server(scene: Scene, machine: Machine) -> bool:
+    """Also waits until the machine's record names the server, which happens some seconds later."""
+    if not works(USE_KEY)(scene, machine):
+        return False
+    server = json.loads(machine.file("kms/kms.json").read_text())["server"]
+    return wait_for("the record", lambda: server in machine.file("clusters/*/machine/machines.json").read_text())
+
+
 def has_hsm_key(label: str) -> Effect:
     def is_listed(scene: Scene, machine: Machine) -> bool:
         return machine.succeeds(f"CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN={scene.promises.logins['web']} cloudhsm-cli key list | grep '\"{label}\"'")
@@ -105,7 +113,7 @@ KMS = Chain(
             seen_on="c",
             before=lambda scene: save(scene, SERVER=json.loads(scene.lab["c"].file("kms/kms.json").read_text())["server"]),
         ),
-        Row(f"kms create {ALICE}", works(USE_KEY), needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
+        Row(f"kms create {ALICE}", has_new_server, needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
         Row(
             f"kms rotate {ALICE}",
             changes(f"strongroom kms domain-key list {ALICE} | wc -l"),

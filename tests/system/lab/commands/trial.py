@@ -137,9 +137,6 @@ class Trial:
         # Some seconds after a rotation, the KMS encrypts all its keys again. No command changes several keys.
         if len(keys := [name for name in changed if "-kms/records/keys/" in name and name in before]) > 1:
             changed = [name for name in changed if name not in keys]
-        # Some seconds after `kms create`, a machine publishes the name of its new server.
-        if self._row.command == "kms create":
-            changed = [name for name in changed if not name.endswith(f"/shared/machines/{self._machine.name}")]
         assert not changed, f"the refusal has changed {changed[:8]}: {printed}"
 
     def _read_state(self) -> dict[str, str]:
