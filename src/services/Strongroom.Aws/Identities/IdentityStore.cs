@@ -17,7 +17,7 @@ public sealed class IdentityStore(DeploymentRecords records)
     public DeploymentRecords Records => records;
 
     /// <summary>Replaces the key of session tokens. All sessions end at all servers, and an earlier copy of the records can't create valid tokens.</summary>
-    public void EndSessions() => records.Change(all => all.WithOnly(SessionKey.Kind, [SessionKey.New() with { EndedOthers = true }]));
+    public void EndSessions() => records.Change(SessionKey.EndAll);
 
     /// <inheritdoc cref="DeploymentRecords.Read"/>
     public KnownIdentities Read()

@@ -22,4 +22,7 @@ public sealed record SessionKey(string Name, byte[] Key)
     public bool EndedOthers { get; init; }
 
     public static SessionKey New() => new(Current, RandomNumberGenerator.GetBytes(ServerRoot.KeySize));
+
+    /// <summary>Replaces all keys by a new one, which ends all sessions.</summary>
+    public static RecordSet EndAll(RecordSet records) => records.WithOnly(Kind, [New() with { EndedOthers = true }]);
 }

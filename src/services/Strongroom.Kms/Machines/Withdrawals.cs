@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Files;
 using Strongroom.Store.Heads;
@@ -9,7 +10,7 @@ namespace Strongroom.Kms.Machines;
 /// <summary>
 /// Remembers the rights whose deletion this server has seen. If admins give up that history, the server deletes these rights again, however late it
 /// starts. A right is a record such as a user or a token, or an entry of its lists, such as an access key, a policy or a group's member.
-/// That an access key is enabled is a right too, and so is the text of a policy. A replaced text can only be reported.
+/// Other rights are an enabled access key, a session key and a policy's text. A replaced text can only be reported.
 /// Each line of the file has the hash of a right, and the head at which it was gone. Not thread-safe.
 /// </summary>
 internal sealed class Withdrawals(RecordStore store, string folder)
@@ -55,8 +56,13 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     public void RecordRevokedRights(RecordSet before, RecordSet after)
     {
         var changed = Array.FindAll(before.WritesTo(after), HasRights);
-        var rightsBefore = changed.SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)));
-        var rightsAfter = changed.SelectMany(write => RightsIn(write.Path, write.Content)).ToHashSet();
+        var rightsBefore = changed
+            .SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)))
+            .Concat(SessionKeysIn(before));
+        var rightsAfter = changed
+            .SelectMany(write => RightsIn(write.Path, write.Content))
+            .Concat(SessionKeysIn(after))
+            .ToHashSet();
         var revoked = rightsBefore.Except(rightsAfter).Concat(Undone).ToHashSet();
         var revokedEarlier = Array.FindAll(Deleted, deletion => !rightsAfter.Contains(deletion.Right) && !revoked.Contains(deletion.Right));
         if (revoked.Count == 0 && revokedEarlier.Length == Deleted.Length)
@@ -86,6 +92,11 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         }
 
         var writes = new List<RecordWrite>();
+        if (SessionKeysIn(records).Any(Undone.Contains))
+        {
+            writes.AddRange(records.WritesTo(SessionKey.EndAll(records)));
+        }
+
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {
             var record = Parse(stored.Content!);
@@ -156,6 +167,12 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         var record = Parse(content);
         var parts = PartsOf(path, record).Concat(EnabledKeysOf(path, record));
         return parts.Select(part => part.Right).Concat(PolicyTextsOf(path, record));
+    }
+
+    // The name is not part of the right, because an import renames a key without ending its sessions.
+    private static IEnumerable<string> SessionKeysIn(RecordSet records)
+    {
+        return records.All(SessionKey.Kind).Select(key => Hash($"session key\n{Convert.ToHexString(key.Key)}"));
     }
 
     // The unique id tells a user from a later namesake. The random salt tells a console password from a later one.

@@ -67,6 +67,21 @@ public sealed class WithdrawalsTests : IDisposable
     }
 
     [Fact]
+    public async Task Ended_sessions_are_ended_again_unless_their_key_was_replaced_since()
+    {
+        var ended = SessionKey.New();
+        var older = RecordSet.Empty.With(SessionKey.Kind, ended).With(SessionKey.Kind, ended with { Name = "b" });
+        await LoseAsync(older, SessionKey.EndAll(older));
+
+        var key = Assert.Single((await RepeatAsync(older)).All(SessionKey.Kind));
+
+        Assert.NotEqual(ended.Key, key.Key);
+        Assert.True(key.EndedOthers);
+        var replacedSince = SessionKey.EndAll(older);
+        Assert.Same(replacedSince, await RepeatAsync(replacedSince));
+    }
+
+    [Fact]
     public async Task XKS_store_loses_its_deleted_credential_and_admits_nobody_when_its_principals_were_replaced()
     {
         XksCredential[] credentials = [new("KEPT", "secret", default), new("DELETED", "secret", default)];
