@@ -52,6 +52,9 @@ public sealed class KmsServer : IKmipService, IDisposable
     /// <inheritdoc cref="EnrolledServers.Trouble"/>
     public string? TroubleOfImport => _availability.Sync?.Servers.Trouble;
 
+    /// <summary>The users, roles, groups and managed policies whose policy changes an acceptance has undone.</summary>
+    public IReadOnlyList<string> UndonePolicies => _availability.Sync?.UndonePolicies ?? [];
+
     /// <summary>Null while the KMS does not serve.</summary>
     internal UserMaintenance? Users => Running?.Users;
 

@@ -49,7 +49,7 @@ internal static partial class Log
     public static partial void BroughtForward(this ILogger log, int count);
 
     [LoggerMessage(1234, LogLevel.Warning, "the accepted records undo a policy change of {Holder}. Repeat that change")]
-    public static partial void ReplacedPolicyIsBack(this ILogger log, string holder);
+    public static partial void PolicyChangeUndone(this ILogger log, string holder);
 
     [LoggerMessage(1210, LogLevel.Warning, "the KMS serves, but {Advice}")]
     public static partial void MustAct(this ILogger log, string advice);

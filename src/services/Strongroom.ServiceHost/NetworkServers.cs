@@ -35,6 +35,9 @@ internal sealed class NetworkServers : IDisposable
     // How many commands can change the deployment's records at the same time. Further ones wait.
     private const int MaxChanges = 256;
 
+    // Keeps the status short. The log names all holders.
+    private const int MaxUndonePolicies = 20;
+
     // A call that hangs must not keep the earlier ones from being signed before the HSMs stop.
     private static readonly TimeSpan CallsEndWithin = TimeSpan.FromSeconds(2);
 
@@ -184,13 +187,21 @@ internal sealed class NetworkServers : IDisposable
             var issuers = _endpoint
                 .Issuers.ListFailures()
                 .Select(failed => new ReportedFinding(FindingKind.IssuerFailing.Code, failed.Arn, Printable.Text(failed.Text)));
-            return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings, .. issuers] };
+            var policies = _kms.UndonePolicies.Take(MaxUndonePolicies).Select(DescribeUndonePolicy);
+            return state with
+            {
+                Trouble = _loops.Trouble ?? state.Trouble,
+                Findings = [.. state.Findings, .. _trail.Findings, .. issuers, .. policies],
+            };
         }
         catch (RefusalException) when (_loops.Trouble is { } trouble)
         {
             return new([], [], trouble);
         }
     }
+
+    private static ReportedFinding DescribeUndonePolicy(string holder) =>
+        new(FindingKind.PolicyChangeUndone.Code, holder, $"the accepted records undo a policy change of {holder}");
 
     private Trouble? FindOutage(Calls calls) =>
         _trail.IsClosed ? new("the machine is being removed") : DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);

@@ -22,6 +22,9 @@ internal sealed class CopyReconciler(
 {
     private readonly DeploymentWriter _writer = new(store);
 
+    /// <inheritdoc cref="Withdrawals.UndonePolicies"/>
+    public string[] UndonePolicies => withdrawals.UndonePolicies;
+
     /// <summary>Takes one crash-safe step. Returns the copy once it is up to date, else null.</summary>
     public async Task<LocalRecords?> TakeStepAsync(StoredDeployment stored, RecordHome home, CancellationToken cancel)
     {
@@ -83,12 +86,13 @@ internal sealed class CopyReconciler(
             return null;
         }
 
-        foreach (var holder in withdrawals.FindReplacedPolicies(stored.Records))
+        var logged = UndonePolicies;
+        withdrawals.RecordRevokedRights(local.Committed, stored.Records);
+        foreach (var holder in UndonePolicies.Except(logged))
         {
-            log.ReplacedPolicyIsBack(holder);
+            log.PolicyChangeUndone(holder);
         }
 
-        withdrawals.RecordRevokedRights(local.Committed, stored.Records);
         var copied = records.Update(latest => latest.Version == local.Version ? CopyOf(stored, latest, home) : latest);
         return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;
     }

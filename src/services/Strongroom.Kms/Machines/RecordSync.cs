@@ -34,6 +34,9 @@ internal sealed class RecordSync(
 
     public EnrolledServers Servers => servers;
 
+    /// <inheritdoc cref="Withdrawals.UndonePolicies"/>
+    public string[] UndonePolicies => reconciler.UndonePolicies;
+
     /// <summary>Says why the import waits; null if it does not.</summary>
     public string? Advice =>
         store.State.Deployment.Head is null && earlier.WaitsFor is { } cause ? $"the import of users, tokens and secrets waits for {cause}" : null;

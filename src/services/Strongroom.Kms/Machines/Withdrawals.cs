@@ -10,7 +10,9 @@ namespace Strongroom.Kms.Machines;
 /// <summary>
 /// Remembers the rights whose deletion this server has seen. If admins give up that history, the server deletes these rights again, however late it
 /// starts. A right is a record such as a user or a token, or an entry of its lists, such as an access key, a policy or a group's member.
-/// Other rights are an enabled access key, a session key and a policy's text. A replaced text can only be reported.
+/// Other rights are an enabled access key, a session key and a policy's text.
+/// The absence of a policy is a right too, because the policy may have a Deny.
+/// A hash can't restore a replaced or added policy. So the server reports it until an admin changes its holder.
 /// Each line of the file has the hash of a right, and the head at which it was gone. Not thread-safe.
 /// </summary>
 internal sealed class Withdrawals(RecordStore store, string folder)
@@ -19,6 +21,9 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     private const string Users = "users";
     private const string ManagedPolicies = "managed-policies";
     private const string XksStores = "xks-stores";
+
+    // Separates the hashes of a holder and of its added policy.
+    private const char OwnerSeparator = '+';
 
     // Matches no caller's ARN.
     private const string NoPrincipal = "nobody";
@@ -39,6 +44,13 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     private readonly string _file = Path.Combine(folder, "withdrawn");
     private (string Right, HeadId Head)[]? _deleted;
     private HashSet<string>? _undone;
+    private volatile string[] _undonePolicies = [];
+
+    /// <param name="Policies">The hashes of the holder's policies, which show a later edit.</param>
+    private sealed record UndonePolicy(string Right, string Holder, string Policies);
+
+    /// <summary>The holders with undone policy changes at the last recording. Any thread may read it.</summary>
+    public string[] UndonePolicies => _undonePolicies;
 
     private (string Right, HeadId Head)[] Deleted =>
         _deleted ??= [
@@ -56,22 +68,33 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     public void RecordRevokedRights(RecordSet before, RecordSet after)
     {
         var changed = Array.FindAll(before.WritesTo(after), HasRights);
+        var policiesBefore = changed.SelectMany(write => PoliciesIn(write.Path, before.ContentOf(write.Path))).ToList();
+        var policiesAfter = changed.SelectMany(write => PoliciesIn(write.Path, write.Content)).ToList();
         var rightsBefore = changed
             .SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)))
-            .Concat(SessionKeysIn(before));
+            .Concat(SessionKeysIn(before))
+            .Concat(policiesAfter.Except(policiesBefore)); // Adding a policy revokes its absence.
         var rightsAfter = changed
             .SelectMany(write => RightsIn(write.Path, write.Content))
             .Concat(SessionKeysIn(after))
+            .Concat(policiesBefore.Except(policiesAfter))
             .ToHashSet();
-        var revoked = rightsBefore.Except(rightsAfter).Concat(Undone).ToHashSet();
-        var revokedEarlier = Array.FindAll(Deleted, deletion => !rightsAfter.Contains(deletion.Right) && !revoked.Contains(deletion.Right));
+
+        // These keep their abandoned head in the file, so that the report outlasts a restart.
+        var unedited = FindUneditedPolicies(before, after);
+        var reported = unedited.Select(policy => policy.Right).ToHashSet();
+        _undonePolicies = [.. unedited.Select(policy => policy.Holder).Distinct()];
+
+        var revoked = rightsBefore.Except(rightsAfter).Concat(Undone.Except(reported)).ToHashSet();
+        var outdated = rightsAfter.Concat(revoked).Except(reported).ToHashSet();
+        var revokedEarlier = Array.FindAll(Deleted, deletion => !outdated.Contains(deletion.Right));
         if (revoked.Count == 0 && revokedEarlier.Length == Deleted.Length)
         {
             return;
         }
 
         _deleted = [.. revokedEarlier.Concat(revoked.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
-        _undone = [];
+        _undone = reported;
         var lines = _deleted.Select(deletion => $"{deletion.Right} {deletion.Head}");
         try
         {
@@ -117,21 +140,39 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return [.. writes];
     }
 
-    /// <summary>Names the records that have a replaced policy text again, until the next recording.</summary>
-    public string[] FindReplacedPolicies(RecordSet records)
+    // Any edit of the holder's policies ends the report, because the admin may choose another text than the lost one.
+    private UndonePolicy[] FindUneditedPolicies(RecordSet before, RecordSet after)
+    {
+        var undone = FindUndonePolicies(after);
+        var edited = FindUndonePolicies(before).Except(undone).Select(policy => policy.Right).ToHashSet();
+        return Array.FindAll(undone, policy => !edited.Contains(policy.Right));
+    }
+
+    // Finds the replaced texts that are in effect again, and the added policies that are missing again.
+    private UndonePolicy[] FindUndonePolicies(RecordSet records)
     {
         if (Undone.Count == 0)
         {
             return [];
         }
 
-        return
-        [
-            .. from stored in RecordSet.Empty.WritesTo(records).Where(HasRights)
-            let record = Parse(stored.Content!)
-            where PolicyTextsOf(stored.Path, record).Any(Undone.Contains)
-            select $"{FolderOf(stored.Path)}/{record["Account"]}/{record["Name"]}",
-        ];
+        var addedByOwner = Undone
+            .Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal))
+            .ToLookup(right => right.Split(OwnerSeparator)[0]);
+        var undone = new List<UndonePolicy>();
+        foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
+        {
+            var record = Parse(stored.Content!);
+            var texts = PolicyTextsOf(stored.Path, record).ToList();
+            var policies = PoliciesOf(stored.Path, record).ToList();
+            var missing = addedByOwner[Hash(OwnerOf(stored.Path, record))].Except(policies);
+            var holder = $"{FolderOf(stored.Path)}/{record["Account"]}/{record["Name"]}";
+            var hashes = string.Join(' ', texts.Concat(policies));
+            var rights = texts.Where(Undone.Contains).Concat(missing);
+            undone.AddRange(rights.Select(right => new UndonePolicy(right, holder, hashes)));
+        }
+
+        return [.. undone];
     }
 
     private List<JsonNode> UndoneAmong(IEnumerable<(string Right, JsonNode Node)> parts)
@@ -225,6 +266,21 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         var texts = EntriesOf(record, "Policies").Concat(versions).Select(policy => policy["Document"]);
         var owner = OwnerOf(path, record);
         return texts.Append(record["Trust"]).OfType<JsonNode>().Select(text => Hash($"{owner}\npolicy text\n{text}"));
+    }
+
+    private static IEnumerable<string> PoliciesIn(string path, byte[]? content)
+    {
+        return content is null ? [] : PoliciesOf(path, Parse(content));
+    }
+
+    // Returns each entry that can put a Deny into effect: an inline policy, an attachment, or a group's member.
+    // The owner has a hash of its own, so that it can be named when the entry is missing.
+    private static IEnumerable<string> PoliciesOf(string path, JsonObject record)
+    {
+        var inline = EntriesOf(record, "Policies").Select(policy => policy["Document"]);
+        var entries = inline.Concat(record["Attached"] as JsonArray ?? []).Concat(record["Members"] as JsonArray ?? []);
+        var owner = Hash(OwnerOf(path, record));
+        return entries.Select(entry => $"{owner}{OwnerSeparator}{Hash($"{entry}")}");
     }
 
     private static IEnumerable<JsonObject> EntriesOf(JsonObject record, string list)

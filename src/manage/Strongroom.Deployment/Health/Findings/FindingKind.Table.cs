@@ -627,6 +627,12 @@ public sealed partial record FindingKind
             "An OpenID Connect issuer's keys can't be fetched.",
             "Check the issuer, and the provider's URL and CA. See docs/use/web-identity.md."
         );
+    public static FindingKind PolicyChangeUndone { get; } =
+        Warning(
+            "policy-change-undone",
+            "The accepted older records lack a change of an IAM policy.",
+            "Repeat the lost change. See docs/reference/clusters.md."
+        );
     public static FindingKind OutdatedPolicy { get; } =
         Advice(
             "outdated-policy",

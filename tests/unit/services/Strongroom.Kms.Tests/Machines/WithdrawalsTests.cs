@@ -97,7 +97,7 @@ public sealed class WithdrawalsTests : IDisposable
     }
 
     [Fact]
-    public async Task Replaced_policy_texts_are_reported_once_and_not_deleted()
+    public async Task Replaced_policy_texts_are_reported_until_they_are_edited_and_not_deleted()
     {
         var older = Policies("wide");
         await LoseAsync(older, Policies("narrow"));
@@ -106,10 +106,15 @@ public sealed class WithdrawalsTests : IDisposable
 
         Assert.Empty(withdrawals.Repeat(older));
         string[] expected = [$"managed-policies/{Account}/readers", $"roles/{Account}/app", $"users/{Account}/anna"];
-        Assert.Equal(expected, withdrawals.FindReplacedPolicies(older));
-
         withdrawals.RecordRevokedRights(Policies("narrow"), older);
-        Assert.Empty(withdrawals.FindReplacedPolicies(older));
+        Assert.Equal(expected, withdrawals.UndonePolicies);
+
+        var restarted = WithdrawalsAt(accepted);
+        restarted.RecordRevokedRights(older, older);
+        Assert.Equal(expected, restarted.UndonePolicies);
+
+        restarted.RecordRevokedRights(older, Policies("narrow"));
+        Assert.Empty(restarted.UndonePolicies);
 
         static RecordSet Policies(string text)
         {
@@ -118,6 +123,42 @@ public sealed class WithdrawalsTests : IDisposable
             var user = new Aws.Identities.User(Account, "anna", "AIDAANNA", default, [], [new("inline", text)]);
             var role = new Aws.Identities.Role(Account, "app", "AROAAPP", default, text, [], 3600);
             return RecordSet.Empty.WithIdentities(new(1, [Account], [user], [role]) { ManagedPolicies = [managed] });
+        }
+    }
+
+    [Theory]
+    [InlineData("inline")]
+    [InlineData("attached")]
+    [InlineData("member")]
+    public async Task Added_policy_is_reported_until_its_holder_is_edited(string kind)
+    {
+        await LoseAsync(Staff(), Staff("deny"));
+        await using var accepted = await OpenAsync("accepted");
+        var withdrawals = WithdrawalsAt(accepted);
+
+        // An edit from before the server's start does not count, because nobody knew of the loss.
+        Assert.Empty(withdrawals.Repeat(Staff("unrelated")));
+        withdrawals.RecordRevokedRights(Staff("deny"), Staff("unrelated"));
+        Assert.Equal($"groups/{Account}/staff", Assert.Single(withdrawals.UndonePolicies));
+
+        var edited = Staff("unrelated", "another deny");
+        withdrawals.RecordRevokedRights(Staff("unrelated"), edited);
+        Assert.Empty(withdrawals.UndonePolicies);
+
+        var restarted = WithdrawalsAt(accepted);
+        restarted.RecordRevokedRights(edited, edited);
+        Assert.Empty(restarted.UndonePolicies);
+
+        RecordSet Staff(params string[] entries)
+        {
+            var empty = new Aws.Identities.Group(Account, "staff", [], []);
+            var staff = kind switch
+            {
+                "inline" => empty with { Policies = [.. entries.Select(text => new UserPolicy(text, text))] },
+                "attached" => empty with { Attached = entries },
+                _ => empty with { Members = entries },
+            };
+            return RecordSet.Empty.WithIdentities(new(1, [Account], [], Groups: [staff]));
         }
     }
 

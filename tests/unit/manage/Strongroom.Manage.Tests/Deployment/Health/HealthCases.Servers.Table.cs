@@ -46,6 +46,10 @@ internal static partial class HealthCases
             {
                 CausedIn = ("unit/services/Strongroom.Aws.Tests/Iam/WebIdentityTests.cs", "ListFailures"),
             },
+            OfLoop(FindingKind.PolicyChangeUndone) with
+            {
+                CausedIn = ($"{KmsTests}/Machines/WithdrawalsTests.cs", "UndonePolicies"),
+            },
             OfLoop(FindingKind.TrailCut) with
             {
                 CausedIn = ("system/Strongroom.EndToEnd.Tests/Monitoring/MonitoringTests.cs", "[trail-cut]"),
