@@ -88,7 +88,7 @@ public sealed class VolumeControl(VolumeKeys kms)
             }
 
             var location = mounts is [var mount, ..] ? $", at {mount}" : "";
-            throw new VolumeException($"{path} is already attached{location}.", "strongroom volume detach, which also cleans up after an interrupted attempt");
+            throw new VolumeException($"{path} is already mounted{location}.", "strongroom volume unmount, which also cleans up after an interrupted attempt");
         }
 
         if (!Directory.Exists(at) || Directory.EnumerateFileSystemEntries(at).Any())
@@ -132,7 +132,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         if (await LoopDevices.FindReplacedAsync(path) is { } stale)
         {
             throw new VolumeException(
-                $"{path} was replaced while it was attached. The earlier file is still attached as {stale}.",
+                $"{path} was replaced while it was mounted. The earlier file is still open as {stale}.",
                 $"Run `lsblk {stale}` to find its mounts. Copy the data that you need, because unmounting deletes it. "
                     + "Then run `umount`, and for LUKS2 also `cryptsetup close`."
             );
@@ -181,7 +181,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
         if ((await LoopDevices.OfAsync(path)).Length > 0)
         {
-            throw new VolumeException($"{path} is attached, so a copy of it would not be consistent.", "Detach it first.");
+            throw new VolumeException($"{path} is mounted, so a copy of it would not be consistent.", "Unmount it first.");
         }
 
         var size = IsDevice(path) ? await LoopDevices.SizeAsync(path) : file.Length;

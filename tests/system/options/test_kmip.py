@@ -72,7 +72,7 @@ def test_object_of_a_backup_returns_without_its_taken_name(site: Folder, empty: 
     client = connect(site, "lost")
     rival = client.register(os.urandom(32), name("master"))
     site.run("backup create --out older.backup")
-    site.run("kmip object rename --new-name former", rival)
+    site.run("kmip object rename", rival, "former")
     key = client.register(os.urandom(32), name("master"))
     site.run("backup create --out newer.backup")
     empty.restore(site, Path("older.backup"), *site.admin)

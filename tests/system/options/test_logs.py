@@ -13,8 +13,8 @@ from machines.waiting import wait_for
 def test_only_a_receiver_with_calls_gets_the_trail(partner: Folder) -> None:
     with web.serve() as server:
         create = "audit receiver create --ca web-ca.crt"
-        partner.run(create, "events", "--to", f"{server.url}/events", *partner.admin)
-        partner.run(create, "calls", "--to", f"{server.url}/calls", "--calls", *partner.admin)
+        partner.run(create, "events", "--address", f"{server.url}/events", *partner.admin)
+        partner.run(create, "calls", "--address", f"{server.url}/calls", "--calls", *partner.admin)
 
         partner.create_kms_key(Description="only in the trail")
 

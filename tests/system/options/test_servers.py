@@ -50,7 +50,7 @@ def test_console_trusts_the_given_ca_and_requests_the_given_scopes(site: Folder)
 
         def find_scopes(*options: str) -> list[str] | None:
             """Returns what the console asks the provider for, or None if it sends nobody there."""
-            site.run("console oidc set --client-id console --group-role all=staff", provider.url, *options)
+            site.run("console oidc enable --client-id console --group-role all=staff --issuer", provider.url, *options)
             answer = web.request(login, trusting(site))
             assert answer.status, answer.body
             return parse_qs(urlsplit(answer.location).query).get("scope")

@@ -23,5 +23,5 @@ internal static class ExternalKeyTrial
     }
 
     public static string HowToRepair(Layout layout, HsmStatus hsm) =>
-        $"Remove the cause. If the key is lost, choose another one while the HSM is unsealed:\n    {OwnCommand.In(layout, "hsm set-root-of-trust", "--cluster", hsm.Cluster, hsm.Hsm, "--shares", "--external-key", "KEY")}";
+        $"Remove the cause. If the key is lost, choose another one while the HSM is unsealed:\n    {OwnCommand.In(layout, "root-of-trust set", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm, "--shares", "--external-key", "KEY")}";
 }

@@ -24,7 +24,7 @@ internal static class BackupCommand
     public static Command Create() =>
         ExampleHelp.Group(
             "backup",
-            "Create, list and test backups, and choose where they are stored.",
+            "Create, list and verify backups, and choose where they are stored.",
             [
                 DeploymentCommand.Create(
                     "create",
@@ -37,9 +37,8 @@ internal static class BackupCommand
                     WithoutKms,
                     CommandLineOptions.Json
                 ),
-                BackupTestCommand.Create(),
+                VerifyBackupCommand.Create(),
                 .. StoredBackupCommands.Create(),
-                Jobs.MoveBackupsCommand.Create(),
                 RepositoryCommand.Create(),
             ]
         );

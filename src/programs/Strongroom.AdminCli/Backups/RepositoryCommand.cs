@@ -44,6 +44,7 @@ internal static class RepositoryCommand
                 SetAsync,
                 [Location, OwnRegion, Key, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. CommandApprovals.Options]
             ),
+            Jobs.MoveBackupsCommand.Create(),
             DeploymentCommand.Create(
                 "expire",
                 "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the repository stay.",

@@ -9,7 +9,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom backup list</c> and <c>expire</c> use only the repository, so they also work on an empty machine.</summary>
+/// <summary><c>strongroom backup list</c> and <c>prune</c> use only the repository, so they also work on an empty machine.</summary>
 internal static class StoredBackupCommands
 {
     private static readonly Option<int> KeepDays = NewOption.WithDefault(
@@ -42,10 +42,10 @@ internal static class StoredBackupCommands
                 [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, CommandLineOptions.Json]
             ),
             CommandLineOptions.Command(
-                "expire",
+                "prune",
                 "Delete the backups and old logs whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup or log that is due.",
-                "strongroom backup expire --repository s3://vault/site --s3-credentials expiry.credentials",
-                ExpireAsync,
+                "strongroom backup prune --repository s3://vault/site --s3-credentials expiry.credentials",
+                PruneAsync,
                 [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
             ),
         ];
@@ -90,10 +90,10 @@ internal static class StoredBackupCommands
             backup.Fault ?? "",
         ];
 
-    private static async Task ExpireAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task PruneAsync(ParseResult parsed, CancellationToken cancel)
     {
         var repository = BackupRepositoryOptions.Find(parsed)
-            ?? throw new RefusalException("Option '--repository' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
+            ?? throw new RefusalException("Option '--repository' is required.", $"See: {OwnCommand.Of("backup prune --help")}");
         var logs = new AnnouncedLogExpiry(repository, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
         var keptBackups = await new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
         {

@@ -51,7 +51,7 @@ internal static class CertificateCommand
         CommandLineOptions.Command(
             "renew",
             "Install a new certificate of the cluster, from the same or another CA. Needs an admin, or the cluster's quorum of admins.",
-            "strongroom cluster certificate renew --signed-cert cluster.crt --trust-anchor customerCA.crt --as admin",
+            "strongroom cluster certificate renew --certificate cluster.crt --trust-anchor customerCA.crt --as admin",
             RenewClusterAsync,
             [.. Common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. CommandApprovals.Options]
         );
@@ -156,7 +156,7 @@ internal static class CertificateCommand
         Screen.Command("openssl x509 -in customerCA.crt -key customerCA.key -days 3652 -out renewedCA.crt");
         Screen.Command($"openssl x509 -req -in {ShellWord.Quote(file)} -CA renewedCA.crt -CAkey customerCA.key -days 3652 -out cluster.crt");
         Screen.Command(
-            OwnCommand.In(layout, "cluster certificate renew", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "renewedCA.crt")
+            OwnCommand.In(layout, "cluster certificate renew", "--cluster", cluster.Cluster, "--certificate", "cluster.crt", "--trust-anchor", "renewedCA.crt")
         );
     }
 

@@ -15,7 +15,7 @@ internal static class ClusterCommand
 
     private static readonly Option<string?> OutFile = new("--out") { Description = "file to write (default: standard output)", HelpName = "FILE" };
     private static readonly Option<string> OutFolder = NewOption.WithDefault("--out", "folder to write to", "FOLDER", ".");
-    public static readonly Option<string> SignedCert = NewOption.Required("--signed-cert", "the cluster's certificate, signed by your CA (PEM)", "FILE");
+    public static readonly Option<string> SignedCert = NewOption.Required("--certificate", "the cluster's certificate, signed by your CA (PEM)", "FILE");
     public static readonly Option<string> TrustAnchor = NewOption.Required("--trust-anchor", "your CA's certificates, issuing CA first (PEM)", "FILE");
     private static readonly Option<string?> CodeFile = new("--code-file") { Description = "file whose first line is the one-time code", HelpName = "FILE" };
     private static readonly Option<string?> PasswordFile = new("--password-file")
@@ -62,7 +62,7 @@ internal static class ClusterCommand
             DeploymentCommand.Create(
                 "initialize",
                 "Claim the cluster with a certificate signed by your CA.",
-                "strongroom cluster initialize --signed-cert cluster.crt --trust-anchor customerCA.crt",
+                "strongroom cluster initialize --certificate cluster.crt --trust-anchor customerCA.crt",
                 InitializeAsync,
                 Cluster,
                 SignedCert,
@@ -118,7 +118,7 @@ internal static class ClusterCommand
         Screen.Line("Next, have your CA sign it (with openssl, if the CA is customerCA.crt and its key customerCA.key), and give the cluster the certificate:");
         Screen.Command($"openssl x509 -req -days 3652 -in {ShellWord.Quote(file)} -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out cluster.crt");
         Screen.Command(
-            OwnCommand.In(layout, "cluster initialize", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "customerCA.crt")
+            OwnCommand.In(layout, "cluster initialize", "--cluster", cluster.Cluster, "--certificate", "cluster.crt", "--trust-anchor", "customerCA.crt")
         );
     }
 

@@ -22,9 +22,9 @@ internal static class KeyTrustCommands
                 [.. CommandApprovals.LoginOptions, Key]
             ),
             CommandLineOptions.Command(
-                "distrust",
+                "untrust",
                 "Remove a key's mark as trusted. Its owner may then be able to decrypt the keys that it has wrapped.",
-                "strongroom key distrust escrow --as alice",
+                "strongroom key untrust escrow --as alice",
                 (parsed, cancel) => MarkAsync(parsed, isTrusted: false, cancel),
                 [.. CommandApprovals.LoginOptions, Key]
             )

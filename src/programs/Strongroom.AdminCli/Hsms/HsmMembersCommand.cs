@@ -19,7 +19,7 @@ internal static class HsmMembersCommand
 
     private static readonly Option<string?> Receipt = new("--receipt")
     {
-        Description = "for an HSM on another machine: the receipt that `hsm host leave` wrote there",
+        Description = "for an HSM on another machine: the receipt that `hsm leave` wrote there",
         HelpName = "FILE",
     };
 
@@ -28,34 +28,35 @@ internal static class HsmMembersCommand
             "hsm",
             "Create, delete, restart and list the HSMs of a cluster.",
             "strongroom hsm list",
-            DeploymentCommand.Create(
-                "create",
-                "Create another HSM and join it to the cluster, with the same users and keys. Needs an admin, unless the cluster's setting auto-join is on. After an interruption, repeat the command.",
-                "strongroom hsm create --zone b --as admin",
-                AddAsync,
-                [ClusterCommand.Cluster, Zone, RootOfTrust, .. NewHsmOptions.All, AddressOption.Address, .. RootsOption.All, .. CommandApprovals.Options]
-            ),
-            DeploymentCommand.Create(
-                "delete",
-                "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. The cluster changes to a new encryption key, which the removed HSM never gets. Its audit log is kept.",
-                "strongroom hsm delete hsm-abcdefghijk",
-                RemoveAsync,
-                [ClusterCommand.Cluster, Hsm, Receipt, .. CommandApprovals.Options]
-            ),
-            HostCommand.Create(),
-            CertificateCommand.CreateHsmCertificate(),
-            RestartCommand.Create(),
-            SetAddressCommand.Create(),
-            SetRootOfTrustCommand.Create(),
-            ZeroizeCommand.Create(),
-            DeploymentCommand.Create(
-                "list",
-                "List the cluster's HSMs with state and address, including those on other machines.",
-                "strongroom hsm list --json",
-                ListAsync,
-                ClusterCommand.Cluster,
-                CommandLineOptions.Json
-            )
+            [
+                DeploymentCommand.Create(
+                    "create",
+                    "Create another HSM and join it to the cluster, with the same users and keys. Needs an admin, unless the cluster's setting auto-join is on. After an interruption, repeat the command.",
+                    "strongroom hsm create --zone b --as admin",
+                    AddAsync,
+                    [ClusterCommand.Cluster, Zone, RootOfTrust, .. NewHsmOptions.All, AddressOption.Address, .. RootsOption.All, .. CommandApprovals.Options]
+                ),
+                DeploymentCommand.Create(
+                    "delete",
+                    "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. The cluster changes to a new encryption key, which the removed HSM never gets. Its audit log is kept.",
+                    "strongroom hsm delete hsm-abcdefghijk",
+                    RemoveAsync,
+                    [ClusterCommand.Cluster, Hsm, Receipt, .. CommandApprovals.Options]
+                ),
+                CertificateCommand.CreateHsmCertificate(),
+                RestartCommand.Create(),
+                SetAddressCommand.Create(),
+                ZeroizeCommand.Create(),
+                DeploymentCommand.Create(
+                    "list",
+                    "List the cluster's HSMs with state and address, including those on other machines.",
+                    "strongroom hsm list --json",
+                    ListAsync,
+                    ClusterCommand.Cluster,
+                    CommandLineOptions.Json
+                ),
+                .. EnrollCommands.Create(),
+            ]
         );
 
     private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)

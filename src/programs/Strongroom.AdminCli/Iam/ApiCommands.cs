@@ -3,29 +3,33 @@ using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.AdminCli.Iam;
 
-/// <summary><c>strongroom iam api</c> turns the IAM API on and off at all servers.</summary>
+/// <summary><c>strongroom iam enable</c> and <c>disable</c> turn the IAM API on and off at all servers.</summary>
 internal static class ApiCommands
 {
-    public static Command Create() =>
-        ExampleHelp.Group(
-            "api",
-            "Turn AWS's IAM API on or off, for Terraform and `aws iam`.",
-            "strongroom iam api show",
+    public static Command[] Create() =>
+        [
             DeploymentCommand.Create(
                 "enable",
-                "Serve the IAM API. Policies that allow all actions then also allow changes of permissions.",
-                "strongroom iam api enable",
+                "Serve AWS's IAM API, for Terraform and `aws iam`. Policies are always enforced, even without it. "
+                    + "With it, policies that allow all actions also allow changes of permissions.",
+                "strongroom iam enable",
                 EnableAsync
             ),
-            DeploymentCommand.Create("disable", "Stop serving the IAM API. Users, roles and policies stay.", "strongroom iam api disable", DisableAsync),
+            DeploymentCommand.Create(
+                "disable",
+                "Stop serving AWS's IAM API. Users, roles and policies stay, and policies are still enforced.",
+                "strongroom iam disable",
+                DisableAsync
+            ),
             DeploymentCommand.Create(
                 "show",
-                "Show whether the IAM API is on, and whose policies allow changes through it.",
-                "strongroom iam api show",
+                "Show whether AWS's IAM API is on, and whose policies allow changes through it. "
+                    + "Policies are always enforced.",
+                "strongroom iam show",
                 Show,
                 CommandLineOptions.Json
-            )
-        );
+            ),
+        ];
 
     private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {

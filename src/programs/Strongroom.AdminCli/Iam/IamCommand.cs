@@ -22,24 +22,26 @@ internal static class IamCommand
             "iam",
             "Manage who may call AWS's APIs here: accounts, users, access keys, roles, groups, policies.",
             "strongroom iam user list",
-            AccountCommands.Create(),
-            IamUserCommands.Create(),
-            KeyCommands.Create(),
-            ExampleHelp.Group(
-                "session",
-                "Revoke temporary credentials.",
-                DeploymentCommand.Create(
-                    "revoke",
-                    "End all temporary credentials at all servers, and replace the key that protects them.",
-                    "strongroom iam session revoke",
-                    EndSessions
-                )
-            ),
-            RoleCommands.Create(),
-            GroupCommands.Create(),
-            PolicyCommands.Create(),
-            ProviderCommands.Create(),
-            ApiCommands.Create()
+            [
+                AccountCommands.Create(),
+                IamUserCommands.Create(),
+                KeyCommands.Create(),
+                ExampleHelp.Group(
+                    "session",
+                    "Revoke temporary credentials.",
+                    DeploymentCommand.Create(
+                        "revoke",
+                        "End all temporary credentials at all servers, and replace the key that protects them.",
+                        "strongroom iam session revoke",
+                        EndSessions
+                    )
+                ),
+                RoleCommands.Create(),
+                GroupCommands.Create(),
+                PolicyCommands.Create(),
+                ProviderCommands.Create(),
+                .. ApiCommands.Create(),
+            ]
         );
 
     /// <summary>Returns the deployment's accounts, users and roles, with the changes of all machines.</summary>

@@ -4,7 +4,7 @@ using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.AdminCli.Iam;
 
-/// <summary><c>strongroom iam provider</c> manages the issuers whose tokens AssumeRoleWithWebIdentity accepts.</summary>
+/// <summary><c>strongroom iam oidc-provider</c> manages the issuers whose tokens AssumeRoleWithWebIdentity accepts.</summary>
 internal static class ProviderCommands
 {
     private static readonly Argument<string> Issuer = new("ISSUER") { Description = "the issuer's URL, exactly as in the claim iss of its tokens" };
@@ -32,13 +32,13 @@ internal static class ProviderCommands
 
     public static Command Create() =>
         ExampleHelp.Group(
-            "provider",
+            "oidc-provider",
             "Manage OpenID Connect providers, whose tokens let pods and CI jobs assume roles.",
-            "strongroom iam provider list",
+            "strongroom iam oidc-provider list",
             DeploymentCommand.Create(
                 "create",
                 "Register an issuer, or replace its audiences. The source of its keys changes only with an option. Existing sessions continue.",
-                "strongroom iam provider create https://gitlab.example.com --audience strongroom",
+                "strongroom iam oidc-provider create https://gitlab.example.com --audience strongroom",
                 PutAsync,
                 IamCommand.Account,
                 Issuer,
@@ -47,11 +47,11 @@ internal static class ProviderCommands
                 Authorities,
                 SystemCas
             ),
-            DeploymentCommand.Create("list", "List the providers of all accounts.", "strongroom iam provider list", List, CommandLineOptions.Json),
+            DeploymentCommand.Create("list", "List the providers of all accounts.", "strongroom iam oidc-provider list", List, CommandLineOptions.Json),
             DeploymentCommand.Create(
                 "delete",
                 "Delete a provider. The sessions that began with its tokens end at once.",
-                "strongroom iam provider delete https://gitlab.example.com",
+                "strongroom iam oidc-provider delete https://gitlab.example.com",
                 DeleteAsync,
                 IamCommand.Account,
                 Issuer

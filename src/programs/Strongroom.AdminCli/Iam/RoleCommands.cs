@@ -7,7 +7,7 @@ namespace Strongroom.AdminCli.Iam;
 internal static class RoleCommands
 {
     private static readonly Option<string> Trust = NewOption.Required(
-        "--trust-policy",
+        "--trust-policy-file",
         "the trust policy in JSON. It lists the principals that may assume the role",
         "FILE"
     );
@@ -17,7 +17,7 @@ internal static class RoleCommands
         "SECONDS",
         3600
     );
-    private static readonly Option<string?> NewTrust = new("--trust-policy")
+    private static readonly Option<string?> NewTrust = new("--trust-policy-file")
     {
         Description = "the new trust policy in JSON. Default: unchanged",
         HelpName = "FILE",
@@ -49,7 +49,7 @@ internal static class RoleCommands
             DeploymentCommand.Create(
                 "create",
                 "Create a role. It has no permissions until it has a policy.",
-                "strongroom iam role create backup --trust-policy trust.json",
+                "strongroom iam role create backup --trust-policy-file trust.json",
                 CreateAsync,
                 IamCommand.Account,
                 Role,
@@ -58,10 +58,10 @@ internal static class RoleCommands
                 MaxSession
             ),
             DeploymentCommand.Create(
-                "update",
+                "set",
                 "Change who may assume a role, and for how long. Existing sessions continue.",
-                "strongroom iam role update backup --trust-policy trust.json",
-                UpdateAsync,
+                "strongroom iam role set backup --trust-policy-file trust.json",
+                SetAsync,
                 IamCommand.Account,
                 Role,
                 NewTrust,
@@ -92,13 +92,13 @@ internal static class RoleCommands
         Screen.Done($"created the role {arn}");
     }
 
-    private static async Task UpdateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task SetAsync(ParseResult parsed, CancellationToken cancel)
     {
         var file = parsed.GetValue(NewTrust);
         var maxSession = parsed.GetValue(NewMaxSession);
         if (file is null && maxSession is null)
         {
-            throw new RefusalException("Nothing would change: give --trust-policy, --longest-session or both.");
+            throw new RefusalException("Nothing would change: give --trust-policy-file, --longest-session or both.");
         }
 
         var trust = file is null ? null : await PolicyFile.ReadAsync(file, cancel);

@@ -7,7 +7,11 @@ internal static class AddReceiverCommand
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "the receiver's name in metrics and findings" };
 
-    private static readonly Option<string> To = NewOption.Required("--to", "HOST:PORT for syslog over TLS, or an https URL for OTLP", "ADDRESS");
+    private static readonly Option<string> To = NewOption.Required(
+        "--address",
+        "HOST:PORT for syslog over TLS, or an https URL for OTLP",
+        "ADDRESS"
+    );
 
     private static readonly Option<string?> Authority = new("--ca")
     {
@@ -24,7 +28,7 @@ internal static class AddReceiverCommand
             CommandLineOptions.Command(
                 "create",
                 "Let every HSM of the cluster send its audit log to a receiver, without a restart. All machines connect to it first.",
-                "strongroom audit receiver create siem --to siem.example.com:6514 --ca siem-ca.crt",
+                "strongroom audit receiver create siem --address siem.example.com:6514 --ca siem-ca.crt",
                 RunAsync,
                 [Name, To, Authority, Calls, .. JobCommands.Options]
             ),

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Procedures.Jobs;
 
 namespace Strongroom.AdminCli.Jobs;
 
-/// <summary><c>strongroom job</c> continues or cancels the work of all machines that another command has opened.</summary>
+/// <summary><c>strongroom job</c> resumes or cancels the work of all machines that another command has opened.</summary>
 internal static class JobCommands
 {
     private static readonly Argument<string?> Name = new Argument<string?>("JOB")
@@ -21,11 +21,11 @@ internal static class JobCommands
     public static Command Create() =>
         ExampleHelp.Group(
             "job",
-            "Continue or cancel a job, in which each machine does its own part.",
+            "Resume or cancel a job, in which each machine does its own part.",
             DeploymentCommand.Create(
-                "continue",
-                "Continue an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
-                "strongroom job continue",
+                "resume",
+                "Resume an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
+                "strongroom job resume",
                 (parsed, cancel) => Begin(parsed).ContinueAsync(parsed.GetValue(Name), cancel),
                 [ClusterCommand.Cluster, Name]
             ),

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Procedures.Jobs;
 
 namespace Strongroom.AdminCli.Jobs;
 
-/// <summary><c>strongroom backup move</c> moves the backups of all machines to another repository.</summary>
+/// <summary><c>strongroom backup repository move</c> moves the backups of all machines to another repository.</summary>
 internal static class MoveBackupsCommand
 {
     private static readonly Argument<string> Location = new("LOCATION") { Description = "the new repository: a folder, or s3://BUCKET/PREFIX" };
@@ -19,7 +19,7 @@ internal static class MoveBackupsCommand
         CommandLineOptions.Command(
             "move",
             "Move the backups and logs of every machine to another repository, which keeps the region key. All machines try it first, so no backup fails. The access key for S3 is read once, and given to all machines.",
-            "strongroom backup move /mnt/new-backups",
+            "strongroom backup repository move /mnt/new-backups",
             RunAsync,
             [Location, Region, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. JobCommands.Options]
         );

@@ -30,11 +30,10 @@ internal static class KmipCommand
         HelpName = "SCOPE",
     };
     private static readonly Argument<string> Id = new("ID") { Description = "the object's id, as `kmip object list` shows it" };
-    private static readonly Option<string[]> NewNames = new("--new-name")
+    private static readonly Argument<string[]> NewNames = new("NEW-NAME")
     {
-        Description = "a name by which clients find the object. Repeat the option for several names",
-        HelpName = "NAME",
-        Required = true,
+        Description = "one or more names by which clients find the object",
+        Arity = ArgumentArity.OneOrMore,
     };
     private static readonly Option<bool> Compromised = new("--compromised") { Description = "mark the key as compromised" };
     private static readonly Option<bool> Force = new("--force") { Description = "destroy it although its scope has clients" };
@@ -69,7 +68,7 @@ internal static class KmipCommand
                     CommandLineOptions.Json
                 ),
                 Of("object list", "List the keys and secrets of KMIP clients.", "--scope mysql", ListAsync, Scope, Destroyed, CommandLineOptions.Json),
-                Of("object rename", "Replace the names of an object.", "ID --new-name master", RenameAsync, Id, ScopeOfId, NewNames),
+                Of("object rename", "Replace the names of an object.", "ID master", RenameAsync, Id, ScopeOfId, NewNames),
                 Of(
                     "object revoke",
                     "Deactivate an object. Clients can still fetch it to read their data.",

@@ -16,7 +16,7 @@ internal static class KmipScopeCommands
             "Manage the scopes, in which clients share their objects.",
             KmipCommand.Of("scope list", "List the scopes with their KMS keys.", "", ListAsync, CommandLineOptions.Json),
             KmipCommand.Of(
-                "scope move",
+                "scope set",
                 "Encrypt all objects of a scope under another KMS key. Their content stays the same.",
                 "mysql --kms-key alias/databases",
                 MoveAsync,

@@ -23,11 +23,11 @@ internal static class KmsCommand
         var kms = ExampleHelp.Group(
             "kms",
             "Serve the AWS KMS API. Its keys exist in the clear only inside your HSMs.",
-            "strongroom kms create",
+            "strongroom kms enable",
             CommandLineOptions.Command(
-                "create",
+                "enable",
                 "Create this deployment's KMS, and let it use a cluster for its keys. Enrols a withdrawn server again, with a new identity.",
-                "strongroom kms create --cluster cluster-abcdefghijk",
+                "strongroom kms enable --cluster cluster-abcdefghijk",
                 CreateAsync,
                 CommandApprovals.LoginOptions
             ),

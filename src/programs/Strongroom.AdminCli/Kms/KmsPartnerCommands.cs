@@ -20,7 +20,7 @@ internal static class KmsPartnerCommands
     private const string ParcelLabel = "STRONGROOM KEY PARCEL";
 
     private static readonly Option<string> NewFile = NewOption.Required("--out", "a new file", "FILE");
-    private static readonly Argument<string> Parcel = new("FILE") { Description = "what `kms key send` wrote" };
+    private static readonly Argument<string> Parcel = new("FILE") { Description = "what `kms key export` wrote" };
     private static readonly Option<string> Address = NewOption.Required("--address-file", "what `kms address export` wrote in the other cluster", "FILE");
     private static readonly Option<string?> Account = new("--account")
     {
@@ -74,20 +74,20 @@ internal static class KmsPartnerCommands
                 "key",
                 "Copy multi-Region keys between clusters.",
                 CommandLineOptions.Command(
-                    "send",
-                    "Encrypt a multi-Region key for another cluster.",
-                    "strongroom kms key send mrk-1234abcd12ab34cd56ef1234567890ab --address-file paris.address --out key.parcel",
-                    SendAsync,
+                    "export",
+                    "Export a multi-Region key, encrypted so that only one other cluster can import it.",
+                    "strongroom kms key export mrk-1234abcd12ab34cd56ef1234567890ab --address-file paris.address --out key.parcel",
+                    ExportAsync,
                     Key,
                     Address,
                     Account,
                     NewFile
                 ),
                 CommandLineOptions.Command(
-                    "receive",
+                    "import",
                     "Import a multi-Region key that another cluster has encrypted for this one.",
-                    "AWS_REGION=eu-west-3 strongroom kms key receive key.parcel",
-                    ReceiveAsync,
+                    "AWS_REGION=eu-west-3 strongroom kms key import key.parcel",
+                    ImportAsync,
                     Parcel
                 )
             ),
@@ -138,7 +138,7 @@ internal static class KmsPartnerCommands
         Screen.Done($"no more keys are sent to {name} or taken from it");
     }
 
-    private static async Task SendAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ExportAsync(ParseResult parsed, CancellationToken cancel)
     {
         var file = RequireNewFile(parsed);
         var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
@@ -152,10 +152,10 @@ internal static class KmsPartnerCommands
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
         Screen.Done($"{answer["KeyId"]} is in {file}, which only the other cluster's HSMs can decrypt");
         Screen.Line("Next, in the other cluster, for any region but the primary's:");
-        Screen.Command($"AWS_REGION=REGION strongroom kms key receive {file}");
+        Screen.Command($"AWS_REGION=REGION strongroom kms key import {file}");
     }
 
-    private static async Task ReceiveAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ImportAsync(ParseResult parsed, CancellationToken cancel)
     {
         var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
         var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);

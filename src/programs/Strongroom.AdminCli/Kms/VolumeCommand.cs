@@ -22,8 +22,8 @@ internal static class VolumeCommand
         Description = "luks2, or ext4 where the kernel has no device mapper (default: the format that this machine can mount)",
         HelpName = "luks2|ext4",
     }.AcceptOnlyFromAmong(StringComparer.OrdinalIgnoreCase, "luks2", "ext4");
-    private static readonly Option<string> At = NewOption.Required("--at", "an empty directory", "DIR");
-    private static readonly Option<string> To = NewOption.Required("--out", "a new file", "FILE");
+    private static readonly Argument<string> At = new("FOLDER") { Description = "an empty folder to mount it at" };
+    private static readonly Argument<string> To = new("COPY") { Description = "a new file" };
 
     public static Command Create() =>
         ExampleHelp.Group(
@@ -42,18 +42,18 @@ internal static class VolumeCommand
                 Kind
             ),
             CommandLineOptions.Command(
-                "attach",
+                "mount",
                 "Have the KMS decrypt the data key, and mount the volume.",
-                "strongroom volume attach data.volume --at /srv/data",
-                AttachAsync,
+                "strongroom volume mount data.volume /srv/data",
+                MountAsync,
                 Volume,
                 At
             ),
-            CommandLineOptions.Command("detach", "Unmount a volume.", "strongroom volume detach data.volume", DetachAsync, Volume),
+            CommandLineOptions.Command("unmount", "Unmount a volume.", "strongroom volume unmount data.volume", UnmountAsync, Volume),
             CommandLineOptions.Command(
                 "copy",
-                "Copy a detached volume, optionally under another KMS key.",
-                "strongroom volume copy data.volume --out copy.volume --kms-key alias/archive",
+                "Copy an unmounted volume, optionally under another KMS key.",
+                "strongroom volume copy data.volume copy.volume --kms-key alias/archive",
                 CopyAsync,
                 Volume,
                 To,
@@ -82,20 +82,20 @@ internal static class VolumeCommand
         WarnOfWeakDefault(parsed.GetValue(Kind), kind);
         WarnOfMissingRoom(path, hasRoom);
         Screen.Line("Next, as root:");
-        Screen.Command(OwnCommand.Of("volume attach", path, "--at", "/mnt"));
+        Screen.Command(OwnCommand.Of("volume mount", path, "/mnt"));
     }
 
-    private static async Task AttachAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task MountAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var kms = ConnectToKms();
         await new VolumeControl(kms).AttachAsync(parsed.GetValue(Volume)!, parsed.GetValue(At)!, cancel);
         Screen.Done($"{parsed.GetValue(Volume)} is mounted at {parsed.GetValue(At)}");
     }
 
-    private static async Task DetachAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task UnmountAsync(ParseResult parsed, CancellationToken cancel)
     {
         await VolumeControl.DetachAsync(parsed.GetValue(Volume)!);
-        Screen.Done($"{parsed.GetValue(Volume)} is detached");
+        Screen.Done($"{parsed.GetValue(Volume)} is unmounted");
     }
 
     private static async Task CopyAsync(ParseResult parsed, CancellationToken cancel)
@@ -121,7 +121,7 @@ internal static class VolumeCommand
         {
             Screen.Warning("This machine has no device mapper, so the volume uses ext4's per-file encryption.");
             Screen.Warning("File sizes, times and modes stay unencrypted.");
-            Screen.Note("To encrypt them too, create a volume with --kind luks2, and attach it on another machine.");
+            Screen.Note("To encrypt them too, create a volume with --kind luks2, and mount it on another machine.");
         }
     }
 

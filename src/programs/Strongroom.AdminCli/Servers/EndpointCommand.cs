@@ -47,11 +47,11 @@ internal static class EndpointCommand
         ExampleHelp.Group(
             "endpoint",
             "Serve AWS's clients: the AWS CLI, SDKs and tools built on them.",
-            "strongroom endpoint create",
+            "strongroom endpoint enable",
             DeploymentCommand.Create(
-                "create",
+                "enable",
                 "Create the endpoint with a certificate and a first access key, and start it.",
-                "strongroom endpoint create --region xx-central-1",
+                "strongroom endpoint enable --region xx-central-1",
                 CreateAsync,
                 Address,
                 Port,
@@ -81,8 +81,8 @@ internal static class EndpointCommand
                     Authority
                 )
             ),
-            OriginsCommand.Create(),
-            ProxiesCommand.Create()
+            CorsCommand.Create(),
+            ProxyProtocolCommand.Create()
         );
 
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)

@@ -7,10 +7,10 @@ using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Servers;
 
-/// <summary><c>strongroom console oidc set</c> connects the console to a company's identity provider.</summary>
+/// <summary><c>strongroom console oidc enable</c> connects the console to a company's identity provider.</summary>
 internal static class ProviderCommand
 {
-    private static readonly Argument<string> Issuer = new("ISSUER") { Description = "the provider's issuer URL" };
+    private static readonly Option<string> Issuer = NewOption.Required("--issuer", "the provider's issuer URL", "URL");
     private static readonly Option<string?> ClientId = new("--client-id") { Description = "the console's client id at the provider", HelpName = "ID" };
     private static readonly Option<string?> SecretFile = new("--client-secret-file")
     {
@@ -41,9 +41,9 @@ internal static class ProviderCommand
             "oidc",
             "Connect the console to an identity provider.",
             DeploymentCommand.Create(
-                "set",
+                "enable",
                 "Let people log in to the console with OpenID Connect. This replaces the previous provider and ends all sessions.",
-                "strongroom console oidc set https://login.example.com --client-id strongroom --client-secret-file secret.txt --group-role security=auditor",
+                "strongroom console oidc enable --issuer https://login.example.com --client-id strongroom --client-secret-file secret.txt --group-role security=auditor",
                 RunAsync,
                 IamCommand.Account,
                 Issuer,
@@ -55,7 +55,7 @@ internal static class ProviderCommand
                 NameClaim,
                 Scopes
             ),
-            DeploymentCommand.Create("delete", "Remove the provider.", "strongroom console oidc delete", DeleteAsync)
+            DeploymentCommand.Create("disable", "Remove the provider.", "strongroom console oidc disable", DisableAsync)
         );
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -66,7 +66,7 @@ internal static class ProviderCommand
         Screen.Line($"Register this redirect URI at the provider: {new Uri(settings.PublicAddress, "login/callback")}");
     }
 
-    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task DisableAsync(ParseResult parsed, CancellationToken cancel)
     {
         var setup = ConsoleCommand.Setup(parsed);
         await setup.ApplyAsync(setup.Read() with { Provider = null }, cancel);

@@ -23,7 +23,7 @@ internal static class VaultCommand
 
     private static readonly Option<string?> Machine = new("--machine")
     {
-        Description = "whose secret, as `vault list` shows it. Default: this machine's",
+        Description = "whose secret, as `vault secret list` shows it. Default: this machine's",
         HelpName = "MACHINE",
     };
 
@@ -88,8 +88,17 @@ internal static class VaultCommand
                     Machine
                 )
             ),
-            DeploymentCommand.Create("list", "List the URL, tokens and secrets.", "strongroom vault list", List, CommandLineOptions.Json)
+            CreateReleasedList()
         );
+
+    // Scripts of earlier releases read this output, which no single command of the help has.
+    private static Command CreateReleasedList()
+    {
+        const string Purpose = "List the URL, tokens and secrets. Prefer `vault token list` and `vault secret list`.";
+        var list = DeploymentCommand.Create("list", Purpose, "strongroom vault token list", List, CommandLineOptions.Json);
+        list.Hidden = true;
+        return list;
+    }
 
     private static async Task ServeAsync(ParseResult parsed, CancellationToken cancel)
     {

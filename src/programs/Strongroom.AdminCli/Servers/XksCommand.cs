@@ -79,12 +79,12 @@ internal static class XksCommand
                 ClientName
             ),
             ExampleHelp.Group(
-                "store",
+                "key-store",
                 "Manage the key stores that the proxy serves.",
                 DeploymentCommand.Create(
                     "create",
                     "Serve a key store, or change its keys and callers. Prints the values that AWS asks for when you create the key store there.",
-                    "strongroom xks store create team-a --hsm-key backup-key",
+                    "strongroom xks key-store create team-a --hsm-key backup-key",
                     AddStore,
                     Store,
                     Keys,
@@ -93,14 +93,14 @@ internal static class XksCommand
                 DeploymentCommand.Create(
                     "delete",
                     "Stop serving a key store. Data that is encrypted under it can't be read until you create it again.",
-                    "strongroom xks store delete team-a",
+                    "strongroom xks key-store delete team-a",
                     RemoveStore,
                     Store
                 ),
                 DeploymentCommand.Create(
                     "list",
                     "List the key stores with their credentials, keys and callers.",
-                    "strongroom xks store list",
+                    "strongroom xks key-store list",
                     List,
                     CommandLineOptions.Json
                 )
@@ -151,7 +151,7 @@ internal static class XksCommand
         var served = await new XksSetup(layout, TimeProvider.System).ServeAsync(wanted, ReadPassword, cancel);
         await StartedServer.ReportAsync(layout, served.Listens, $"keys of {user} in {served.Cluster} are served at https://{served.Listens}", cancel);
         Screen.Line("Next:");
-        Screen.Command(OwnCommand.In(layout, "xks store create --hsm-key LABEL"));
+        Screen.Command(OwnCommand.In(layout, "xks key-store create --hsm-key LABEL"));
     }
 
     private static void AddStore(ParseResult parsed)

@@ -14,7 +14,7 @@ internal static class CommandGroups
         ("approve", "Approve a request as an admin"),
         ("status", "Show what runs, and what needs attention"),
         ("doctor", "Check this machine, and say how to fix each fault"),
-        ("backup", "Create, list and test backups"),
+        ("backup", "Create, list and verify backups"),
         ("restore", "Restore a cluster from a backup"),
         ("app", "Manage applications and their credentials"),
     ];
@@ -23,8 +23,8 @@ internal static class CommandGroups
     [
         ("Run", "dev up stop ready logs upgrade job console config connect usage"),
         ("Clusters", "machine cluster hsm store etcd fips ceremony shares certificate"),
-        ("Control", "admin user quorum setting key bundle apply"),
-        ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
+        ("Control", "admin user quorum setting key root-of-trust bundle apply"),
+        ("APIs", "endpoint iam kms xks vault kmip host volume migrate"),
         ("Audit", "trail audit evidence"),
     ];
 

@@ -12,21 +12,21 @@ internal sealed partial record EarlierSpelling
         audit add-receiver | audit receiver create | --name>NAME
         audit list | | --key>--hsm-key
         backup | backup create
-        backup expire | | --from>--repository --including-last>--including-last-of
+        backup expire | backup prune | --from>--repository --including-last>--including-last-of
         backup list | | --from>--repository
-        backup move | | --store>LOCATION
         backup region | backup repository
         backup region expire | backup repository expire | REGION>--region
         backup region keep | backup repository keep | REGION>--region
         backup region list | backup repository list
         backup region store | backup repository set | --store>LOCATION --key>--region-key
         backup region set | backup repository set | REGION>--region --repository>LOCATION --key>--region-key
+        backup test | backup verify
         ceremony certify | | --hsm>--hsm-dir --request>--csr
         ceremony change-passphrase | | --ca>--ca-folder
         ceremony shares | shares create
         certificate renew | | --ca>--ca-folder
         certificate renew-client-ca | cluster client-ca renew | --replace>--replace-anchor
-        certificate renew-cluster | cluster certificate renew
+        certificate renew-cluster | cluster certificate renew | --signed-cert>--certificate
         certificate renew-etcd | etcd certificate renew
         certificate renew-hsms | hsm certificate renew
         certificate renew-roots | ceremony renew
@@ -35,32 +35,39 @@ internal sealed partial record EarlierSpelling
         cluster csr | cluster csr show
         cluster delete | | --cluster>CLUSTER
         cluster describe | cluster list
+        cluster initialize | | --signed-cert>--certificate
         cluster rotate-key | cluster key rotate
         console | console login
-        console oidc | console oidc delete | | --remove
-        console oidc | console oidc set | --issuer>ISSUER --role>--group-role --authority>--ca
+        console oidc | console oidc disable | | --remove
+        console oidc | console oidc enable | --role>--group-role --authority>--ca
         dev | | --label>--token-label
         endpoint certificate | endpoint certificate renew | --name>--host-name
-        endpoint create | | --name>--host-name
+        endpoint create | endpoint enable | --name>--host-name
         endpoint install-certificate | endpoint certificate install | --key>--certificate-key
-        endpoint origins | endpoint origins set | --allow>ORIGIN | --allow --none
-        endpoint origins | endpoint origins show
-        endpoint proxies | endpoint proxies set | --allow>IP | --allow --none
-        endpoint proxies | endpoint proxies show
+        endpoint origins | endpoint cors set | --allow>ORIGIN | --allow --none
+        endpoint origins | endpoint cors list
+        endpoint proxies | endpoint proxy-protocol set | --allow>IP | --allow --none
+        endpoint proxies | endpoint proxy-protocol list
         evidence | evidence create
         fips use | fips enable
         hsm add | hsm create
-        hsm host add | hsm host create | --address>ADDRESS
-        hsm host admit | | --application>FILE
-        hsm host join | | --admission>FILE
-        hsm host leave | | --hsm>HSM
-        hsm host remove | hsm host delete | --address>ADDRESS
+        hsm host | host
+        hsm host add | host create | --address>ADDRESS
+        hsm host admit | hsm admit | --application>FILE
+        hsm host enroll | hsm enroll
+        hsm host join | hsm join | --admission>FILE
+        hsm host leave | hsm leave | --hsm>HSM
+        hsm host remove | host delete | --address>ADDRESS
         hsm remove | hsm delete | --hsm>HSM
         hsm restart | | --hsm>HSM
         hsm set-address | | --hsm>HSM
-        hsm set-root-of-trust | | --hsm>HSM
+        hsm set-root-of-trust | root-of-trust set | --root-of-trust>KIND
         hsm zeroize | | --hsm>HSM
         iam account create | | --number>NUMBER
+        iam api | iam
+        iam api disable | iam disable
+        iam api enable | iam enable
+        iam api show | iam show
         iam end-sessions | iam session revoke
         iam group add | | --group>GROUP
         iam group create | | --group>GROUP
@@ -74,11 +81,13 @@ internal sealed partial record EarlierSpelling
         iam key list | iam access-key list
         iam policy delete | | --name>NAME
         iam policy put | iam policy create | --name>NAME --file>--policy-file
-        iam provider delete | | --issuer>ISSUER
-        iam provider put | iam provider create | --issuer>ISSUER
-        iam role create | | --role>NAME --trust>--trust-policy
+        iam provider | iam oidc-provider
+        iam provider delete | iam oidc-provider delete | --issuer>ISSUER
+        iam provider list | iam oidc-provider list
+        iam provider put | iam oidc-provider create | --issuer>ISSUER
+        iam role create | | --role>NAME --trust>--trust-policy-file
         iam role delete | | --role>NAME
-        iam role update | | --role>NAME --trust>--trust-policy
+        iam role update | iam role set | --role>NAME --trust>--trust-policy-file
         iam user create | | --user>NAME --name>NAME --username>NAME
         iam user delete | | --user>NAME --name>NAME --username>NAME
         init | | --name>--host-name
@@ -88,24 +97,25 @@ internal sealed partial record EarlierSpelling
         kmip list-clients | kmip client list
         kmip list-objects | kmip object list
         kmip list-scopes | kmip scope list
-        kmip move-scope | kmip scope move | --scope>SCOPE --key>--kms-key
-        kmip rename | kmip object rename | --id>ID --name>--new-name
+        kmip move-scope | kmip scope set | --scope>SCOPE --key>--kms-key
+        kmip rename | kmip object rename | --id>ID --name>NEW-NAME
         kmip renew-client | kmip client renew | --name>NAME --client>NAME --certificate>--client-cert
         kmip restore | kmip object restore | --id>ID
         kmip revoke | kmip object revoke | --id>ID
         kmip revoke-client | kmip client revoke | --name>NAME --client>NAME
         kmip serve | kmip enable | --key>--kms-key
         kms access | kms access show
+        kms create | kms enable
         kms domain-keys | kms domain-key list
         kms partner add | kms partner create | --name>NAME --address>--address-file
         kms partner address | kms address export | --file>--out
         kms partner remove | kms partner delete | --name>NAME
-        kms receive-key | kms key receive | --file>FILE
+        kms receive-key | kms key import | --file>FILE
         kms replace-policy | kms policy replace | --key>KEY
         kms restore-records | kms record restore | --from>--from-dir
         kms rotate-key | kms rotate
         kms seed | | --file>FILE
-        kms send-key | kms key send | --key>KEY --address>--address-file --file>--out
+        kms send-key | kms key export | --key>KEY --address>--address-file --file>--out
         kms servers | kms server list
         kms set-aside | kms record set-aside
         kms withdraw | kms server delete | --name>NAME
@@ -114,7 +124,6 @@ internal sealed partial record EarlierSpelling
         migrate kms | | --out>--reverse
         migrate pkcs11 | | --out>--reverse --token>--token-label
         restore | | --from>--repository --key>--region-key --without-region-store>--drill
-        shares replace | | --share-set>FOLDER
         trail follow | | --key>--kms-key --request>--request-id
         trail list | | --key>--kms-key --request>--request-id
         trail verify | | --path>--folder --days>--keep-log-days
@@ -127,16 +136,16 @@ internal sealed partial record EarlierSpelling
         vault delete-token | vault token delete | --name>NAME
         vault rename-secret | vault secret rename | --id>ID
         vault serve | vault enable
-        volume attach | | --file>FILE
-        volume copy | | --file>FILE --key>--kms-key --to>--out
+        volume attach | volume mount | --file>FILE --at>FOLDER
+        volume copy | | --file>FILE --key>--kms-key --to>COPY
         volume create | | --file>FILE --key>--kms-key
         volume describe | volume show | --file>FILE
-        volume detach | | --file>FILE
+        volume detach | volume unmount | --file>FILE
         xks add-credential | xks credential create
-        xks add-store | xks store create | --prefix>PREFIX --key>--hsm-key
-        xks list | xks store list
+        xks add-store | xks key-store create | --prefix>PREFIX --key>--hsm-key
+        xks list | xks key-store list
         xks remove-credential | xks credential delete | --access-key-id>ID
-        xks remove-store | xks store delete | --prefix>PREFIX
+        xks remove-store | xks key-store delete | --prefix>PREFIX
         xks serve | xks enable
         """;
 
@@ -148,7 +157,12 @@ internal sealed partial record EarlierSpelling
         new Dictionary<string, string>
         {
             ["region"] = "backup region",
-            ["host"] = "hsm host",
+            ["host add"] = "hsm host add",
+            ["host remove"] = "hsm host remove",
+            ["host enroll"] = "hsm host enroll",
+            ["host admit"] = "hsm host admit",
+            ["host join"] = "hsm host join",
+            ["host leave"] = "hsm host leave",
             ["kms epochs"] = "kms domain-keys",
             ["cluster create-user"] = "user create",
             ["cluster list-users"] = "user list",

@@ -44,7 +44,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
 
         var optionOfArgument = changes.FirstOrDefault(change => !change.Key.StartsWith('-')).Value;
         List<string> options = [];
-        List<string> arguments = [];
+        List<(int Place, string Value)> arguments = [];
         foreach (var item in typed)
         {
             var name = changes.GetValueOrDefault(item.Name, item.Name);
@@ -52,7 +52,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             var becameArgument = !name.StartsWith('-') && name != item.Name;
             if (item.Name == TypedOption.End)
             {
-                arguments.AddRange(item.Words[1..]);
+                arguments.AddRange(item.Words[1..].Select(word => (command.Arguments.Count, word)));
             }
             else if (optionOfArgument is not null && !item.Name.StartsWith('-'))
             {
@@ -61,7 +61,8 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             else if (becameArgument && item.Value is { } value)
             {
                 // drops the arguments of other rows
-                arguments.AddRange(command.Arguments.Any(argument => argument.Name == name) ? [value] : []);
+                var places = command.Arguments.Index().Where(argument => argument.Item.Name == name);
+                arguments.AddRange(places.Select(place => (place.Index, value)));
             }
             else if (!isKnown || command.Options.Any(option => option.Name == name)) // drops the options of other rows
             {
@@ -69,15 +70,18 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             }
         }
 
-        // After --, a value can't be taken for an option.
-        string[] trailingWords = arguments is [] ? [] : [TypedOption.End, .. arguments];
+        // Options could come in any order, but arguments can't. After --, a value can't be taken for an option.
+        var values = arguments.OrderBy(argument => argument.Place).Select(argument => argument.Value);
+        string[] trailingWords = arguments is [] ? [] : [TypedOption.End, .. values];
         return [.. chosenRow.Present.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. options, .. trailingWords];
     }
 
     /// <summary>Returns the section for the end of a command's help, in which scripts find the earlier options. It is empty if there are none.</summary>
     public static string Describe(Command root, string path)
     {
-        var rows = RowsOf(path);
+        // `endpoint origins` became two commands, and its name is gone. Its --help shows the one without choosers.
+        var renamed = All.FirstOrDefault(row => row.Present == path && row.Choosers is [] && Find(root, row.Earlier) is null);
+        var rows = RowsOf(renamed?.Earlier ?? path);
         var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options);
         var lines = ChangesOf(rows, [.. knownOptions]).Select(change => $"  {change.Key}  now {change.Value}\n").ToList();
         foreach (var row in rows.Where(row => row.Present != path))

@@ -30,9 +30,9 @@ public sealed class ExternalKeyTests : IDisposable
         WritePrivate("env", $"SOFTHSM2_CONF={_scratch["softhsm2.conf"]}\nPKCS11SPY={SoftHsmToken.Module}\nPKCS11SPY_OUTPUT={_scratch["calls"]}");
         var root = Root("pkcs11", UriOf($"token={SoftHsmToken.Label};id=%01", "pkcs11-spy.so"));
         var hsm = site.OnlyHsm().GetProperty("hsm").GetString()!;
-        site.Strongroom(["hsm", "set-root-of-trust", .. root]).MustFail("needs recovery shares");
+        site.Strongroom(SetRoot(root)).MustFail("needs recovery shares");
         site.Strongroom("hsm", "set-root-of-trust", "--external-key", "pkcs11:token=a?pin-value=1").MustFail("pin-source");
-        site.StrongroomWith(_shares, ["hsm", "set-root-of-trust", .. root, .. ShareSet]).MustSucceed();
+        site.StrongroomWith(_shares, [.. SetRoot(root), .. ShareSet]).MustSucceed();
         site.Strongroom("hsm", "set-root-of-trust", "--external-key", UriOf("token=mine;id=%01", "pkcs11-spy.so")).MustFail("present recovery shares");
         site.Strongroom("evidence", "--out", _scratch["evidence"], "--as-password-file", Path.Combine(site.Dir, "customer", "admin.password"));
         Assert.Contains($"id=%01 can open {hsm}", File.ReadAllText(_scratch["evidence/evidence.html"]), StringComparison.Ordinal);
@@ -106,10 +106,10 @@ public sealed class ExternalKeyTests : IDisposable
             var arn = other.Aws("print(kms.create_key()['KeyMetadata']['Arn'])");
             WritePrivate("env", other.Lines("STRONGROOM_PKCS11_CONFIG"));
             var token = $"pkcs11:token={other.TokenLabel};id=%01?module-path={other.Module}&pin-source={_scratch["pin"]}";
-            other.StrongroomWith(_shares, ["hsm", "set-root-of-trust", .. Root("pkcs11", token), .. ShareSet]).MustFail("can't unseal itself");
+            other.StrongroomWith(_shares, [.. SetRoot(Root("pkcs11", token)), .. ShareSet]).MustFail("can't unseal itself");
             WritePrivate("env", other.Lines("AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY") + $"AWS_CA_BUNDLE={_scratch["ca.crt"]}");
             File.Copy(other.Variables["AWS_CA_BUNDLE"], _scratch["ca.crt"]);
-            other.StrongroomWith(_shares, ["hsm", "set-root-of-trust", .. Root("kms", arn), .. ShareSet]).MustFail("can't unseal itself");
+            other.StrongroomWith(_shares, [.. SetRoot(Root("kms", arn)), .. ShareSet]).MustFail("can't unseal itself");
 
             Assert.Contains("unseal each other", Init(site, arn).MustSucceed().Errors, StringComparison.Ordinal);
             WaitForStates(site, "kms active", "kms active");
@@ -215,6 +215,9 @@ public sealed class ExternalKeyTests : IDisposable
     private string UriOf(string key, string module) => $"pkcs11:{key}?module-path={ModulePath(module)}&pin-source={_scratch["pin"]}";
 
     private string[] Root(string kind, string key) => ["--root-of-trust", kind, "--external-key", key, "--external-key-env", _scratch["env"]];
+
+    // This command takes the kind as an argument, without --root-of-trust.
+    private static string[] SetRoot(string[] root) => ["root-of-trust", "set", .. root[1..]];
 
     private void WritePrivate(string name, string text) =>
         File.SetUnixFileMode(_scratch.Write(name, text + "\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite);

@@ -37,15 +37,15 @@ public sealed class LuksTests : IDisposable
         mkdir data
         volume() { "$PROGRAMS/strongroom" volume "$@"; }
         volume create --file luks.volume --size 64M --key test
-        volume attach --file luks.volume --at data
+        volume mount luks.volume data
         grep '^/dev/mapper/vol-.* /mnt/data ext4' /proc/mounts
         echo 'for our eyes only' >data/file
-        volume detach --file luks.volume
+        volume unmount luks.volume
         echo "in the clear: $(grep --text --count 'for our eyes only' luks.volume), open: $(ls /dev/mapper | grep --count vol-)"
-        volume copy --file luks.volume --to copy.volume
-        volume attach --file copy.volume --at data
+        volume copy luks.volume copy.volume
+        volume mount copy.volume data
         cat data/file
-        volume detach --file copy.volume
+        volume unmount copy.volume
         echo o >/proc/sysrq-trigger
         sleep 60
 

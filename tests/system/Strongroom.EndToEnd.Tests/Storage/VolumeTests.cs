@@ -145,7 +145,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         Assert.Contains("\na copy under another key\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("\nwritten before it was killed\n", run.Output, StringComparison.Ordinal);
         Assert.EndsWith("\nopened by hand\n", run.Output, StringComparison.Ordinal);
-        Assert.Contains("already attached", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("already mounted", run.Errors, StringComparison.Ordinal);
         Assert.Equal(2, run.Errors.Split("AccessDeniedException").Length - 1);
     }
 

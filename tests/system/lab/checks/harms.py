@@ -203,8 +203,8 @@ def use_external_key(scene: Scene, machine: Machine) -> None:
     machine.run("strongroom quickstart --dir /srv/other")
     machine.run(". other/env; umask 77; env | grep -E '^AWS_(ENDPOINT_URL|ACCESS_KEY_ID|SECRET_ACCESS_KEY|CA_BUNDLE)=' >key.env")
     machine.variables["EXTERNAL"] = find(r'"Arn": "(.*)"', machine.run(". other/env; aws kms create-key"))
-    options = f"--root-of-trust kms --share-set {VAULT}/shares --external-key $EXTERNAL --external-key-env /srv/key.env"
-    scene.lab.admins.run(machine, f"strongroom hsm set-root-of-trust {options}", scene.lab.shares * 2)
+    options = f"kms --share-set {VAULT}/shares --external-key $EXTERNAL --external-key-env /srv/key.env"
+    scene.lab.admins.run(machine, f"strongroom root-of-trust set {options}", scene.lab.shares * 2)
 
 
 def use_other_shares(scene: Scene, machine: Machine) -> None:

@@ -69,7 +69,7 @@ internal static class RootRules
                 FindingKind.WeakRoot,
                 hsm.Hsm,
                 $"{hsm.Hsm}: its root of trust is weaker than that of the cluster's other HSMs. Anyone who copies its directory has the cluster's keys",
-                facts.CommandFor(hsm, "hsm set-root-of-trust", "--root-of-trust", RootsOfTrust.Passphrase)
+                facts.CommandToSetRoot(hsm, RootsOfTrust.Passphrase)
             );
         }
         else
@@ -86,14 +86,14 @@ internal static class RootRules
         {
             yield return Weak(
                 "is bound to no PCR, so any system that boots on this machine can get its secret from the TPM",
-                facts.CommandFor(hsm, "hsm set-root-of-trust", "--pcrs", "7")
+                facts.CommandToSetRoot(hsm, "--pcrs", "7")
             );
         }
         else if (unmeasuredPcrs is [_, ..])
         {
             yield return Weak(
                 $"is bound to PCR {string.Join(", ", unmeasuredPcrs)}, into which this machine measures nothing",
-                $"Choose other PCRs (docs/operate/roots-of-trust.md): {facts.CommandFor(hsm, "hsm set-root-of-trust", "--pcrs", "LIST")}"
+                $"Choose other PCRs (docs/operate/roots-of-trust.md): {facts.CommandToSetRoot(hsm, "--pcrs", "LIST")}"
             );
         }
 

@@ -50,7 +50,7 @@ public static class NextCommand
     public static string ToSealAgain(string directory, HsmStatus hsm)
     {
         string[] shares = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : [];
-        return In(directory, "hsm set-root-of-trust", ["--cluster", hsm.Cluster, hsm.Hsm, .. shares]);
+        return In(directory, "root-of-trust set", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. shares]);
     }
 
     // Whether another HSM, server, backup or machine may have commits that the HSM's store lacks. Only the status of

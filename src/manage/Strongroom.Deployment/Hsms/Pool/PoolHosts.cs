@@ -76,6 +76,8 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         _file.Change(record =>
             record.Hsms.Any(placed => placed.Hsm == hsm) ? record : record with { Hsms = [.. record.Hsms, new PoolHsm(hsm, cluster.Cluster, host.Address)] }
         );
+
+        // The other machine may run an earlier release, so all remote commands keep the first released spelling.
         string[] enroll =
         [
             "strongroom",

@@ -29,7 +29,7 @@ public static class SharesJob
         {
             throw new RefusalException(
                 $"The root of trust of {unfit.Hsm} is {unfit.RootOfTrust}, so only its own machine can change it.",
-                OwnCommand.In(run.Layout, "hsm set-root-of-trust", unfit.Hsm, "--share-set", setFile)
+                OwnCommand.In(run.Layout, "root-of-trust set", "--hsm", unfit.Hsm, "--share-set", setFile)
             );
         }
 

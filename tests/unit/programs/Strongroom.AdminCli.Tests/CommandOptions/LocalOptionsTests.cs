@@ -120,8 +120,8 @@ public sealed class LocalOptionsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("origins", "https://app.example")]
-    [InlineData("proxies", "10.0.1.0/24")]
+    [InlineData("cors", "https://app.example")]
+    [InlineData("proxy-protocol", "10.0.1.0/24")]
     public async Task Endpoint_shows_the_list_that_was_set(string list, string entry)
     {
         new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
@@ -129,15 +129,15 @@ public sealed class LocalOptionsTests : IDisposable
 
         await Assert.ThrowsAsync<RefusalException>(() => RunAsync("endpoint", list, "set"));
 
-        Assert.Equal(entry, (string?)Assert.Single(JsonNode.Parse(await RunAsync("endpoint", list, "show", "--json"))!.AsArray()));
+        Assert.Equal(entry, (string?)Assert.Single(JsonNode.Parse(await RunAsync("endpoint", list, "list", "--json"))!.AsArray()));
     }
 
     [Fact]
-    public async Task Iam_api_show_prints_json()
+    public async Task Iam_show_prints_json()
     {
         new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
 
-        var shown = JsonNode.Parse(await RunAsync("iam", "api", "show", "--json"))!;
+        var shown = JsonNode.Parse(await RunAsync("iam", "show", "--json"))!;
 
         Assert.False((bool)shown["enabled"]!);
         Assert.EndsWith(":user/admin", (string?)Assert.Single(shown["writers"]!.AsArray()), StringComparison.Ordinal);

@@ -119,13 +119,13 @@ public sealed class IamCommandTests : IDisposable
         await File.WriteAllTextAsync(_folder["keys"], Keys, TestContext.Current.CancellationToken);
         await RunAsync($"account create {Account}");
         await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust-policy trust");
-        await ChangeAsync("role update job --longest-session 4000", "provider create https://ci.test --audience a --keys keys");
+        await ChangeAsync("role set job --longest-session 4000", "oidc-provider create https://ci.test --audience a --keys keys");
         await ChangeAsync("policy create g --group team --policy-file listing", "policy create r --role job --policy-file listing");
 
         Assert.EndsWith($"\n{Account}", await RunAsync("account list"), StringComparison.Ordinal);
         Assert.Equal($"group account users policies\nteam {Account} app g", await RunAsync("group list"));
         Assert.EndsWith($"\nr role job {Account}\ng group team {Account}", await RunAsync("policy list"), StringComparison.Ordinal);
-        Assert.Equal($"provider audiences keys\narn:aws:iam::{Account}:oidc-provider/ci.test a stored", await RunAsync("provider list"));
+        Assert.Equal($"provider audiences keys\narn:aws:iam::{Account}:oidc-provider/ci.test a stored", await RunAsync("oidc-provider list"));
         Assert.Equal("team", (string?)(await FindAsync("group"))["group"]);
         Assert.Equal(Stored.FindRole(Account, "job").Created, (DateTimeOffset)(await FindAsync("role"))["created"]!);
 
@@ -133,7 +133,7 @@ public sealed class IamCommandTests : IDisposable
         Assert.Equal($"group account users policies\nteam {Account}", await RunAsync("group list"));
         Assert.Equal($"role longest session policies\narn:aws:iam::{Account}:role/job 4000 s", await RunAsync("role list"));
 
-        await ChangeAsync("group delete team", "role delete job", "provider delete https://ci.test", "user delete app");
+        await ChangeAsync("group delete team", "role delete job", "oidc-provider delete https://ci.test", "user delete app");
         Assert.Empty(Stored.AllGroups());
         Assert.Empty(Stored.AllRoles());
         Assert.Empty(Stored.AllProviders());
@@ -178,7 +178,7 @@ public sealed class IamCommandTests : IDisposable
         // Returns the stored audience, and the kinds of trust that are stored with it.
         async Task<string> PutAsync(string options)
         {
-            var printed = await RunAsync($"provider create {url} {options}");
+            var printed = await RunAsync($"oidc-provider create {url} {options}");
             var provider = Assert.Single(Stored.AllProviders());
             Assert.Equal(provider.Keys is null, printed.Contains("keys can't be fetched", StringComparison.Ordinal));
             var keys = provider.Keys is null ? "" : " keys";
@@ -216,7 +216,7 @@ public sealed class IamCommandTests : IDisposable
             }
         );
 
-        Assert.StartsWith("The IAM API is on.", await RunAsync("api show"), StringComparison.Ordinal);
+        Assert.StartsWith("The IAM API is on.", await RunAsync("show"), StringComparison.Ordinal);
         Assert.True((bool)JsonNode.Parse((await Printed.RunAsync(_folder.Path, "iam api show --json")).Results)!["enabled"]!);
         Assert.Contains("the IAM API is always on.", (await Printed.RunAsync(_folder.Path, "iam api disable")).Errors, StringComparison.Ordinal);
     }

@@ -8,8 +8,8 @@ $ strongroom volume create small.volume --size 63M --kms-key $KEY
 # One of these kinds is not the default of this machine.
 $ strongroom volume create first.volume --size 64M --kms-key $KEY --kind ext4
 ok {VOLUME} in first.volume
-volume attach
-first.volume --at /mnt
+volume mount
+first.volume /mnt
 ! grant
 $ head -c 4096 first.volume | tr -d '\000\n '
 "id":"$VOLUME"

@@ -43,9 +43,9 @@ public sealed class ConsoleSettingCommandsTests
         );
         Assert.Equal(
             $"{Serves}\nRegister this redirect URI at the provider: https://tools.test/hsm/login/callback",
-            await ChangeAsync($"oidc set {provider.Issuer} --client-id id --group-role b=second --group-role a=first", enabled with { Provider = provider })
+            await ChangeAsync($"oidc enable --issuer {provider.Issuer} --client-id id --group-role b=second --group-role a=first", enabled with { Provider = provider })
         );
-        Assert.Equal(Serves, await ChangeAsync("oidc delete", enabled));
+        Assert.Equal(Serves, await ChangeAsync("oidc disable", enabled));
 
         await File.WriteAllTextAsync(ConsoleProgram.LogFile(layout), "line\n", Cancel);
         Assert.Equal("console line", await RunAsync("logs --hsm console"));

@@ -1,4 +1,4 @@
-$ strongroom vault list
+$ strongroom vault token list
 2> does not serve Vault's clients yet.
 [exit 1]
 $ strongroom vault enable --port 2226
@@ -25,10 +25,10 @@ $ kms CreateKey '{"KeySpec": "ECC_NIST_P256", "KeyUsage": "SIGN_VERIFY"}'
 $ strongroom vault secret create 1 --mount late --kms-key $SIGNING_KEY
 2> The secret has no data key yet. The KMS refused
 2> Back up the KMS after that read
-$ strongroom vault list
+$ strongroom vault secret list
 late/1 $SIGNING_KEY not read yet
 $ strongroom vault secret create 1 --mount late --kms-key $KEY
-$ strongroom vault list
+$ strongroom vault secret list
 late/1 $KEY not read yet
 
 # Until its first read, a secret can get another KMS key. Its former data key is kept.
@@ -36,7 +36,7 @@ $ kms CreateKey
 "KeyId": "{OTHER_KEY}"
 $ strongroom vault secret create 1 --mount late --kms-key $OTHER_KEY
 ! no data key yet
-$ strongroom vault list
+$ strongroom vault secret list
 retired/replaced-… $KEY retired
 late/1 $OTHER_KEY not read yet
 $ strongroom vault secret rename 1 --mount late --new-mount retired --new-id late
@@ -99,7 +99,7 @@ $ strongroom vault list --json
 $ strongroom vault secret rename 2 --mount billing --new-mount retired
 2> The secret is retired
 ! cancel-key-deletion
-$ strongroom vault list
+$ strongroom vault secret list
 retired/2 …$KEY retired
 $ strongroom vault secret rename 2 --mount retired --new-id 3
 ok programs read it at /v1/retired/data/3
@@ -119,13 +119,13 @@ $ until vault $VAULT/billing/data/2 $TOKEN
 $ strongroom vault token delete db3
 2> There is no token db3.
 [exit 1]
-$ strongroom vault list
+$ strongroom vault token list
 db2 shop
 ! db3
 
 $ strongroom iam user create former-reader
 $ strongroom vault token create db4 --user former-reader
 $ strongroom iam user delete former-reader
-$ strongroom vault list
+$ strongroom vault token list
 db4 deleted
 $ strongroom vault token delete db4

@@ -26,17 +26,17 @@ public sealed class EarlierSpellingTests
     [InlineData("backup --json", "backup create --json")]
     [InlineData("--dir d backup --out list", "backup create --dir d --out list")]
     [InlineData("-d:d backup --out --help", "backup create --dir d --out --help")]
-    [InlineData("backup --cluster c test", "backup test --cluster c")]
+    [InlineData("backup --cluster c test", "backup verify --cluster c")]
     [InlineData("backup --json --dir d list --from r", "backup list --json --dir d --repository r")]
     [InlineData("console --user enable", "console login --user enable")]
-    [InlineData("console oidc --remove", "console oidc delete")]
-    [InlineData("console oidc --issuer i --remove true --role a=b", "console oidc delete")]
-    [InlineData("console oidc --remove=false --issuer i --role:a=b", "console oidc set i --group-role a=b")]
-    [InlineData("console oidc --issuer --remove", "console oidc set -- --remove")]
-    [InlineData("endpoint origins", "endpoint origins show")]
-    [InlineData("endpoint origins --allow show", "endpoint origins set show")]
-    [InlineData("endpoint proxies --as alice", "endpoint proxies show")]
-    [InlineData("endpoint proxies --none --token t", "endpoint proxies set --none --token-file t")]
+    [InlineData("console oidc --remove", "console oidc disable")]
+    [InlineData("console oidc --issuer i --remove true --role a=b", "console oidc disable")]
+    [InlineData("console oidc --remove=false --issuer i --role:a=b", "console oidc enable --issuer i --group-role a=b")]
+    [InlineData("console oidc --issuer --remove", "console oidc enable --issuer --remove")]
+    [InlineData("endpoint origins", "endpoint cors list")]
+    [InlineData("endpoint origins --allow show", "endpoint cors set show")]
+    [InlineData("endpoint proxies --as alice", "endpoint proxy-protocol list")]
+    [InlineData("endpoint proxies --none --token t", "endpoint proxy-protocol set --none --token-file t")]
     [InlineData("endpoint certificate --name a --name=b", "endpoint certificate renew --host-name a --host-name b")]
     [InlineData("kms access --json alias/a", "kms access show alias/a --json")]
     [InlineData("kms --dir d epochs", "kms domain-key list --dir d")]
@@ -47,8 +47,8 @@ public sealed class EarlierSpellingTests
     [InlineData("iam user create --name create", "iam user create create")]
     [InlineData("iam policy put --username u --name p --file f", "iam policy create p --user u --policy-file f")]
     [InlineData("iam policy create --name p --file f", "iam policy create p --policy-file f")]
-    [InlineData("iam provider delete --issuer:https://a:1/b=c", "iam provider delete https://a:1/b=c")]
-    [InlineData("xks add-store --key a b --prefix p", "xks store create p --hsm-key a b")]
+    [InlineData("iam provider delete --issuer:https://a:1/b=c", "iam oidc-provider delete https://a:1/b=c")]
+    [InlineData("xks add-store --key a b --prefix p", "xks key-store create p --hsm-key a b")]
     [InlineData("region store --region r --store s --key k", "backup repository set s --region r --region-key k")]
     [InlineData("backup region set r --repository s --region-key k", "backup repository set s --region r --region-key k")]
     [InlineData("backup region set --repository s --region-key k", "backup repository set s --region-key k")]
@@ -56,12 +56,20 @@ public sealed class EarlierSpellingTests
     [InlineData("region keep --region r --cluster c", "backup repository keep --region r --cluster c")]
     [InlineData("iam key -d list delete --access-key-id i", "iam access-key delete i --dir list")]
     [InlineData("iam key create --name u", "iam access-key create --user u")]
-    [InlineData("endpoint proxies set --allow a --allow=b", "endpoint proxies set a b")]
+    [InlineData("endpoint proxy-protocol set --allow a --allow=b", "endpoint proxy-protocol set a b")]
     [InlineData("machine set-address --address ::1", "machine set-address ::1")]
-    [InlineData("shares replace --share-set f", "shares replace f")]
-    [InlineData("host join --admission f --sha256 0", "hsm host join f --sha256 0")]
-    [InlineData("host leave --hsm h", "hsm host leave h")]
-    [InlineData("host enroll --cluster c --hsm h --listen ::1", "hsm host enroll --cluster c --hsm h --address ::1")]
+    [InlineData("host join --admission f --sha256 0", "hsm join f --sha256 0")]
+    [InlineData("host leave --hsm h", "hsm leave h")]
+    [InlineData("host enroll --cluster c --hsm h --listen ::1", "hsm enroll --cluster c --hsm h --address ::1")]
+    [InlineData("hsm host --dir d leave --hsm h", "hsm leave h --dir d")]
+    [InlineData("host --dir d remove --address ::1", "host delete ::1 --dir d")]
+    [InlineData("hsm set-root-of-trust --root-of-trust tpm2 --hsm h", "root-of-trust set tpm2 --hsm h")]
+    [InlineData("iam api --dir d enable", "iam enable --dir d")]
+    [InlineData("kmip rename --name a --id i --name b", "kmip object rename i a b")]
+    [InlineData("volume attach --file f --at d", "volume mount f d")]
+    [InlineData("volume attach --at d --file f", "volume mount f d")]
+    [InlineData("volume copy --to c --key k --file f", "volume copy f c --kms-key k")]
+    [InlineData("vault list --json", "vault list --json")]
     [InlineData("volume list --file f", "volume show f")]
     [InlineData("migrate pkcs11 --module m --out --token t", "migrate pkcs11 --module m --reverse --token-label t")]
     [InlineData("restore --from r --store etcd --without-region-store", "restore --repository r --store etcd --drill")]
@@ -106,7 +114,9 @@ public sealed class EarlierSpellingTests
                 .FirstOrDefault(line => line.StartsWith($"  {one.Option} ", StringComparison.Ordinal));
             var target = change?.Split(' ')[^1] ?? one.Option;
             string[] given = target.StartsWith('-') ? [target, "true"] : ["true"];
-            var present = RealCommands.Root.Parse([.. name.Split(' '), .. given, .. chooser]);
+            var isSecondArgument = command.Command.Arguments.Skip(1).Any(argument => argument.Name == target);
+            string[] first = isSecondArgument ? ["first"] : [];
+            var present = RealCommands.Root.Parse([.. name.Split(' '), .. first, .. given, .. chooser]);
 
             Assert.Empty(present.UnmatchedTokens);
             Assert.Contains($"{target}=true", Describe(present), StringComparison.Ordinal);
@@ -119,7 +129,7 @@ public sealed class EarlierSpellingTests
                     ]
             )
             {
-                Assert.Equal(Describe(present), Describe(RealCommands.Parse([.. path, .. chooser, .. typed])));
+                Assert.Equal(Describe(present), Describe(RealCommands.Parse([.. path, .. first, .. chooser, .. typed])));
             }
         });
     }
@@ -146,6 +156,8 @@ public sealed class EarlierSpellingTests
     [InlineData("console oidc -h", "console oidc")]
     [InlineData("iam key --help", "iam access-key")]
     [InlineData("region --help", "backup repository")]
+    [InlineData("iam api --help", "iam")]
+    [InlineData("hsm host --help", "host")]
     [InlineData("hsm add --help", "hsm create")]
     [InlineData("hsm remove --hsm h --help", "hsm delete")]
     public void Help_is_that_of_the_group_or_of_the_present_command(string typed, string shown)
@@ -162,6 +174,7 @@ public sealed class EarlierSpellingTests
     [InlineData("iam key lsit")]
     [InlineData("hsm set-root-of-trust --hsm")]
     [InlineData("hsm set-root-of-trust --hsm=")]
+    [InlineData("hsm set-root-of-trust --root-of-trust")]
     [InlineData("cluster delete --yes --cluster")]
     [InlineData("iam user create --usr")]
     [InlineData("iam user create --user a --name b")]
@@ -170,8 +183,13 @@ public sealed class EarlierSpellingTests
 
     [Theory]
     [InlineData("backup create", "backup")]
-    [InlineData("hsm host create", "hsm host add")]
-    [InlineData("console oidc delete", "console oidc")]
+    [InlineData("backup verify", "backup test")]
+    [InlineData("host create", "hsm host add")]
+    [InlineData("hsm enroll", "hsm host enroll")]
+    [InlineData("root-of-trust set", "hsm set-root-of-trust")]
+    [InlineData("endpoint cors set", "endpoint origins")]
+    [InlineData("kms enable", "kms create")]
+    [InlineData("console oidc disable", "console oidc")]
     [InlineData("backup repository set", "backup region store")]
     [InlineData("iam access-key create", "iam key create")]
     [InlineData("ceremony renew", "certificate renew-roots")]

@@ -12,13 +12,13 @@ public sealed class GrammarTests
 
     // Add a verb only if no common one says what the command does.
     private const string Verbs = """
-        create list show delete enable disable set update export install renew revoke rotate rename restore replace move copy verify follow
-        accept activate admit attach cancel certify continue detach distrust enroll expire initialize invite join keep
-        leave login receive recover request restart seed send test trust zeroize
+        create list show delete enable disable set export import install renew revoke rotate rename restore replace move copy verify follow
+        accept activate admit cancel certify enroll expire initialize invite join keep
+        leave login mount prune recover request restart resume seed trust unmount untrust zeroize
         """;
 
     // Don't add to these: in a new command, the noun is a group, as in `cluster key rotate`.
-    private const string Compounds = "change-passphrase change-password set-address set-aside set-root-of-trust";
+    private const string Compounds = "change-passphrase change-password set-address set-aside";
 
     // The last word names a shell, a source or a program.
     private static readonly string[] WithChoice = ["completion ", "migrate ", "config "];
@@ -37,7 +37,6 @@ public sealed class GrammarTests
         ["--out"] = "FILE FOLDER",
         ["--result"] = "CKR RESULT",
         ["--since"] = "DATE TIME",
-        ["--to"] = "ADDRESS HOST:PORT",
         ["--token-label"] = "LABEL TEXT",
         ["--until"] = "DATE TIME",
         ["--user"] = "NAME USER",
@@ -65,7 +64,7 @@ public sealed class GrammarTests
         var verbs = Verbs.Split(' ', '\n');
         var compounds = RealCommands.Visible.Where(one => one.Value.Name.Contains('-', StringComparison.Ordinal));
         var withVerb = compounds
-            .Where(one => !HasChoice(one.Key))
+            .Where(one => !HasChoice(one.Key) && one.Key != "root-of-trust") // Here, trust is a noun.
             .Select(one => one.Value)
             .Where(command => command.Subcommands.Count == 0 || command.Name.Split('-').Any(verbs.Contains));
 
@@ -89,7 +88,7 @@ public sealed class GrammarTests
 
     [Fact]
     public void Name_of_the_thing_is_an_argument() =>
-        Assert.All(Commands.Where(one => Regex.IsMatch(one.Key, " (create|update|delete|rename)$") && one.Key != "cluster create"), one =>
+        Assert.All(Commands.Where(one => Regex.IsMatch(one.Key, " (create|delete|rename)$") && one.Key != "cluster create"), one =>
         {
             var names = one.Value.Options.Select(option => option.Name);
             Assert.Empty(names.Intersect(["--name", "--id", "--file", $"--{one.Key.Split(' ')[^2]}"]));
@@ -99,7 +98,7 @@ public sealed class GrammarTests
     public void Noun_with_create_has_list()
     {
         // These create files for the user, or the only one of its kind. None has `delete`.
-        string[] exceptions = ["bundle", "ceremony", "endpoint", "evidence", "kms", "shares", "volume"];
+        string[] exceptions = ["bundle", "ceremony", "evidence", "shares", "volume"];
         static bool Has(string noun, string verb) => RealCommands.Visible.ContainsKey($"{noun} {verb}");
 
         Assert.Equal(exceptions, RealCommands.Visible.Keys.Where(noun => Has(noun, "create") && !Has(noun, "list")).Order());

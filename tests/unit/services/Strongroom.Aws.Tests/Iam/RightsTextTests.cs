@@ -24,7 +24,7 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("console enable", "settings/new-console-proxies {'name':'new-console-proxies','value':'<--proxy|a|b>'}"),
         (
             "console oidc set",
-            "shared-settings/console {'provider':{'issuer':'<ISSUER|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
+            "shared-settings/console {'provider':{'issuer':'<--issuer|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
                 + "'client_secret':<--client-secret-file|'hidden1'|'hidden2'>,'groups_claim':'<--groups-claim|a|b>','name_claim':'<--name-claim|a|b>',"
                 + $"'authorities':'<--ca|{Ca()}|{Ca()}>',"
                 + "'roles':[{'group':'<--group-role|a|b>','role_id':'<--group-role|a|b>'}]}}"

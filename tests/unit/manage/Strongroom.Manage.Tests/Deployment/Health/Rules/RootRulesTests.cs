@@ -28,7 +28,7 @@ public sealed class RootRulesTests
     [Fact]
     public void Weak_root_is_named_with_the_command_that_repairs_it()
     {
-        const string Set = "strongroom hsm set-root-of-trust --dir /d --cluster c h";
+        const string Set = "strongroom root-of-trust set --dir /d --cluster c --hsm h";
         var pcrs = new Dictionary<string, bool>
         {
             ["4"] = false,
@@ -49,8 +49,8 @@ public sealed class RootRulesTests
     }
 
     [Theory]
-    [InlineData(HsmRunState.Active, RootsOfTrust.Tpm, "strongroom hsm set-root-of-trust --dir /d --cluster c h")]
-    [InlineData(HsmRunState.Active, RootsOfTrust.TpmAndPassphrase, "strongroom hsm set-root-of-trust --dir /d --cluster c h --shares")]
+    [InlineData(HsmRunState.Active, RootsOfTrust.Tpm, "strongroom root-of-trust set --dir /d --cluster c --hsm h")]
+    [InlineData(HsmRunState.Active, RootsOfTrust.TpmAndPassphrase, "strongroom root-of-trust set --dir /d --cluster c --hsm h --shares")]
     [InlineData(HsmRunState.Sealed, RootsOfTrust.Tpm, null)]
     public void Unsealed_hsm_without_its_TPM_is_sealed_to_it_again(HsmRunState state, string root, string? command)
     {

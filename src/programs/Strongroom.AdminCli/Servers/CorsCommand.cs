@@ -4,8 +4,8 @@ using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.AdminCli.Servers;
 
-/// <summary>The group <c>endpoint origins</c> shows and sets the web pages that may call the endpoint from a browser.</summary>
-internal static class OriginsCommand
+/// <summary>The group <c>endpoint cors</c> lists and sets the web pages that may call the endpoint from a browser.</summary>
+internal static class CorsCommand
 {
     private static readonly Argument<string[]> Origins = new("ORIGIN")
     {
@@ -17,21 +17,21 @@ internal static class OriginsCommand
 
     public static Command Create() =>
         ExampleHelp.Group(
-            "origins",
+            "cors",
             "Manage the web pages that may call the endpoint from a browser (CORS).",
             DeploymentCommand.Create(
                 "set",
                 "Set the web pages that may call the endpoint from a browser (CORS).",
-                "strongroom endpoint origins set https://app.example",
+                "strongroom endpoint cors set https://app.example",
                 Set,
                 Origins,
                 None
             ),
             DeploymentCommand.Create(
-                "show",
-                "Show the web pages that may call the endpoint.",
-                "strongroom endpoint origins show",
-                Show,
+                "list",
+                "List the web pages that may call the endpoint.",
+                "strongroom endpoint cors list",
+                List,
                 CommandLineOptions.Json
             )
         );
@@ -48,10 +48,10 @@ internal static class OriginsCommand
         }
 
         new EndpointSetup(layout, TimeProvider.System).AllowOrigins(origins);
-        Show(parsed);
+        List(parsed);
     }
 
-    private static void Show(ParseResult parsed)
+    private static void List(ParseResult parsed)
     {
         var origins = (new EndpointFiles(parsed.Layout()).Read() ?? throw EndpointFiles.Missing(parsed.Layout())).AllOrigins;
         Results.PrintList(parsed, origins, "Web pages that may call the endpoint", "No web page may call the endpoint.");

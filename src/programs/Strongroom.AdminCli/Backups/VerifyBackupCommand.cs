@@ -9,8 +9,8 @@ using Strongroom.Deployment.Backups.TestRestore;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom backup test</c> shows that the newest backup can be restored, and that its keys work.</summary>
-internal static class BackupTestCommand
+/// <summary><c>strongroom backup verify</c> shows that the newest backup can be restored, and that its keys work.</summary>
+internal static class VerifyBackupCommand
 {
     private static readonly Option<string?> User = new("--user")
     {
@@ -31,9 +31,9 @@ internal static class BackupTestCommand
 
     public static Command Create() =>
         DeploymentCommand.Create(
-            "test",
+            "verify",
             "Restore the newest backup from the backup repository into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence create`.",
-            "strongroom backup test --as alice --as bob --user web",
+            "strongroom backup verify --as alice --as bob --user web",
             RunAsync,
             [ClusterCommand.Cluster, .. RootsOption.All, .. CommandApprovals.PasswordOptions, User, PasswordFile, ClientCertificate, ClientKey]
         );

@@ -2,8 +2,8 @@ using Strongroom.Deployment.Hsms.Pool;
 
 namespace Strongroom.AdminCli.Hsms;
 
-/// <summary><c>strongroom hsm host create</c>, <c>list</c> and <c>delete</c> manage the other machines on which the API operation CreateHsm can create HSMs.</summary>
-internal static class PoolCommands
+/// <summary><c>strongroom host create</c>, <c>list</c> and <c>delete</c> manage the other machines on which the API operation CreateHsm can create HSMs.</summary>
+internal static class HostCommands
 {
     private static readonly Argument<string> Address = new("ADDRESS") { Description = "IP address of that machine, at which applications reach its HSMs" };
     private static readonly Option<string> Reach = NewOption.Required(
@@ -21,11 +21,21 @@ internal static class PoolCommands
     private static readonly Option<string> Certificate = NewOption.Required("--etcd-cert", "on that machine: its certificate for etcd (PEM)", "FILE");
     private static readonly Option<string> Key = NewOption.Required("--etcd-key", "on that machine: the certificate's key (PEM)", "FILE");
 
-    public static Command Add() =>
+    public static Command Create() =>
+        ExampleHelp.Group(
+            "host",
+            "Offer other machines to the CloudHSM API, which then creates HSMs on them (docs/operate/etcd.md).",
+            "strongroom host list",
+            Add(),
+            List(),
+            Remove()
+        );
+
+    private static Command Add() =>
         DeploymentCommand.Create(
             "create",
             "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have the root of trust file. Strongroom must be installed there, and this user must be allowed to run it.",
-            "strongroom hsm host create 10.0.0.12 --zone b --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
+            "strongroom host create 10.0.0.12 --zone b --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
             AddAsync,
             Address,
             HsmMembersCommand.Zone,
@@ -36,17 +46,17 @@ internal static class PoolCommands
             Key
         );
 
-    public static Command List() =>
+    private static Command List() =>
         DeploymentCommand.Create(
             "list",
             "List the other machines on which the CloudHSM API creates HSMs.",
-            "strongroom hsm host list",
+            "strongroom host list",
             ListHosts,
             CommandLineOptions.Json
         );
 
-    public static Command Remove() =>
-        DeploymentCommand.Create("delete", "Stop creating HSMs on a machine.", "strongroom hsm host delete 10.0.0.12", RemoveHost, Address);
+    private static Command Remove() =>
+        DeploymentCommand.Create("delete", "Stop creating HSMs on a machine.", "strongroom host delete 10.0.0.12", RemoveHost, Address);
 
     private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -65,7 +75,7 @@ internal static class PoolCommands
         Screen.Done($"HSMs in zone {host.Zone} are made on {host.Address}");
         foreach (var cluster in hosts.Attended)
         {
-            Screen.Warning($"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom hsm host enroll`.");
+            Screen.Warning($"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom hsm enroll`.");
         }
     }
 

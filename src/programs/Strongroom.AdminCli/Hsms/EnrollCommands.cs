@@ -16,15 +16,15 @@ using Strongroom.Pkcs11;
 namespace Strongroom.AdminCli.Hsms;
 
 /// <summary>
-/// <c>strongroom hsm host</c> adds an HSM on another machine to a cluster whose records are in etcd. Each command prints the
-/// next command, which runs on the other machine.
+/// <c>strongroom hsm enroll</c>, <c>admit</c>, <c>join</c> and <c>leave</c> add and remove an HSM on another machine,
+/// for a cluster whose records are in etcd. Each command prints the next command, which runs on the other machine.
 /// </summary>
-internal static class HostCommand
+internal static class EnrollCommands
 {
     private static readonly Option<string> Cluster = NewOption.Required("--cluster", "the cluster that the new HSM will join", "CLUSTER");
     private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id; a new HSM gets a random one by default", HelpName = "HSM" };
-    private static readonly Argument<string> Application = new("FILE") { Description = "what `hsm host enroll` wrote on the new machine" };
-    private static readonly Argument<string> Admission = new("FILE") { Description = "what `hsm host admit` wrote on a machine of the cluster" };
+    private static readonly Argument<string> Application = new("FILE") { Description = "what `hsm enroll` wrote on the new machine" };
+    private static readonly Argument<string> Admission = new("FILE") { Description = "what `hsm admit` wrote on a machine of the cluster" };
     private static readonly Option<string> Sha256 = NewOption.Required("--sha256", "SHA-256 of that file, as shown on the machine that wrote it", "HEX");
     private static readonly Option<bool> MachinesFips = new("--machine-fips-module")
     {
@@ -36,15 +36,13 @@ internal static class HostCommand
     };
     private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
 
-    public static Command Create() =>
-        ExampleHelp.Group(
-            "host",
-            "Add and remove HSMs on other machines with an etcd of your own (docs/operate/etcd.md), and offer machines to the CloudHSM API. Otherwise, use `strongroom join`.",
-            "strongroom hsm host leave hsm-abcdefghijk --out receipt",
+    public static Command[] Create() =>
+        [
             DeploymentCommand.Create(
                 "enroll",
-                "On the new machine: create an HSM for a cluster that is stored in etcd, and write its request to join.",
-                "strongroom hsm host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
+                "On the new machine: create an HSM for a cluster in an etcd of your own (docs/operate/etcd.md), "
+                    + "and write its request to join. For other clusters, use `strongroom join`.",
+                "strongroom hsm enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
                 EnrollAsync,
                 [
                     Cluster,
@@ -61,15 +59,15 @@ internal static class HostCommand
             ),
             DeploymentCommand.Create(
                 "admit",
-                "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
-                "strongroom hsm host admit hsm-abcdefghijk.application --sha256 HEX --as admin",
+                "On a machine of the cluster: certify and admit the HSM of `hsm enroll`. Needs an admin, unless the cluster's setting auto-join is on.",
+                "strongroom hsm admit hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
                 [Application, Sha256, .. RootsOption.All, .. CommandApprovals.Options, MachineOptions.NoWait, Out]
             ),
             DeploymentCommand.Create(
                 "join",
-                "On the new machine: give the HSM its admission. The HSM then starts serving.",
-                "strongroom hsm host join hsm-abcdefghijk.admission --sha256 HEX",
+                "On the new machine, after `hsm admit`: give the HSM its admission. The HSM then starts serving.",
+                "strongroom hsm join hsm-abcdefghijk.admission --sha256 HEX",
                 JoinAsync,
                 Admission,
                 Sha256
@@ -77,15 +75,12 @@ internal static class HostCommand
             DeploymentCommand.Create(
                 "leave",
                 "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm delete` on another machine of the cluster.",
-                "strongroom hsm host leave hsm-abcdefghijk --out receipt",
+                "strongroom hsm leave hsm-abcdefghijk --out receipt",
                 LeaveAsync,
                 HsmMembersCommand.Hsm,
                 Out
             ),
-            PoolCommands.Add(),
-            PoolCommands.List(),
-            PoolCommands.Remove()
-        );
+        ];
 
     private static async Task EnrollAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -119,7 +114,7 @@ internal static class HostCommand
         Screen.Done($"{hsm.Hsm} runs and applies to {clusterId}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         string[] admin = parsed.GetValue(WithServers) ? [] : ["--as", "admin"];
-        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm host admit", [Path.GetFileName(file), "--sha256", sha256, .. admin]));
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm admit", [Path.GetFileName(file), "--sha256", sha256, .. admin]));
 
         NewHsm ReadOptions()
         {
@@ -149,8 +144,8 @@ internal static class HostCommand
         string[] joinOptions = [Path.GetFileName(file), "--sha256", sha256];
         Screen.Command(
             application.Directory is { } remoteDirectory
-                ? string.Join(' ', ["strongroom", "hsm host join", "--dir", ShellWord.Quote(remoteDirectory), .. joinOptions.Select(ShellWord.Quote)])
-                : OwnCommand.Elsewhere(layout.Root, "hsm host join", joinOptions)
+                ? string.Join(' ', ["strongroom", "hsm join", "--dir", ShellWord.Quote(remoteDirectory), .. joinOptions.Select(ShellWord.Quote)])
+                : OwnCommand.Elsewhere(layout.Root, "hsm join", joinOptions)
         );
     }
 

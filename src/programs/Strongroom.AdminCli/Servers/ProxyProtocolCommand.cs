@@ -4,8 +4,8 @@ using Strongroom.Aws.Serving;
 
 namespace Strongroom.AdminCli.Servers;
 
-/// <summary>The group <c>endpoint proxies</c> shows and sets the load balancers that name their clients with the PROXY protocol.</summary>
-internal static class ProxiesCommand
+/// <summary>The group <c>endpoint proxy-protocol</c> lists and sets the load balancers that name their clients with the PROXY protocol.</summary>
+internal static class ProxyProtocolCommand
 {
     private static readonly Argument<string[]> Addresses = new("IP")
     {
@@ -17,21 +17,21 @@ internal static class ProxiesCommand
 
     public static Command Create() =>
         ExampleHelp.Group(
-            "proxies",
+            "proxy-protocol",
             "Manage the load balancers that use the PROXY protocol.",
             DeploymentCommand.Create(
                 "set",
                 "Set the load balancers that use the PROXY protocol, for the endpoint, Vault's API and KMIP. Policies and logs then get the caller's address. Connections from these addresses must have the header.",
-                "strongroom endpoint proxies set 10.0.0.100",
+                "strongroom endpoint proxy-protocol set 10.0.0.100",
                 Set,
                 Addresses,
                 None
             ),
             DeploymentCommand.Create(
-                "show",
-                "Show the load balancers that use the PROXY protocol.",
-                "strongroom endpoint proxies show",
-                Show,
+                "list",
+                "List the load balancers that use the PROXY protocol.",
+                "strongroom endpoint proxy-protocol list",
+                List,
                 CommandLineOptions.Json
             )
         );
@@ -53,7 +53,7 @@ internal static class ProxiesCommand
         Print(parsed, ListedProxies.In(records).Select(network => $"{network}"));
     }
 
-    private static void Show(ParseResult parsed)
+    private static void List(ParseResult parsed)
     {
         var records = IamCommand.RequireEndpoint(parsed.Layout()).Records.ReadNewest();
         Print(parsed, ListedProxies.In(records).Select(network => $"{network}"));

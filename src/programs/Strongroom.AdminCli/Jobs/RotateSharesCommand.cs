@@ -2,21 +2,21 @@ using Strongroom.Deployment.Procedures.Jobs;
 
 namespace Strongroom.AdminCli.Jobs;
 
-/// <summary><c>strongroom shares replace</c> gives all HSMs of a cluster another set of shares.</summary>
-internal static class ReplaceSharesCommand
+/// <summary><c>strongroom shares rotate</c> gives all HSMs of a cluster another set of shares.</summary>
+internal static class RotateSharesCommand
 {
     private static readonly Argument<string> Set = new("FOLDER") { Description = "share-set.json from `strongroom shares create`, or its folder" };
 
     public static Command Create() =>
         ExampleHelp.Group(
             "shares",
-            "Create and replace the shares that unseal the HSMs.",
-            "strongroom shares replace /media/vault/new-shares",
+            "Create and rotate the shares that unseal the HSMs.",
+            "strongroom shares rotate /media/vault/new-shares",
             Ceremony.SharesCommand.Create(),
             CommandLineOptions.Command(
-                "replace",
+                "rotate",
                 "Give every HSM of the cluster a new set of shares, while they serve. After the admins have approved it, the holders of the present and of the new set each enter their share once, on this machine.",
-                "strongroom shares replace /media/vault/new-shares",
+                "strongroom shares rotate /media/vault/new-shares",
                 RunAsync,
                 [Set, .. JobCommands.Options]
             )
