@@ -18,7 +18,7 @@ internal static class SetHsmRootCommand
         var choice = CreateCommand.ReadChoice(arguments, presentRoot.Kind, presentRoot.Described);
         if (choice.Kind == RootOfTrustKind.File)
         {
-            throw new StateException($"the root of trust can't be changed to file. Add --root-of-trust with {RootOfTrustKinds.NamesWithoutFile}");
+            throw new StateException($"the root of trust can't be changed to file. Name another kind: {RootOfTrustKinds.NamesWithoutFile}");
         }
 
         var presentSet = presentRoot.Described?.Shares?.Set;

@@ -44,10 +44,9 @@ internal static class RootOfTrustOptions
 
     /// <summary>Creates the option --root-of-trust.</summary>
     /// <param name="ifNotGiven">Describes the default.</param>
-    /// <param name="names">The accepted names. None: all.</param>
-    public static Option<string?> Kind(string ifNotGiven, params string[] names)
+    public static Option<string?> Kind(string ifNotGiven)
     {
-        string[] accepted = names.Length > 0 ? names : [.. RootsOfTrust.All];
+        string[] accepted = [.. RootsOfTrust.All];
         return new Option<string?>("--root-of-trust")
         {
             Description = $"how the HSM is unsealed when it starts (docs/operate/roots-of-trust.md); if not given, {ifNotGiven}",

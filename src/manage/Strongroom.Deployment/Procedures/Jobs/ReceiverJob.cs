@@ -30,7 +30,9 @@ public static class ReceiverJob
         };
         if (receiver.Check() is { } fault)
         {
-            throw new RefusalException($"The receiver is not valid: --{fault["audit.forward.".Length..]}.");
+            // The fault begins with a field of hsm.json. Only the field "to" has an option with another name.
+            var withOption = fault.Replace("audit.forward.to:", "audit.forward.address:", StringComparison.Ordinal);
+            throw new RefusalException($"The receiver is not valid: --{withOption["audit.forward.".Length..]}.");
         }
 
         var arguments = new JsonObject
