@@ -198,6 +198,7 @@ $ strongroom hsm set-root-of-trust --root-of-trust shares --share-set first
 $ awk 1 first/share-*.txt second/share-*.txt > hsm-input
 $ strongroom shares replace second $ADMINS
 ok every HSM of … has set {SET}, and the cluster key is replaced
+Earlier backups open only with the old shares.
 $ grep -F $SET second/share-set.json
 
 # Without the shares, the approved job stays open.
@@ -213,6 +214,7 @@ $ strongroom shares replace third $ADMINS
 $ awk 1 second/share-*.txt third/share-*.txt > hsm-input
 $ strongroom job continue
 ok the job shares is done
+Earlier backups open only with the old shares.
 $ strongroom shares replace third
 2> every HSM already has set
 
