@@ -2,13 +2,16 @@ using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
 
@@ -79,6 +82,37 @@ public sealed class FileChecksTests : EmptyDeployment
             FileChecks.Run(Layout, new(Layout.Root, 0, []), new TestClock()),
             $"program-missing [{Layout.Programs}] {Layout.Programs} points to {At("removed")}, which no longer exists > strongroom up --dir {Layout.Root}"
         );
+    }
+
+    [Theory]
+    [InlineData(HsmRunState.Active, JobNames.Shares)]
+    [InlineData(HsmRunState.Sealed, null)]
+    public async Task Open_job_is_named_while_its_cluster_serves(HsmRunState state, string? subject)
+    {
+        await using var site = new ScriptedHsms();
+        var name = site.Add().Name;
+        site.Store(site.Stored.With(Job.Kind, new Job(JobNames.Shares, "id", name, "{}")));
+        var hsm = Healthy.Hsm with { Hsm = name, Cluster = site.Cluster.Cluster, State = state };
+
+        var findings = FileChecks.Run(site.Layout, new(site.Layout.Root, 1, [hsm, Healthy.Hsm]), new TestClock());
+
+        Assert.Equal(subject, Array.Find(findings, finding => finding.Kind == FindingKind.JobOpen)?.Subject);
+    }
+
+    [Theory]
+    [InlineData("machine set-address", true)]
+    [InlineData("apply", false)]
+    public void Only_an_interrupted_change_of_address_is_a_fault_once_the_member_moves(string command, bool isFault)
+    {
+        using var machine = new MachineFolder();
+        machine.AddMember();
+        new NextIdentity(machine.List.Files).BeginUse();
+        var entry = new JournalEntry(command, MachineFolder.ClusterName, [], "a step") { Process = "killed" };
+        new Journal(machine.Layout).Change(entry.Command, entry.Cluster, _ => entry);
+
+        var findings = FileChecks.Run(machine.Layout, new(machine.Layout.Root, 0, []), new TestClock());
+
+        Assert.Equal(isFault, findings.Any(finding => finding.Kind == FindingKind.CommandUnfinished));
     }
 
     [Fact]

@@ -6,6 +6,21 @@ namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
 
 public sealed class StartTrialTests : EmptyDeployment
 {
+    [Fact]
+    public async Task Each_hsm_gets_the_result_of_its_own_trial()
+    {
+        Deploy(First, Second);
+        Put($"hsms/{HsmA}/hsm.json", "{}");
+        Put($"hsms/{HsmB}/hsm.json", "{}");
+        var report = Healthy.Hsm.Report with { Module = new() { Fips = new(true, true, true) } };
+        var strict = Healthy.Hsm with { Hsm = HsmB, Report = report };
+
+        var trials = await StartTrial.RunAsync(Layout, [Healthy.Hsm, strict], isUnattended: true, Cancel);
+
+        Assert.Equal(new StartTrial(), trials[HsmA]);
+        Assert.Contains("requires a FIPS provider", trials[HsmB].FipsFault);
+    }
+
     [Theory]
     [InlineData(HsmRunState.Sealed)]
     [InlineData(HsmRunState.Starting)]

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Status;
 
@@ -75,6 +76,29 @@ public sealed class NextCommandTests
         Assert.Equal($"strongroom restore --dir {root}", NextCommand.ToContinue(root, "restore"));
         Assert.Equal(repeated, NextCommand.For(root, hsm with { Cluster = MachineFolder.ClusterName }));
         Assert.StartsWith("strongroom cluster activate", NextCommand.For(root, hsm), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, true, "store accept")]
+    [InlineData(WitnessedHead.Own, false, "store accept")]
+    [InlineData(WitnessedHead.Own, true, "status")]
+    [InlineData("hsm-other", false, "status")]
+    public void Acceptance_is_advised_only_when_no_newer_copy_may_exist(string? witness, bool hasMember, string command)
+    {
+        using var machine = new MachineFolder();
+        var deployed = machine.AddHsm();
+        if (hasMember)
+        {
+            machine.AddMember();
+        }
+
+        if (witness is not null)
+        {
+            new ForkFiles(machine.Layout.Hsm(deployed.Id)).NoteMissing([new(witness, new(new(1, 9), new(1, 1)))]);
+        }
+
+        var hsm = Hsm(deployed.Hsm, HsmRunState.Unaccepted) with { Cluster = deployed.Cluster };
+        Assert.StartsWith($"strongroom {command} --dir", NextCommand.For(machine.Layout.Root, hsm));
     }
 
     [Theory]

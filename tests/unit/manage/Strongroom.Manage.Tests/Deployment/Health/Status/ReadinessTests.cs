@@ -1,12 +1,16 @@
+using System.Net;
 using System.Text.Json;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Processes;
+using Strongroom.Metrics;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Status;
@@ -67,6 +71,63 @@ public sealed class ReadinessTests
         Assert.Equal(InstalledPrograms.Hsm, new FileInfo(Path.Combine(site.Layout.Programs, "strongroom-hsm")).LinkTarget);
 
         int CountQuestions() => servers.Verbs.Count(verb => verb == SupervisorVerb.Report);
+    }
+
+    [Fact]
+    public async Task Start_waits_for_the_slowest_hsm()
+    {
+        await using var site = new ScriptedHsms();
+        site.Add();
+        var (slow, questions) = (site.Add(), 0);
+        var starting = slow.Report with { State = (ulong)HsmState.Sealed };
+        slow.On<GetHsmReportRequest, GetHsmReportReply>(_ =>
+            new(HsmReport.Format, (++questions < 3 ? starting : slow.Report).Encode())
+        );
+        using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+
+        var status = await new Readiness(site.Layout).StartAsync(TestContext.Current.CancellationToken);
+
+        Assert.True(status.IsServing);
+    }
+
+    [Fact]
+    public async Task Start_stops_waiting_for_an_hsm_that_keeps_ending()
+    {
+        await using var site = new ScriptedHsms();
+        var hsm = site.Add();
+        hsm.Enter(HsmState.Sealed);
+        using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+        supervisor.Children = () => [new(hsm.Name, ChildState.Running, 0, supervisor.Verbs.Count, "")];
+
+        var status = await new Readiness(site.Layout).StartAsync(TestContext.Current.CancellationToken);
+
+        Assert.InRange(Assert.Single(status.Hsms).Starts, 4, 12);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_writes_the_environment_of_the_endpoint_unless_its_settings_are_damaged(bool isDamaged)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var machine = new MachineFolder();
+        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var files = new EndpointFiles(machine.Layout);
+        File.Delete(files.Environment);
+        if (isDamaged)
+        {
+            await File.WriteAllTextAsync(files.RecordFile, "{", cancel);
+        }
+
+        using var pidFile = PidFile.TryTake(machine.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(machine.Layout.SupervisorSocket);
+
+        await new Readiness(machine.Layout).StartAsync(cancel);
+
+        Assert.Equal(!isDamaged, File.Exists(files.Environment));
+        Assert.Contains(SupervisorVerb.Reload, supervisor.Verbs);
     }
 
     [Theory]

@@ -149,6 +149,42 @@ public sealed class ServersReaderTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void Deleted_endpoint_is_missing_only_on_a_machine_with_a_member(bool hasMember)
+    {
+        using var machine = new MachineFolder();
+        var kms = Directory.CreateDirectory(new KmsFiles(machine.Layout).Folder).FullName;
+        var endpoint = Directory.CreateDirectory(new EndpointFiles(machine.Layout).Folder).FullName;
+        File.WriteAllText(Path.Combine(kms, "had-records.json"), "{}");
+        File.WriteAllText(Path.Combine(endpoint, "endpoint.removed"), "{}");
+        if (hasMember)
+        {
+            machine.AddMember();
+        }
+
+        var status = new ServersReader(machine.Layout).Add(new(machine.Layout.Root, 1, []), [OfKms]);
+
+        Assert.Equal(hasMember, status.Endpoint is not null);
+        Assert.Equal(FindingKind.KeyFileMissing.Code, status.Kms?.Code);
+    }
+
+    [Fact]
+    public void Waiting_servers_show_their_own_causes_also_without_a_code()
+    {
+        const string Withdrawn = "this KMS server was withdrawn, or is not enrolled";
+        CreateEndpoint();
+        CreateKms();
+        var endpoint = OfEndpoint with { State = ChildState.Waiting, Cause = "no port" };
+        var kms = OfKms with { State = ChildState.Waiting, Cause = Withdrawn };
+
+        var status = Read([endpoint, kms]);
+
+        Assert.Equal("no port", status.Endpoint?.Cause);
+        Assert.Equal(KmsObstacle.NotEnrolled, status.Kms!.Obstacle);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Missing_settings_are_a_fault_only_when_the_KMS_has_served(bool hasServed)
     {
         var files = new KmsFiles(_layout);

@@ -82,6 +82,32 @@ public sealed class MachinesReaderTests(TestHsm hsm)
     }
 
     [Fact]
+    public async Task Machine_does_not_count_as_removed_while_it_changes_its_address()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter");
+        cluster.Report("b", ScriptedCluster.Serving with { Trusts = ["its next certificate"] });
+
+        new NextIdentity(cluster.List.Files).BeginUse();
+
+        Assert.False((await ReadAsync(cluster)).IsRemoved);
+    }
+
+    [Fact]
+    public async Task Only_the_machine_whose_clock_differs_from_the_others_has_that_fault()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        cluster.List.Keep([.. cluster.All.Select(machine => machine with { Stage = MachineStage.Member })]);
+        cluster.Answer("c", "\"2001-01-01T00:00:00Z\"");
+        cluster.Answer("b", "\"2001-01-01T00:00:00Z\"");
+
+        var status = await ReadAsync(cluster);
+
+        Assert.Equal("a", Assert.Single(status.Observed, seen => seen.ClockFault is not null).Machine.Name);
+        Assert.Equal("leader voter voter", string.Join(' ', status.Observed.Select(seen => seen.Store)));
+        Assert.All(status.Observed, seen => Assert.True(seen.IsMemberRunning));
+    }
+
+    [Fact]
     public async Task Change_is_refused_only_when_a_machine_reports_a_full_disk()
     {
         await using var cluster = new ScriptedCluster(hsm, "leader voter");
