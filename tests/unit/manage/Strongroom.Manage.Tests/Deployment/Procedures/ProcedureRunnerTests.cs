@@ -168,6 +168,22 @@ public sealed class ProcedureRunnerTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Failed_first_change_counts_as_interrupted_only_when_it_has_begun(bool hasBegun)
+    {
+        var procedure = new Procedure("restore", [Fail]) { OptionsToContinue = [], HasBegun = () => hasBegun };
+        var runner = new ProcedureRunner(Layout, ProgressReport.Ignored, TimeProvider.System);
+        var cancel = TestContext.Current.CancellationToken;
+
+        await Assert.ThrowsAsync<RefusalException>(() => runner.RunAsync(procedure, cancel));
+
+        var entries = new Journal(Layout).Read();
+        Assert.Equal(hasBegun ? 1 : 0, entries.Length);
+        Assert.All(entries, entry => Assert.True(entry.IsInterrupted));
+    }
+
+    [Theory]
     [InlineData(false, "quickstart --dir")]
     [InlineData(true, "restore --dir")]
     public async Task First_step_is_recorded_while_it_runs_and_after_it_has_created_a_cluster(bool createsCluster, string next)

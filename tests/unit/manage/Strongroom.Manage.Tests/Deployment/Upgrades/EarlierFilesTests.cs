@@ -3,6 +3,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Upgrades;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
 using Strongroom.Xks;
 
@@ -153,6 +154,17 @@ public sealed class EarlierFilesTests : EmptyDeployment
         new EarlierFiles(Layout).Retire();
 
         Assert.All(files, file => Assert.Equal((false, true), (Has(file), Has(file + ".imported"))));
+    }
+
+    [Fact]
+    public void Servers_count_as_an_earlier_release_only_without_a_socket_for_records()
+    {
+        var earlier = new EarlierReleases(Layout);
+        using var servers = new UnixSocketServer(Layout.ServersSocket, backlog: 8);
+        Refused("still run an earlier release", earlier.RequireUnused);
+
+        using var records = new UnixSocketServer(Layout.RecordsSocket, backlog: 8);
+        earlier.RequireUnused();
     }
 
     [Fact]

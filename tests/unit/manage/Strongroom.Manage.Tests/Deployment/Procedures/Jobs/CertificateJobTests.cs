@@ -7,7 +7,9 @@ using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
 
@@ -44,6 +46,31 @@ public sealed class CertificateJobTests : EmptyDeployment
             asked.Enqueue((verb, files.ReadCertificate()));
             return Task.FromResult<ChildReport[]>([]);
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Renewal_warns_only_of_an_endpoint_certificate_from_another_ca(bool isInstalled)
+    {
+        await using var site = new ScriptedHsms();
+        var name = site.Add().Name;
+        new EndpointSetup(site.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var files = new EndpointFiles(site.Layout);
+        if (isInstalled)
+        {
+            await File.WriteAllTextAsync(files.InstalledAuthority, files.ReadAuthority(), Cancel);
+        }
+
+        var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), site.Folder);
+        var arguments = $$"""{"with_cluster":false,"hsms":["{{name}}"]}""";
+        var job = run.Records.Open(new(JobNames.Certificates, "id", name, arguments));
+        Assert.True(run.Records.TryWrite(job, new(job.Name, name, job.Id) { State = PartState.Finished }));
+
+        await new CertificateJob(run, withCluster: false).RunAsync(Cancel);
+
+        Assert.Contains($"the HSMs of {site.Cluster.Cluster} and the endpoints with the built-in CA", site.Printed);
+        Assert.Equal(isInstalled, site.Printed.Contains("so it is not renewed", StringComparison.Ordinal));
     }
 
     [Fact]

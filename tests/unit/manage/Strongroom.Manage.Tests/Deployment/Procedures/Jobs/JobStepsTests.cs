@@ -222,6 +222,65 @@ public sealed class JobStepsTests : IAsyncDisposable
         Assert.Equal($"a True, {ScriptedHsms.Remote} False", string.Join(", ", Run.Records.ListMembers().Select(member => $"{member.Title} {member.IsHere}")));
     }
 
+    [Theory]
+    [InlineData(true, true, "0.11.0", true)]
+    [InlineData(true, false, "0.11.0", false)]
+    [InlineData(true, false, "0.10.0", true)]
+    [InlineData(false, false, "0.10.0", false)]
+    public async Task Upgrade_seals_an_hsm_only_when_a_person_was_warned(
+        bool hasPerson,
+        bool hasStopped,
+        string version,
+        bool maySeal
+    )
+    {
+        _hsm.Report = _hsm.Report with { Version = "0.9.0", RootOfTrust = "passphrase" };
+        _hsm.On<RestartRequest, RestartReply>(_ => new("no memory"));
+        var records = Run.Records;
+        var job = records.Open(new(JobNames.Restart, "id", _hsm.Name, "{}"));
+        var before = hasStopped ? PartState.NeedsPerson : PartState.Waiting;
+        Assert.True(records.TryWrite(job, new(job.Name, _hsm.Name, job.Id) { State = before }));
+        var member = records.ProgressOf(job, _hsms.Stored).Members[0] with { Version = Version.Parse(version) };
+        var check = new ChosenSteps($"check that {_hsm.Name} can restart");
+        var worker = new JobWorker(_hsms.Layout, _hsms.Cluster, records, hasPerson ? new Holders() : null, check);
+
+        Assert.True(await worker.StepAsync(new(job, [member]), Cancel));
+
+        var after = records.ProgressOf(job, _hsms.Stored).Members[0].Part.State;
+        Assert.Equal(maySeal ? PartState.Finished : PartState.NeedsPerson, after);
+    }
+
+    [Fact]
+    public async Task Members_are_the_hsms_that_have_joined_with_their_own_states_and_versions()
+    {
+        var other = _hsms.Add();
+        other.Report = other.Report with { State = (ulong)HsmState.Failed, Version = "0.9.0" };
+        _hsm.Report = _hsm.Report with { Version = "0.12.0" };
+        _hsms.Folder.AddHsm();
+
+        var members = await Run.Records.ObserveAsync(Run.Records.ListMembers(), Cancel);
+
+        var seen = members.Select(member => $"{member.Serves} {member.Version}");
+        Assert.Equal("True 0.12.0, False 0.9.0", string.Join(", ", seen));
+    }
+
+    [Fact]
+    public void Claim_blocks_only_the_same_job()
+    {
+        var worker = new JobWorker(_hsms.Layout, _hsms.Cluster, Run.Records, person: null, _hsms.Folder);
+        var job = new Job(JobNames.Shares, "id", _hsm.Name, "{}");
+
+        using var first = worker.TryClaim(job);
+        using var second = worker.TryClaim(job);
+        using var other = worker.TryClaim(job with { Name = JobNames.Receiver });
+
+        Assert.Equal((true, false, true), (first is not null, second is not null, other is not null));
+    }
+
+    [Fact]
+    public void Text_of_a_job_does_not_show_its_arguments() =>
+        Assert.DoesNotContain("secret", new Job(JobNames.Repository, "id", _hsm.Name, "secret").ToString());
+
     [Fact]
     public void Stale_command_neither_finishes_nor_cancels_nor_joins_the_next_job()
     {

@@ -69,6 +69,33 @@ public sealed class MachineRestartTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Hsm_of_the_installed_version_restarts_when_a_library_was_replaced()
+    {
+        _hsm.Report = _hsm.Report with { ReplacedFiles = ["libssl.so.3"] };
+        var restart = new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), _hsms.Folder);
+
+        var pending = await new Procedure("", restart.ListSteps([_hsm.Deployed])).ListPendingAsync();
+
+        Assert.Contains($", restart {_hsm.Name}, ", pending);
+    }
+
+    [Fact]
+    public async Task Development_mode_is_neither_restarted_nor_upgraded()
+    {
+        using var machine = new MachineFolder();
+        await File.WriteAllTextAsync(machine.Layout.DevelopmentFile, "{}", Cancel);
+        var (commands, progress) = (new RecordedHsmCommands(), new ChosenSteps());
+        var restart = new MachineRestart(machine.Layout, commands, progress);
+        var run = new JobRun(machine.Layout, machine.Cluster, commands, progress);
+
+        var ofRestart = await Assert.ThrowsAsync<RefusalException>(() => restart.RunAsync(Cancel));
+        var ofUpgrade = await Assert.ThrowsAsync<RefusalException>(() => RestartJob.RunAsync(run, Cancel));
+
+        Assert.Contains("is in development mode", ofRestart.Message);
+        Assert.Contains("is in development mode", ofUpgrade.Message);
+    }
+
+    [Fact]
     public async Task Restart_has_steps_for_the_hsms_of_the_machine_and_reports_its_end()
     {
         var progress = new ChosenSteps();

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
@@ -78,6 +79,32 @@ public sealed class RepositoryJobTests : IAsyncDisposable
         Assert.Equal(expected, RepositoryJob.PlaceOf(_next with { Store = "s3://bucket", S3Endpoint = endpoint }));
 
     [Fact]
+    public async Task Repository_that_does_not_work_gets_no_job()
+    {
+        var besideDeployment = _next with { Store = _hsms.Layout.Root + "-missing" };
+
+        var refusal = await RefuseMoveAsync(besideDeployment);
+
+        Assert.StartsWith("The backup repository can't be used", refusal.Message, StringComparison.Ordinal);
+        Assert.Null(_hsms.Stored.Find(Job.Kind, JobNames.Repository));
+    }
+
+    [Fact]
+    public async Task Job_keeps_the_spelling_of_the_same_place_and_has_the_access_key_instead_of_its_file()
+    {
+        const string Credentials = "[default]\naws_access_key_id = id\naws_secret_access_key = secret\n";
+        var file = _hsms.Folder.PathOf("credentials");
+        await File.WriteAllTextAsync(file, Credentials, TestContext.Current.CancellationToken);
+
+        await RefuseMoveAsync(_next with { Store = _next.Store + "/", Credentials = file });
+
+        var arguments = _hsms.Stored.Find(Job.Kind, JobNames.Repository)!.ParseArguments();
+        var expected = _next with { Format = RegionRecord.FormatWithKey, S3AccessKey = "id", S3Secret = "secret" };
+        Assert.Equal(expected, arguments["store"].Deserialize(RegionJson.Default.RegionRecord));
+        Assert.Equal("xx-west-1", (string?)arguments["region"]);
+    }
+
+    [Fact]
     public async Task Each_machine_tries_the_new_repository_without_marking_it()
     {
         const string Try = "try the new repository";
@@ -90,6 +117,16 @@ public sealed class RepositoryJobTests : IAsyncDisposable
 
         Directory.Delete(_next.Store, recursive: true);
         Assert.StartsWith("The backup repository can't be used", await probe.ReadRefusalAsync(Try), StringComparison.Ordinal);
+    }
+
+    // The HSM refuses each part, so an opened job stays open.
+    private async Task<RefusalException> RefuseMoveAsync(RegionRecord repository)
+    {
+        new RegionFiles(_hsms.Layout).Replace("xx-west-1", _next, new string('a', 64), hasLogs: true);
+        var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), _hsms.Folder);
+        return await Assert.ThrowsAsync<RefusalException>(() =>
+            RepositoryJob.RunAsync(run, "xx-west-1", repository, TestContext.Current.CancellationToken)
+        );
     }
 
     private JobTurn TurnOf(RegionRecord repository, string first)

@@ -1,6 +1,8 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
 
@@ -18,6 +20,45 @@ public sealed class RestartJobTests
     [InlineData("1.2.1", "1.2.0", "b still runs 1.2.0, because 1.2.1 is not installed there.")]
     public void Upgrade_names_a_machine_that_is_silent_or_behind(string a, string b, string message) =>
         Assert.Equal(message, Assert.Throws<RefusalException>(() => RestartJob.RequireOneVersion(Folder, MembersWith(a, b))).Message);
+
+    [Theory]
+    [InlineData(true, "id")]
+    [InlineData(false, null)]
+    public async Task Resumed_upgrade_repeats_the_parts_that_were_done_before(bool isOneDone, string? follows)
+    {
+        await using var site = new ScriptedHsms();
+        var first = site.Add();
+        site.Add();
+        var progress = new ChosenSteps();
+        var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), progress);
+        var job = run.Records.Open(new(JobNames.Restart, "id", first.Name, "{}"));
+        var state = isOneDone ? PartState.Finished : PartState.Waiting;
+        Assert.True(run.Records.TryWrite(job, new(job.Name, first.Name, job.Id) { State = state }));
+
+        await run.ContinueAsync(null, TestContext.Current.CancellationToken);
+
+        var last = site.Stored.Find(Job.Kind, JobNames.Restart)!;
+        Assert.True(last.IsDone);
+        Assert.Equal(follows, last.Follows);
+        Assert.Contains($"every machine of {site.Cluster.Cluster} runs {InstalledPrograms.Version},", progress.Printed);
+        Assert.DoesNotContain(progress.Whole.Steps, step => step.Name == "check the approvals");
+    }
+
+    [Fact]
+    public async Task Upgrade_fails_when_an_hsm_still_runs_an_older_version_after_its_part()
+    {
+        await using var site = new ScriptedHsms();
+        var (first, older) = (site.Add(), site.Add());
+        older.Report = older.Report with { Version = "0.9.0" };
+        var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), new ChosenSteps());
+        run.Records.Open(new(JobNames.Restart, "id", first.Name, "{}"));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            RestartJob.RunAsync(run, TestContext.Current.CancellationToken)
+        );
+
+        Assert.StartsWith($"{older.Name} still runs 0.9.0,", refusal.Message);
+    }
 
     [Fact]
     public void Version_is_new_only_while_all_machines_serve_with_an_earlier_one()

@@ -8,6 +8,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms.Maintenance;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Machines;
 using Strongroom.Wire;
 
@@ -49,6 +50,35 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
             own.Control.Report = own.Control.Report with { Version = running };
             await UpgradeCheck.RunAsync(own.Layout, own.Folder.Cluster, progress, cancel);
             return progress.Printed;
+        }
+    }
+
+    [Fact]
+    public async Task Check_starts_from_the_oldest_hsm_and_refuses_while_one_does_not_serve()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var cluster = new ScriptedCluster(hsm, "leader");
+        await using var own = new ApprovingMachine(cluster);
+        await own.ServeClientsAsync(hsm);
+        var added = own.Folder.AddHsm(address: $"{hsm.EndPoint.Address}");
+        await File.WriteAllTextAsync(Path.Combine(own.Layout.Hsm(added.Id), "cluster.sealed"), "", cancel);
+        var link = own.Layout.ControlSocket(added.Id);
+        await using var second = new ScriptedHsmSocket(added, own.Folder.PathOf("second.sock"), link);
+        second.Report = second.Report with { State = (ulong)HsmState.Failed, Version = "0.9.0" };
+        var progress = new ChosenSteps();
+
+        Assert.Equal($"The upgrade would wait, because {added.Hsm} does not serve.", await RefuseAsync());
+        Assert.Contains("You can go back to 0.9.0", progress.Printed);
+
+        second.Report = second.Report with { Version = "999.0.0" };
+        Assert.Contains("runs 999.0.0, which is newer", await RefuseAsync());
+
+        async Task<string> RefuseAsync()
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+                UpgradeCheck.RunAsync(own.Layout, own.Folder.Cluster, progress, cancel)
+            );
+            return refusal.Message;
         }
     }
 
