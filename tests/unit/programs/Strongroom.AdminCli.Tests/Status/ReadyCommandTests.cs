@@ -1,6 +1,8 @@
+using System.Net;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Hsms;
 using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Status;
@@ -8,6 +10,19 @@ namespace Strongroom.AdminCli.Tests.Status;
 [Collection(typeof(AloneInProcess))]
 public sealed class ReadyCommandTests
 {
+    [Fact]
+    public async Task Machine_is_not_ready_while_its_endpoint_does_not_serve()
+    {
+        await using var machine = new AnsweringMachine();
+        machine.Add();
+        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+
+        var printed = await Printed.RunAsync(machine.Layout.Root, "ready");
+
+        Assert.Equal(1, printed.Code);
+        Assert.StartsWith("not ready: the endpoint does not serve", printed.Results, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task One_active_hsm_is_enough_only_for_a_container()
     {

@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Metrics;
 
@@ -224,6 +225,45 @@ public sealed class StatusTablesTests
             new PrintedFinding("text", "step", true, "setting-conflict", "fault", "subject", "b"),
             PrintedFinding.Of(new(FindingKind.SettingConflict, "subject", "text", "step") { Machine = "b" })
         );
+    }
+
+    [Fact]
+    public async Task Forked_store_is_in_the_json_and_hides_the_summary_of_the_machines()
+    {
+        var machine = new ObservedMachine(new("one", "a", "10.0.0.1", "", ""), null, "leader");
+        var status = new DeploymentStatus("/srv", 1, [Active])
+        {
+            Machines = MachinesStatus.Of([machine], 0, null),
+            Forks = [new("cluster-a", "commits are missing", [])],
+        };
+
+        var printed = await Printed.OfAsync(() => MachineTable.Show(status));
+
+        Assert.EndsWith("No machine knows of an off-site backup.", printed.Text, StringComparison.Ordinal);
+        Assert.Equal("cluster-a", Assert.Single(PrintedStatus.Of(status, new([])).Forks).Cluster);
+    }
+
+    [Fact]
+    public async Task Development_mode_is_in_the_first_line_and_in_the_json()
+    {
+        var status = new DeploymentStatus("/srv", 1, [Active with { Cluster = "cluster-devonlyaaaaaaaaa" }]);
+
+        var printed = await Printed.OfAsync(() => StatusTables.Show(status, new([])));
+
+        Assert.StartsWith("/srv: supervisor 1, DEVELOPMENT MODE\n", printed.Text, StringComparison.Ordinal);
+        Assert.True(PrintedStatus.Of(status, new([])).IsDevelopment);
+        Assert.False(PrintedStatus.Of(status with { Hsms = [Active] }, new([])).IsDevelopment);
+    }
+
+    [Theory]
+    [InlineData("endpoint-certificate-invalid")]
+    [InlineData("xks-certificate-invalid")]
+    [InlineData("certificate-invalid")]
+    public void Json_warns_of_each_kind_of_invalid_certificate(string code)
+    {
+        var printed = PrintedStatus.Of(Whole, new([new(FindingKind.Find(code)!, "", "expired")]));
+
+        Assert.Equal("expired", Assert.Single(printed.CertificateWarnings));
     }
 
     [Fact]
