@@ -144,6 +144,54 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         Assert.Equal(cluster.All[0].Hsms, cluster.List.Read()[0].Hsms);
     }
 
+    [Theory]
+    [InlineData("learner leader unlisted", MachineStage.Joining, "b promotes 1")]
+    [InlineData("learner leader unlisted", MachineStage.Leaving, "")]
+    [InlineData("voter leader voter", MachineStage.Leaving, "")]
+    public async Task Second_machine_votes_from_the_join_of_a_third_until_etcd_has_removed_that(
+        string states,
+        MachineStage third,
+        string changes
+    )
+    {
+        await using var cluster = new ScriptedCluster(hsm, states);
+        cluster.List.Change(cluster.All[0], machine => machine with { IsSecond = true });
+        cluster.Trust(cluster.List.Change(cluster.All[2], machine => machine with { Stage = third }));
+        cluster.Report("c", ScriptedCluster.Serving with { IsBusy = true });
+
+        Assert.Equal(changes, await KeepAsync(cluster));
+    }
+
+    [Fact]
+    public async Task Voter_that_has_lost_its_log_becomes_a_learner_and_tells_the_others_that_it_is_busy()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "silent leader voter");
+        await using var supervisor = new ScriptedSupervisor(cluster.Layout.SupervisorSocket);
+        Directory.Delete(Path.Combine(cluster.List.Files.DataOf("store"), "member", "wal"), recursive: true);
+        cluster.List.Files.NoteLoaded("old");
+        cluster.Folder.ChangeMember(member => member with { IsRecovering = true });
+        using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
+
+        await keeper.KeepAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal($"b removes 1, b adds {cluster.All[0].PeerUrl}", string.Join(", ", cluster.Members.Changes));
+        Assert.Single(Directory.GetDirectories(cluster.List.Files.Folder, "old-data-*"));
+        Assert.True(keeper.IsBusy);
+    }
+
+    [Theory]
+    [InlineData("leader voter", "a ends the alarm of 2, a hands over to 2, a defragments")]
+    [InlineData("voter leader", "a defragments")]
+    public async Task Only_the_leader_ends_alarms_and_it_hands_over_before_it_defragments(string states, string changes)
+    {
+        await using var cluster = new ScriptedCluster(hsm, states);
+        cluster.Members.Alarms.Add((2, true));
+        cluster.Members.Change(0, status => status with { Bytes = 500 << 20 });
+        cluster.Members.Change(1, status => status with { Bytes = 600 << 20 });
+
+        Assert.Equal(changes, await KeepAsync(cluster));
+    }
+
     // Returns the changes of one round. During a recovery the keeper notes no contact.
     private static async Task<string> KeepAsync(ScriptedCluster cluster)
     {

@@ -39,4 +39,19 @@ public sealed class EtcdMemberKeeperTests : IDisposable
         Assert.Equal(changes, string.Join(", ", etcd.Changes));
         Assert.False(keeper.IsBusy);
     }
+
+    [Fact]
+    public async Task Learner_that_still_names_a_leader_notes_no_time_when_no_voter_has_a_majority()
+    {
+        using var etcd = new ScriptedMembers("learner leader");
+        MemberView.Simulated = etcd;
+        etcd.CutOff.Add(etcd.All[1].EtcdAddress);
+        _machine.AddMember();
+        _machine.List.Keep(etcd.All);
+        using var keeper = new EtcdMemberKeeper(_machine.Layout, NullLogger.Instance);
+
+        await keeper.KeepAsync(TestContext.Current.CancellationToken);
+
+        Assert.Null(new LastContact(_machine.Layout, _machine.List).Time);
+    }
 }

@@ -119,4 +119,17 @@ public sealed class MemberViewTests
         Assert.Equal(isRefused ? typeof(StoreAwayException) : null, failure?.GetType());
         Assert.Equal(expected, string.Join(", ", etcd.Changes));
     }
+
+    [Theory]
+    [InlineData("leader voter voter", "abc")]
+    [InlineData("leader voter silent", "c")]
+    [InlineData("leader learner", "b")]
+    [InlineData("alone silent silent", "")]
+    public async Task Machine_can_be_spared_only_when_the_other_voters_are_a_majority(string states, string spared)
+    {
+        using var etcd = new ScriptedMembers(states);
+        var view = await MemberView.ReadAsync(etcd, etcd.All, Cancel);
+
+        Assert.Equal(spared, string.Concat(etcd.All.Where(view.HasMajorityWithout).Select(machine => machine.Name)));
+    }
 }
