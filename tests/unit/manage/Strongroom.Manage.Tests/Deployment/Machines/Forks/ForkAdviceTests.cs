@@ -93,6 +93,7 @@ public sealed class ForkAdviceTests
     [InlineData("off", "backup-x", "Start and unseal a")]
     [InlineData("reading", "hsm-a", "a is saving both sides")]
     [InlineData("failing", "hsm-a", "a can't read both sides")]
+    [InlineData("failing", "hsm-a", "a$ strongroom logs --dir \"${STRONGROOM_DIR:-/srv/strongroom}\" --hsm servers")]
     [InlineData("old", "hsm-a", "The machines are comparing their databases")]
     [InlineData("saved", "backup-x", "a$ strongroom machine recover")]
     [InlineData("saved", "hsm-a", "Only a has: 2 HSM keys. Only the cluster's store has: nothing.")]
@@ -130,6 +131,19 @@ public sealed class ForkAdviceTests
 
         Assert.Contains(step, advice, StringComparison.Ordinal);
         Assert.DoesNotContain("machine recover", advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Each_machine_that_has_not_compared_its_disk_must_be_started()
+    {
+        var serving = new MachineStatus("b", "", "", "voter", "active", "ok", null, null);
+        var locked = serving with { Name = "a", Hsm = "sealed" };
+        var off = serving with { Name = "c", Hsm = MachineStatus.Silent };
+        var facts = new ForkFacts([new("hsm-a", new(new(1, 9), new(1, 1)))], []);
+
+        var fork = new ForkAdvice("/d", "cluster-x", facts, [locked, serving, off], null).Find()!;
+
+        Assert.Contains("Start and unseal a and c, and", fork.Steps[0], StringComparison.Ordinal);
     }
 
     private static string Advise(string state, string witness)

@@ -79,5 +79,17 @@ public sealed class ForkFactsTests
         Assert.Equal(expected, ForkFacts.IsAccepting(machine.Layout, machine.Cluster));
     }
 
+    [Fact]
+    public async Task Kms_with_a_damaged_record_does_not_count_as_checked()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var machine = new MachineFolder();
+        machine.AddHsm();
+        ReportingKms.WriteRecord(machine.Layout, MachineFolder.ClusterName);
+        await File.WriteAllTextAsync(machine.Layout.KmsFile, "{", cancel);
+
+        Assert.False((await ForkFacts.ReadAsync(machine.Layout, machine.Cluster, cancel)).IsKmsChecked);
+    }
+
     private static WitnessedHead Seen(string witness, ulong epoch, ulong sequence) => new(witness, new(new(epoch, sequence), default));
 }

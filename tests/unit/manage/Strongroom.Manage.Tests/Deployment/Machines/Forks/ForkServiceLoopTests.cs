@@ -7,6 +7,7 @@ using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.Kms.Maintenance;
+using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Processes;
 using Strongroom.Store.Anchors;
@@ -122,6 +123,44 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
         await RunUntilAsync(_service, Comparing, () => !_log.Lines.IsEmpty);
 
         Assert.StartsWith($"{Comparing} has failed, and is tried again: ", Assert.Single(_log.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Saved_store_has_the_records_of_the_kms()
+    {
+        var hsm = _hsms.Add();
+        List<string> stores = [];
+        hsm.On<BackupCopyRequest, BackupCopyReply>(request =>
+        {
+            stores.Add(request.KmsStore);
+            return new();
+        });
+        ReportingKms.WriteRecord(_hsms.Layout, MachineFolder.ClusterName);
+        var store = new KmsFiles(_hsms.Layout).Store;
+        await StoredSide.WriteAsync(Path.GetDirectoryName(store)!, "", "head=3a");
+        new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).NoteMissing([new("hsm-b", Lost)]);
+
+        await _service.KeepSidesOnceAsync(Cancel);
+
+        Assert.Equal(store, Assert.Single(stores));
+    }
+
+    [Fact]
+    public async Task Kms_must_contain_the_heads_of_backups_unless_another_machine_may_have_made_them()
+    {
+        using var site = new BackupSite();
+        await using var hsm = site.AddHsm();
+        hsm.On<CompareBackupsRequest, CompareBackupsReply>(_ => new(1, 9, "head"));
+        site.Put(BackupSite.Entry('a') with { Position = new(1, 9) { Proof = "AAAA" } });
+        ReportingKms.WriteRecord(site.Layout, BackupSite.Cluster);
+        var files = new HsmClusterFiles(site.Layout, hsm.Deployed.Id);
+        using var service = new ForkService(site.Layout, _log);
+
+        await RunUntilAsync(service, Comparing, () => files.ReadReachedEpoch() is not null);
+        Assert.Equal("head", Assert.Single(await service.ListKmsHeadsAsync(Cancel)));
+
+        HsmPlace.Keep(site.Layout.Hsm(hsm.Deployed.Id), [new(BackupSite.OtherMaker, "127.0.0.9", 2223, "b")]);
+        Assert.Empty(await service.ListKmsHeadsAsync(Cancel));
     }
 
     internal static async Task RunUntilAsync(ForkService service, string loop, Func<bool> isDone)

@@ -110,6 +110,39 @@ public sealed class MemberRepairTests : IDisposable
         Assert.True(_machine.List.Data.HasCopyAtStart);
     }
 
+    [Theory]
+    [InlineData("etcd", ChildState.Waiting, true)]
+    [InlineData("etcd", ChildState.Running, false)]
+    [InlineData("servers", ChildState.Waiting, false)]
+    public async Task Member_is_suspended_sooner_when_it_keeps_crashing(string child, ChildState state, bool expected)
+    {
+        using var etcd = new ScriptedMembers("silent leader voter");
+        using var repair = Prepare(etcd);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        supervisor.Children = () => [new(child, state, 0, 1, "")];
+
+        await repair.StepAsync(Cancel);
+        _clock.Advance(TimeSpan.FromSeconds(8));
+        await repair.StepAsync(Cancel);
+
+        Assert.Equal(expected, _machine.List.Data.IsSuspended);
+    }
+
+    [Theory]
+    [InlineData("snap")]
+    [InlineData("wal")]
+    public async Task Member_is_not_suspended_when_it_must_copy_the_store_anyway(string lost)
+    {
+        using var etcd = new ScriptedMembers("voter leader voter");
+        using var repair = Prepare(etcd);
+        etcd.Alarms.Add((1, false));
+        Directory.Delete(Path.Combine(_machine.List.Files.DataOf("store"), "member", lost), recursive: true);
+
+        await repair.StepAsync(Cancel);
+
+        Assert.False(_machine.List.Data.IsSuspended);
+    }
+
     private MemberRepair Prepare(ScriptedMembers etcd)
     {
         MemberView.Simulated = etcd;

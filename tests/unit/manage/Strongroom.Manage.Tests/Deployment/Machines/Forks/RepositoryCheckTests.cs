@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Wire;
@@ -21,7 +22,7 @@ public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
     public async Task Hsm_gets_the_newest_proof_of_each_epoch_first_until_it_has_compared_them()
     {
         var layout = _machine.Layout;
-        await using var control = new ScriptedHsmSocket(_machine.Hsm, Path.Combine(_machine.Site.NewFolder("s"), "s"), layout.ControlSocket(_machine.Hsm.Id));
+        await using var control = StartHsm();
         List<string> calls = [];
         control.On<CompareBackupsRequest, CompareBackupsReply>(request =>
         {
@@ -90,6 +91,70 @@ public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
 
         Assert.Equal(isUnread, Warnings.Contains("is not compared with the newest backup yet", StringComparison.Ordinal));
         Assert.Equal(isUnread, _machine.Site.Output.Contains("would go unnoticed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Backups_are_listed_and_compared_again_after_each_start_of_the_hsm()
+    {
+        await using var control = StartHsm();
+        control.On<CompareBackupsRequest, CompareBackupsReply>(_ => new(1, 9, ""));
+        var check = new RepositoryCheck(_machine.Layout, _machine.Hsm);
+        _machine.Site.Put(BackupSite.Entry('a', daysOld: 1) with { Position = new(1, 9) });
+        await check.StepAsync(_machine.List.Cluster, Cancel);
+        _machine.Site.Put(BackupSite.Entry('b') with { Position = new(1, 10) });
+        await check.StepAsync(_machine.List.Cluster, Cancel);
+        Assert.Equal("", Warnings);
+
+        var socket = new FileInfo(control.Link).LinkTarget!;
+        control.Stop();
+        await check.StepAsync(_machine.List.Cluster, Cancel);
+        File.CreateSymbolicLink(control.Link, socket);
+        await check.StepAsync(_machine.List.Cluster, Cancel);
+
+        Assert.StartsWith($"{BackupSite.IdOf('b')} claims to be newer", Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Hsm_of_an_earlier_release_is_asked_only_once()
+    {
+        await using var control = StartHsm();
+        _machine.Site.Put(BackupSite.Entry('a') with { Position = new(1, 9) { Proof = "AAAA" } });
+        var check = new RepositoryCheck(_machine.Layout, _machine.Hsm);
+        await check.StepAsync(_machine.List.Cluster, Cancel);
+
+        control.On<CompareBackupsRequest, CompareBackupsReply>(_ => new(1, 1, "head"));
+        await check.StepAsync(_machine.List.Cluster, Cancel);
+
+        Assert.Equal("", Warnings);
+        Assert.Empty(await check.ListKmsHeadsAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task Restore_elsewhere_is_suspected_until_its_hsm_is_known_or_the_store_has_its_epoch()
+    {
+        var layout = _machine.Layout;
+        _machine.Site.Put(BackupSite.Entry('a', daysOld: 1));
+        _machine.Site.Put(BackupSite.Entry('b') with { Position = new(2, 1), Hsm = BackupSite.OtherMaker });
+        await StepAsync();
+
+        var finding = Assert.Single(await RestoredElsewhere.AwaitAsync(layout, [], _machine.Site, Cancel));
+        var cause = $"has {BackupSite.IdOf('b')} of a later epoch, by {BackupSite.OtherMaker}, ";
+        Assert.Contains(cause, finding.Text, StringComparison.Ordinal);
+
+        HsmPlace.Keep(layout.Hsm(_machine.Hsm.Id), [new(BackupSite.OtherMaker, "127.0.0.9", 2223, "b")]);
+        Assert.Empty(RestoredElsewhere.Find(layout));
+
+        HsmPlace.Keep(layout.Hsm(_machine.Hsm.Id), [new(ScriptedHsms.Remote, "127.0.0.9", 2223, "b")]);
+        await using var control = StartHsm();
+        control.On<CompareBackupsRequest, CompareBackupsReply>(_ => new(2, 1, ""));
+        await StepAsync();
+        Assert.Empty(RestoredElsewhere.Find(layout));
+    }
+
+    private ScriptedHsmSocket StartHsm()
+    {
+        var socket = Path.Combine(_machine.Site.NewFolder("s"), "s");
+        return new(_machine.Hsm, socket, _machine.Layout.ControlSocket(_machine.Hsm.Id));
     }
 
     private Task StepAsync() => new RepositoryCheck(_machine.Layout, _machine.Hsm).StepAsync(_machine.List.Cluster, Cancel);
