@@ -23,6 +23,10 @@ $ echo $WEEK | cut -d- -f3- | tr _- /+ | base64 -d | od -An -tx1 -N8 | tr -d ' '
 $ test $((0x$EXPIRY)) -gt $(date -d '6 days' +%s)
 $ strongroom machine invite
 strongroom join {FIRST} … --token {TOKEN}
+$ echo $TOKEN | cut -d- -f3- | tr _- /+ | base64 -d | od -An -tx1 -N8 | tr -d ' '
+{EXPIRY}
+$ test $((0x$EXPIRY)) -gt $(date -d '30 minutes' +%s)
+$ test $((0x$EXPIRY)) -lt $(date -d '61 minutes' +%s)
 $ until kms CreateKey
 "KeyId": "{KEY}"
 $ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
@@ -95,6 +99,9 @@ $ strongroom approve --key safe/alice.key --request $CODE
 $ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
 $ strongroom join $FIRST --token $TOKEN --zone c --machine c --address $MACHINE_ADDRESS --no-wait
 $ power-off a
+$ strongroom machine recover $ADMINS
+2> Then confirm that with: --off a
+[exit 1]
 $ strongroom machine recover --off a $ADMINS
 serves on c, which is its only machine now
 $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Moving;
 using Strongroom.Deployment.Machines.MovingToEtcd;
@@ -53,6 +54,7 @@ public sealed class MachineProceduresTests
             Assert.True(new ClusterStore(machine.Layout, machine.Cluster).IsEtcd);
             Assert.False(File.Exists(machine.Layout.Store(machine.Cluster.Id)));
             Assert.False(File.Exists(new KmsFiles(machine.Layout).Store));
+            Assert.True(new KmsFiles(machine.Layout).Require().IsShared);
             await AssertMembersAsync(machine);
             await machine.AssertDecryptsAsync(ciphertext);
 
@@ -154,6 +156,11 @@ public sealed class MachineProceduresTests
         );
 
         Assert.Single(MachineList.Require(survivor.Layout).Files.ListData());
+
+        // Lost machines that return can begin epochs of their own, which must stay below this one.
+        var location = MachineList.Require(survivor.Layout).LocationWith([]);
+        var position = await StorePair.InEtcd(survivor.Layout, survivor.Cluster, location).ReadPositionAsync(Cancel);
+        Assert.True(position.Epoch > 100, $"the recovered store has the epoch {position.Epoch}");
     }
 
     private static async Task AssertReplacesKmsKeyAsync(TestMachine machine, Func<Task> change)

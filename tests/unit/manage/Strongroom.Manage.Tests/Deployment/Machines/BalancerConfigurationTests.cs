@@ -5,6 +5,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.LoadBalancer;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 
@@ -91,6 +92,42 @@ public sealed class BalancerConfigurationTests : IDisposable
             """;
 
         Assert.Equal(Expected, _configuration.OfPrometheus());
+    }
+
+    [Fact]
+    public void Haproxy_sends_the_address_of_each_client_when_proxies_are_listed()
+    {
+        _files.Records.Change(all => Setting.Write(all, Setting.Proxies, "192.0.2.9"));
+
+        Assert.Contains("shutdown-sessions send-proxy-v2\n", _configuration.OfHaproxy(null), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Configuration_waits_for_the_own_server_and_has_no_machine_that_joins_or_leaves()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var hsms = new ScriptedHsms();
+        hsms.Folder.AddMember();
+        hsms.Add();
+        ReportingKms.WriteRecord(hsms.Layout, MachineFolder.ClusterName);
+        Store('a', MachineStage.Member, server: null);
+        Store('b', MachineStage.Joining, "kms-b");
+        Store('c', MachineStage.Leaving, "kms-c");
+        Store('d', MachineStage.Member, "kms-d");
+
+        var reading = new PrometheusTargets(hsms.Layout).ReadAsync(cancel);
+        Assert.False(reading.IsCompleted);
+        Store('a', MachineStage.Member, "kms-a");
+
+        var text = await reading;
+        var named = "abcd".Where(name => text.Contains($"machine: \"{name}\"", StringComparison.Ordinal));
+        Assert.Equal("ad", string.Concat(named));
+
+        void Store(char name, MachineStage stage, string? server)
+        {
+            var machine = MachineFolder.Named(name) with { Stage = stage, KmsServer = server };
+            hsms.Store(hsms.Stored.With(Machine.Kind, machine));
+        }
     }
 
     public void Dispose() => _folder.Dispose();

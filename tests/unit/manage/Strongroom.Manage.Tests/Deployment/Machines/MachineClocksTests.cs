@@ -1,3 +1,5 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Clocks;
@@ -50,5 +52,26 @@ public sealed class MachineClocksTests
         Assert.Equal(named, string.Concat(clocks.Offsets.Keys.Where(name => clocks.FaultOf(name) is not null)));
         Assert.Equal(unready, string.Concat(clocks.Offsets.Keys.Where(name => clocks.CertainFaultOf(name) is not null)));
         Assert.Equal(((double)earliest, (double)latest), (clocks.Earliest.TotalMinutes, clocks.Latest.TotalMinutes));
+    }
+
+    [Theory]
+    [InlineData(MachineStage.Member, 200, true)]
+    [InlineData(MachineStage.Member, 503, false)]
+    [InlineData(MachineStage.Joining, 200, false)]
+    public async Task Other_clock_counts_when_a_member_tells_it(MachineStage stage, int status, bool counts)
+    {
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
+        port.Answer = (status, $"\"{DateTimeOffset.UtcNow.AddHours(5):O}\"");
+        var other = MachineFolder.Named('b') with { Address = $"{address}", Certificate = certificate, Stage = stage };
+        using var machine = new MachineFolder();
+        machine.AddMember();
+        machine.List.Keep([MachineFolder.Named('a'), other]);
+
+        var clocks = await MachineClocks.ReadAsync(machine.List, TestContext.Current.CancellationToken);
+
+        Assert.Equal(counts, clocks.Offsets.ContainsKey("b"));
+        Assert.Equal(counts ? 5 : 0, (int)Math.Round(clocks.Latest.TotalHours));
     }
 }

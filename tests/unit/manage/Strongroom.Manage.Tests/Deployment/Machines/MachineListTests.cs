@@ -1,6 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 
@@ -66,5 +67,40 @@ public sealed class MachineListTests : IDisposable
 
         Assert.Equal("127.0.0.1:2379 127.0.0.3:2379", string.Join(' ', access.Endpoints));
         Assert.Equal((files.Trusted, files.Certificate, files.Key), (access.Ca, access.Certificate, access.Key));
+    }
+
+    [Theory]
+    [InlineData(MachineStage.Member, "b c", true)]
+    [InlineData(MachineStage.Joining, "b", false)]
+    [InlineData(MachineStage.Leaving, "b", false)]
+    public void Machines_that_join_or_leave_are_not_members(MachineStage stage, string others, bool areThree)
+    {
+        _machine.AddMember();
+        var list = _machine.List;
+        var third = MachineFolder.Named('c') with { Stage = stage };
+        list.Keep([MachineFolder.Named('b'), MachineFolder.Named('a'), third]);
+
+        Assert.Equal(others, string.Join(' ', list.OtherMembers.Select(machine => machine.Name)));
+        Assert.Equal(areThree, list.HasThreeMachines);
+        Assert.Equal("a", list.Own?.Name);
+    }
+
+    [Fact]
+    public async Task Change_affects_neither_former_machines_nor_a_later_machine_of_the_same_name()
+    {
+        await using var hsms = new ScriptedHsms();
+        hsms.Folder.AddMember();
+        hsms.Add();
+        hsms.Store(hsms.Stored.With(Machine.Kind, MachineFolder.Named('d') with { Store = "old" }));
+        var list = hsms.Folder.List;
+        var earlier = MachineFolder.Named('b') with { Certificate = "<earlier>" };
+
+        list.Change(_ => "cba".Select(MachineFolder.Named));
+        list.Change(earlier, machine => machine with { Stage = MachineStage.Leaving });
+        list.Delete(earlier);
+        list.Delete(MachineFolder.Named('c'));
+
+        Assert.Equal("a Member, b Member", string.Join(", ", list.Read().Select(one => $"{one.Name} {one.Stage}")));
+        Assert.Equal("d", Assert.Single(list.ReadFormer()).Name);
     }
 }

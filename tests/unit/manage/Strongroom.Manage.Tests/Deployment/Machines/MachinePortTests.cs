@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Machines;
@@ -45,5 +47,36 @@ public sealed class MachinePortTests
 
         File.WriteAllText(files.RecordFile, "{");
         Assert.Equal("2223 2227 2379 2380", string.Join(' ', MachinePort.ListServed(machine.Layout)));
+    }
+
+    [Fact]
+    public async Task Closed_ports_are_asked_for_by_name_and_only_the_listed_machine_is_believed()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var server = new ScriptedPort(address, MachinePort.Port, certificate, key);
+        server.Answer = (200, "[2380]");
+        var listed = MachineFolder.Named('b') with { Address = $"{address}", Certificate = certificate };
+        var replaced = listed with { Certificate = MemberFiles.Generate("b", address).Certificate };
+
+        var closed = await MachinePort.AskForClosedPortsAsync(listed, "c", cancel);
+
+        Assert.Equal(2380, Assert.Single(closed!));
+        Assert.Equal("/closed-ports?machine=c", server.Requests.First().Path);
+        Assert.Null(await MachinePort.AskForClosedPortsAsync(replaced, "c", cancel));
+    }
+
+    [Fact]
+    public async Task Machine_that_refuses_a_connection_does_not_count_as_unreachable()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var port = ((IPEndPoint)socket.LocalEndPoint!).Port;
+        Assert.Equal(PortState.Closed, await MachinePort.KnockAsync("127.0.0.1", port, cancel));
+
+        socket.Listen();
+        Assert.Equal(PortState.Open, await MachinePort.KnockAsync("127.0.0.1", port, cancel));
     }
 }

@@ -34,6 +34,7 @@ public sealed class MachineStateTests
         Assert.Empty(Sound.ListFaults());
         Assert.Empty((Sound with { Hsm = "sealed", Faults = [] }).ListFaults());
         Assert.Equal(FindingKind.MachineFailing, FaultOf(Sound with { Faults = ["of-a-later-release"] }));
+        Assert.Equal(FindingKind.DiskSlow, FaultOf(Sound with { Faults = ["disk-slow"] }));
         Assert.Equal(FindingKind.DiskFull, FaultOf(Sound with { IsDiskFull = true, Hsm = "sealed" }));
         Assert.Equal(FindingKind.HsmSealed, FaultOf(Sound with { Hsm = "sealed", Apis = "failing" }));
         Assert.Equal(FindingKind.MachineFailing, FaultOf(Sound with { Hsm = "no store" }));

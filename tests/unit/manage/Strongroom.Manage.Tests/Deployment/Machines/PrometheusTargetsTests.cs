@@ -2,7 +2,9 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.LoadBalancer;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Files;
+using Strongroom.Xks;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 
@@ -36,6 +38,7 @@ public sealed class PrometheusTargetsTests : IDisposable
     [Theory]
     [InlineData("192.0.2.9", "192.0.2.9")]
     [InlineData("0.0.0.0", "192.0.2.1")]
+    [InlineData("::", "192.0.2.1")]
     public async Task Servers_are_at_the_address_of_the_endpoint(string endpoint, string target)
     {
         _machine.AddHsm(address: "192.0.2.1");
@@ -55,6 +58,16 @@ public sealed class PrometheusTargetsTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(ReadAsync);
 
         Assert.Equal(Problem.NoCluster, refusal.Problem);
+    }
+
+    [Fact]
+    public async Task Servers_without_an_endpoint_are_at_the_address_of_the_xks_proxy()
+    {
+        _machine.AddHsm(address: "192.0.2.1");
+        var proxy = new XksRecord(XksRecord.CurrentFormat, "c", "192.0.2.8:443", "c", "k", "u", "p");
+        XksSetup.FileOf(_machine.Layout).Change(_ => proxy);
+
+        Assert.Contains("\"192.0.2.8:9224\"", await ReadAsync(), StringComparison.Ordinal);
     }
 
     public void Dispose() => _machine.Dispose();

@@ -24,6 +24,7 @@ public sealed class RoundTripTests
         var described = await RoundTrip.DescribeAsync("bc".Select(name => MachineFolder.Named(name) with { Address = $"{address}" }), cancel);
 
         Assert.Matches("^a round trip takes [0-9.,]+ ms to b and [0-9.,]+ ms to c$", described?.Text);
+        Assert.False(described?.IsTooFar);
         Assert.Null(await RoundTrip.DescribeAsync([], cancel));
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Net.Security;
@@ -27,6 +28,8 @@ internal sealed class ScriptedPort : IAsyncDisposable
     }
 
     public (int Status, string Body) Answer { get; set; } = (200, "");
+
+    public ConcurrentQueue<(string? Path, string Body)> Requests { get; } = new();
 
     public async ValueTask DisposeAsync()
     {
@@ -58,6 +61,7 @@ internal sealed class ScriptedPort : IAsyncDisposable
         await using var tls = new SslStream(caller.GetStream());
         await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificate = _identity }, cancel);
         using var reader = new StreamReader(tls, leaveOpen: true);
+        var path = (await reader.ReadLineAsync(cancel))?.Split(' ')[1];
         var length = 0;
         while (await reader.ReadLineAsync(cancel) is { Length: > 0 } line)
         {
@@ -67,11 +71,13 @@ internal sealed class ScriptedPort : IAsyncDisposable
             }
         }
 
+        var content = new char[length];
         if (length > 0)
         {
-            await reader.ReadBlockAsync(new char[length].AsMemory(), cancel);
+            await reader.ReadBlockAsync(content.AsMemory(), cancel);
         }
 
+        Requests.Enqueue((path, new string(content)));
         var (status, body) = Answer;
         var reply = $"HTTP/1.1 {status} Scripted\r\nConnection: close\r\n{LengthHeader}{body.Length}\r\n\r\n{body}";
         await tls.WriteAsync(Encoding.ASCII.GetBytes(reply).AsMemory(), cancel);

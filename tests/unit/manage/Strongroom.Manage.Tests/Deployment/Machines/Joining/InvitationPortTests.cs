@@ -45,4 +45,16 @@ public sealed class InvitationPortTests(TestHsm hsm)
 
         Assert.Equal("a can't reach this machine on port 2380.", refusal.Message);
     }
+
+    [Fact]
+    public async Task Invitation_asks_for_an_external_key_when_the_cluster_has_one()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader");
+        cluster.Folder.AddHsm(root: "pkcs11");
+
+        var invitation = new Invitation(cluster.Layout, cluster.List, _clock);
+        var command = await invitation.CreateAsync(TimeSpan.FromHours(1), Cancel).WaitAsync(Waiting.Limit, Cancel);
+
+        Assert.Contains(" --zone ZONE --external-key KEY --external-key-env FILE --token ", command);
+    }
 }

@@ -31,7 +31,9 @@ public sealed class InvitationTests : IDisposable
         await using var hsms = new ScriptedHsms();
         hsms.Folder.Save(hsms.Cluster with { Mode = mode });
         hsms.Folder.AddMember();
-        var state = hsms.Layout.Hsm(hsms.Add(root).Deployed.Id);
+        var hsm = hsms.Add(root);
+        hsm.Report = hsm.Report with { Module = new() { Fips = new(true, true, mode == "FIPS") } };
+        var state = hsms.Layout.Hsm(hsm.Deployed.Id);
         await File.WriteAllTextAsync(Path.Combine(state, "root.json"), """{"shares":{"set":{"id":"set"}}}""", Cancel);
         var list = hsms.Folder.List;
         list.Change(_ => [MachineFolder.Named('a')]);
@@ -46,7 +48,7 @@ public sealed class InvitationTests : IDisposable
 
         var offer = await invitation.OfferAsync(question, IPAddress.Loopback, Cancel);
 
-        Assert.Equal((root, mode == "FIPS", false), (offer.RootOfTrust, offer.IsFipsMode, offer.RequiresFipsProvider));
+        Assert.Equal((root, mode == "FIPS", mode == "FIPS"), (offer.RootOfTrust, offer.IsFipsMode, offer.RequiresFipsProvider));
         Assert.Equal("""{"id":"set"}""", offer.ShareSet);
         Assert.Equal("a", Assert.Single(offer.Machines).Name);
         Assert.Equal(hasKms ? "xx-west-1" : null, offer.Endpoint?.Region);

@@ -57,6 +57,8 @@ public sealed class JoinDialogueTests : IAsyncDisposable
         _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(Applicant.Hsm, (await joining).Admission!.Hsm);
+        var sent = _inviter.Requests.Select(one => JsonSerializer.Deserialize(one.Body, JoinJson.Default.JoinRequest)!);
+        Assert.Equal("False True True True True", string.Join(' ', sent.Select(request => request.IsOpen)));
         Assert.Equal(
             $"The request 1 waits for 2 admins. {PendingRequests.HowToApprove}|The request 1 waits for 1 admin.|Waiting: b restarts.",
             string.Join('|', _machine.Reports.Select(report => report.Text))
@@ -79,6 +81,7 @@ public sealed class JoinDialogueTests : IAsyncDisposable
 
         Assert.Equal($"new has not joined: {cause}.", refusal.Message);
         Assert.Equal($"Waiting: {cause}.", Assert.Single(_machine.Reports).Text);
+        Assert.Equal("/join /undo", string.Join(' ', _inviter.Requests.Select(request => request.Path).Distinct()));
     }
 
     private Task<JoinAnswer> RunAsync(bool waits) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
@@ -81,6 +82,22 @@ public sealed class MachineJoinTests : IDisposable
         File.Delete(joined);
         ReportingKms.WriteRecord(_machine.Layout, MachineFolder.ClusterName);
         Assert.Equal($"{Start}, admission, join, client-files, {End}", await join.ListPendingAsync());
+    }
+
+    [Theory]
+    [InlineData(true, "--pcrs", true)]
+    [InlineData(true, "--fips-module", false)]
+    [InlineData(false, "--pcrs", false)]
+    public async Task New_hsm_of_a_fips_cluster_gets_the_provider_of_its_machine(bool isFips, string option, bool gets)
+    {
+        _machine.AddMember($"{HsmAddress.Choose(new HashSet<string>())}");
+        new FipsFiles("/fips.so", "/fips.cnf").SaveForMachine(_machine.Layout);
+        new JoinFiles(_machine.Layout, _machine.Cluster.Id).Write(new JoinOffer("file", null, [], null, "", isFips));
+
+        await JoinOf(new(null, "z", "") { Options = [option, "7"] }).ReadRefusalAsync("create-hsm");
+
+        var line = Assert.Single(_commands.Calls).Line;
+        Assert.Equal(gets, line.Contains("--fips-module /fips.so --fips-config /fips.cnf", StringComparison.Ordinal));
     }
 
     private Procedure JoinOf(NewHsm wanted)

@@ -84,6 +84,29 @@ public sealed class NewMachineChecksTests : IDisposable
         Assert.Equal(remedy, failure is null ? null : Assert.IsType<RefusalException>(failure).Remedy);
     }
 
+    [Fact]
+    public async Task Folder_is_refused_when_it_has_the_endpoint_of_an_earlier_cluster()
+    {
+        var files = new EndpointFiles(_machine.Layout);
+        files.CreateFolder();
+        files.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
+
+        Assert.Contains("servers of an earlier cluster", await FindRefusalAsync("a", new(null, "a", "")));
+    }
+
+    [Fact]
+    public async Task Repeated_join_does_not_ignore_a_new_fips_provider()
+    {
+        _machine.Save(_machine.Cluster with { Mode = DeployedCluster.UnknownMode });
+        _machine.AddMember();
+        _machine.AddHsm();
+        new JoinFiles(_machine.Layout, _machine.Cluster.Id).Write(new JoinOffer("file", null, [], null, ""));
+
+        var refusal = await FindRefusalAsync("a", new(null, "a", "") { Options = ["--fips-module", "/fips.so"] });
+
+        Assert.Contains("already exists without this FIPS provider", refusal);
+    }
+
     private async Task<string?> FindRefusalAsync(string name, NewHsm wanted, string inviter = "127.0.0.2")
     {
         var clock = new TestClock();

@@ -9,10 +9,13 @@ using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Moving;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Procedures;
+using Strongroom.Manage.Tests.Deployment.Processes;
 using Strongroom.Wire;
+using Strongroom.Xks;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Moving;
 
@@ -188,6 +191,48 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
             await progress.Whole.RunStepAsync("move-endpoint");
             return (files.Read()!.Address, files.ReadCertificate() == certificate, progress.Lines.Count);
         }
+    }
+
+    [Fact]
+    public async Task Xks_proxy_moves_even_without_an_endpoint_at_the_old_address()
+    {
+        using var machine = new MachineFolder();
+        var files = new EndpointFiles(machine.Layout);
+        files.CreateFolder();
+        files.Write(new(1, "127.0.0.77", 2226, "xx-central-1", PlainHttp: true));
+        machine.AddMember();
+        machine.List.Keep([MachineFolder.Named('a')]);
+        var proxy = XksSetup.FileOf(machine.Layout);
+        proxy.Change(_ => new XksRecord(XksRecord.CurrentFormat, "c", "127.0.0.1:443", "c", "k", "u", "p"));
+        var move = (await BeginAsync(machine)).Whole;
+
+        await move.RunStepAsync("create-certificate");
+        await move.RunStepAsync("move-endpoint");
+
+        Assert.Equal($"{_address}:443", proxy.Read()!.Listens);
+    }
+
+    [Fact]
+    public async Task Only_member_keeps_its_data_and_its_hsm_forgets_the_old_address()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader");
+        await using var supervisor = new ScriptedSupervisor(cluster.Layout.SupervisorSocket);
+        var state = cluster.Layout.Hsm(HsmId.Parse(cluster.All[0].Hsms[0]));
+        var followed = Path.Combine(state, FollowedAddresses.EtcdFileName);
+        await File.WriteAllTextAsync(followed, "", TestContext.Current.CancellationToken);
+        var move = (await BeginAsync(cluster.Folder)).Whole;
+        await move.RunStepAsync("create-certificate");
+        cluster.All[0] = cluster.All[0] with { Address = $"{_address}" };
+
+        await move.RunStepAsync("move-member");
+
+        var list = MachineList.Require(cluster.Layout);
+        Assert.Equal($"a moves 1 to https://{_address}:2380", Assert.Single(cluster.Members.Changes));
+        Assert.Equal($"a=https://{_address}:2380", list.Member.Peers);
+        Assert.True(list.Data.HasDatabase);
+        Assert.True(list.Files.IsTrustLoaded);
+        Assert.True(new NextIdentity(list.Files).IsInUse);
+        Assert.False(File.Exists(followed));
     }
 
     private async Task<ChosenSteps> BeginAsync(MachineFolder machine)

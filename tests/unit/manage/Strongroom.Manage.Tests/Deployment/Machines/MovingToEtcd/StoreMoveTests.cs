@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.MovingToEtcd;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -125,6 +126,17 @@ public sealed class StoreMoveTests : IDisposable
 
         Assert.Equal((Other, $"--cluster {Other}"), (move.Cluster, string.Join(' ', move.OptionsToContinue!)));
         Assert.Equal("True True False", string.Join(' ', databases.Select(File.Exists)));
+    }
+
+    [Fact]
+    public async Task Member_gets_the_name_of_the_machine_and_an_address_that_others_can_reach()
+    {
+        _machine.AddHsm(address: "192.0.2.7");
+
+        await MoveOf("first").Procedure.RunStepAsync("stop");
+
+        var member = MachineList.Find(_machine.Layout)!.Member;
+        Assert.Equal("first 192.0.2.7 store move", $"{member.Name} {member.Address} {member.Transfer}");
     }
 
     private StoreMove MoveOf(string name) => new(_machine.Layout, null, name, new RecordedHsmCommands(), _progress, new TestClock());

@@ -1,8 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
@@ -11,6 +13,9 @@ using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Port;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Kms.Records;
+using Strongroom.Manage.Tests.Deployment.Machines.Joining;
+using Strongroom.Metrics;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Port;
 
@@ -62,6 +67,8 @@ public sealed class MachineServerAnswerTests(TestHsm hsm)
             state = await ReadStateAsync(answers);
             Assert.Equal(fork, state.Fork);
             Assert.True(state.IsMoveInterrupted);
+            new OlderRecords(Directory.CreateDirectory(new KmsFiles(cluster.Layout).Folder).FullName).RequireDecision();
+            Assert.True((await ReadStateAsync(answers)).IsAccepting);
 
             // No etcd listens, but the member of b reports a leader.
             Assert.DoesNotContain($"{MemberProgram.PeerPort}", (await CallAsync(answers, "/closed-ports", machine: "b")).Text);
@@ -73,6 +80,19 @@ public sealed class MachineServerAnswerTests(TestHsm hsm)
 
             var question = JsonSerializer.Serialize(new JoinQuestion("", "", default, "b", "", []), JoinJson.Default.JoinQuestion);
             Assert.Equal((500, "The other machine has failed. Its servers.log has the cause."), await CallAsync(answers, "/offer", question, from: "none"));
+
+            var use = JsonSerializer.SerializeToUtf8Bytes(new LimitUse("x", 1, 2, 3, 4), PortRequests.NoteLimit.Input);
+            await answers.RunAsync(PortRequests.NoteLimit.Name, use, Cancel);
+            Assert.Equal(new LimitUse("machines-connections", 1, 2, 3, 4), Assert.Single(server.Limits));
+
+            var token = JoinToken.Create(cluster.Folder.Cluster.Id, cluster.List.Files, DateTimeOffset.UtcNow);
+            var request = Applicant.RequestTo(TestHsm.Cluster, token.Text);
+            var body = JsonSerializer.Serialize(request, JoinJson.Default.JoinRequest);
+            Assert.Equal((400, "There is no such request to join."), await CallAsync(answers, "/undo", body));
+
+            // A new machine keeps trying while this one can't read the list of machines.
+            File.Delete(Path.Combine(cluster.Layout.Hsm(HsmId.Parse(cluster.All[0].Hsms[0])), "cluster.sealed"));
+            Assert.Equal(503, (await CallAsync(answers, "/join", body)).Status);
         }
         finally
         {

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Port;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Servers.ControlPlane;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Port;
 
@@ -59,6 +60,29 @@ public sealed class MachineServerTests
             await stop.CancelAsync();
             await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
+    }
+
+    [Fact]
+    public async Task Port_lets_callers_try_again_when_the_control_plane_does_not_answer()
+    {
+        using var folder = new MachineFolder();
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        folder.AddMember($"{address}");
+        var files = folder.List.Files;
+        var control = new ControlPlaneClient(folder.Layout, new ControlAnswers());
+        string[] arguments = [$"{address}:{MachinePort.Port}", files.Certificate, files.Key];
+        using var stop = new CancellationTokenSource();
+        var running = MachineListener.RunAsync(control, arguments, NullLoggerFactory.Instance, stop.Token);
+
+        var port = new MachinePort(address, MachinePort.PinOf(files.ReadCertificate()));
+        var text = MachineJson.Default.String;
+        var failure = await Record.ExceptionAsync(() => port.AskAsync("join", "", text, text, Cancel));
+        await stop.CancelAsync();
+        await running;
+
+        var refusal = Assert.IsType<RefusalException>(failure);
+        Assert.Equal("The control plane has no such request.", refusal.Message);
+        Assert.Equal(Problem.Unavailable, refusal.Problem);
     }
 
     private static async Task AssertRejectedAsync(MachinePort port, string path, string body, string cause)

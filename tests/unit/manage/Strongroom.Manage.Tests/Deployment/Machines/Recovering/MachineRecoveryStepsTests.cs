@@ -140,4 +140,28 @@ public sealed class MachineRecoveryStepsTests
         void Store(char name, string etcd, string? server, bool isStolen) =>
             hsms.Store(hsms.Stored.With(Machine.Kind, MachineFolder.Named(name) with { Store = etcd, KmsServer = server, IsStolen = isStolen }));
     }
+
+    [Fact]
+    public async Task Passwords_are_checked_against_the_copy_from_which_the_recovery_continues()
+    {
+        await using var hsms = new ScriptedHsms();
+        hsms.Folder.AddMember();
+        var (hsm, clock) = (hsms.Add(), new TestClock());
+        List<string> checks = [];
+        hsm.On<CheckAdminsRequest, CheckAdminsReply>(request =>
+        {
+            checks.Add($"{request.Words[0].User} {request.Copy}");
+            return new();
+        });
+        new ForkReport("1/9") { HasHistory = true }.Write(hsms.Folder.List);
+        var side = new ForkSides(hsms.Layout, hsms.Folder.List, clock).Own;
+        await StoredSide.WriteAsync(Path.GetDirectoryName(side.Cluster)!, "head=5a");
+        WireAdminWord[] admins = [new("alice", default, default)];
+        var commands = new RecordedHsmCommands();
+        var recovery = new MachineRecovery(hsms.Layout, ["b"], commands, () => admins, hsms.Folder, clock);
+
+        await recovery.Procedure.RunStepAsync("check the admins' passwords");
+
+        Assert.Equal($"alice {side.Cluster}", Assert.Single(checks));
+    }
 }

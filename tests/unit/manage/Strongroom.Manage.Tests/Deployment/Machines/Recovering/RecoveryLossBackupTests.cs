@@ -78,6 +78,31 @@ public sealed class RecoveryLossBackupTests : IDisposable
         Assert.Equal(isRefused, await FindRefusalAsync() is not null);
     }
 
+    [Fact]
+    public async Task Recovery_says_which_commits_are_lost_and_since_when()
+    {
+        var reached = new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
+        _machine.List.Notes.WriteContact(new(1, 12, 6), hasChanged: true, reached);
+
+        Assert.Null(await FindRefusalAsync());
+
+        Assert.True(HasWarned("ends at sequence 9 of the cluster and 4 of the KMS. This machine had seen 12 and 6."));
+        Assert.True(HasWarned("by its clock, that was at 2026-01-02 03:04:05Z."));
+    }
+
+    [Fact]
+    public async Task Refusal_names_the_repository_of_the_newer_backup_and_the_option_that_ignores_it()
+    {
+        _machine.Site.Put(BackupSite.Entry('b'));
+        var loss = new RecoveryLoss(_machine.Layout, _machine.List, _machine.Site);
+
+        var checking = loss.CheckAsync(new(1, 9), ignoresBackups: false, TestContext.Current.CancellationToken);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => checking);
+
+        Assert.Contains(_machine.Site.Settings.Store, refusal.Remedy, StringComparison.Ordinal);
+        Assert.EndsWith("add --ignore-newer-backup.", refusal.Remedy, StringComparison.Ordinal);
+    }
+
     private bool HasWarned(string text) => _machine.Site.Output.Contains(text, StringComparison.Ordinal);
 
     private async Task<string?> FindRefusalAsync(bool ignoresBackups = false, ulong sequence = 9)

@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Manage.Tests.Deployment.Procedures;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Removing;
 
@@ -52,6 +53,8 @@ public sealed class MachineRemovalStepsTests(TestHsm hsm)
 
         Assert.Equal(remedy is null, failure is null);
         Assert.StartsWith(remedy ?? "", (failure as RefusalException)?.Remedy ?? "");
+        var again = await Record.ExceptionAsync(() => steps["check the majority again"].Run(Cancel));
+        Assert.Equal(failure?.Message, again?.Message);
     }
 
     [Fact]
@@ -136,6 +139,36 @@ public sealed class MachineRemovalStepsTests(TestHsm hsm)
 
         Assert.Matches("If those are lost too, run:\n.*machine delete .*c b", refusal.Remedy);
         Assert.Equal(isStolen, refusal.Remedy!.Contains("--stolen", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("c", true)]
+    [InlineData("b c", false)]
+    public async Task Repetition_skips_the_first_steps_only_when_no_named_machine_is_trusted(string names, bool skips)
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        cluster.List.Change(cluster.All[2], machine => machine with { Stage = MachineStage.Leaving });
+        var removal = new MachineRemoval(cluster.Layout, names.Split(' '), cluster.Folder, _clock).Procedure;
+        await removal.RunStepAsync("find the machines");
+
+        const string First =
+            $"{Majority}, get the admins' approvals, check the majority again, mark the machines, "
+            + $"remove their HSMs, and replace the cluster key, withdraw their KMS servers, {RemoveMembers}, ";
+        const string Last = "replace the KMS's keys, make a backup, take them off the list of machines";
+        var expected = $"find the machines, {(skips ? "" : First)}{AwaitRestarts}, {Last}";
+        Assert.Equal(expected, await removal.ListPendingAsync());
+    }
+
+    [Fact]
+    public async Task Removal_names_the_receivers_that_may_lack_the_last_logs()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter");
+        cluster.Folder.AddHsm(json: """{"audit":{"forward":[{"name":"siem"}]}}""");
+        var progress = new ChosenSteps("find the machines");
+
+        await new MachineRemoval(cluster.Layout, ["b"], progress, TimeProvider.System).RunAsync(Cancel);
+
+        Assert.Contains("logs of b, so these receivers may lack the last records: siem.", progress.Printed);
     }
 
     private async Task<Dictionary<string, ProcedureStep>> BeginAsync(ScriptedCluster cluster, string names, bool isStolen = false)

@@ -196,6 +196,10 @@ public sealed class MachineRemovalTheftTests(TestHsm hsm)
 
             Assert.Equal(MachineRemoval.OperationsOf(stored, own.List.Cluster, namesTheft), Assert.Single(own.Opened));
             Assert.Equal(stored.Hsms.Length == 1, progress.Printed.Contains("b can't prove", StringComparison.Ordinal));
+
+            // The command runs the procedure again after it has asked for passwords.
+            await removal.RunStepAsync(Approvals);
+            Assert.Single(progress.Lines, line => line.Contains("restart in turn", StringComparison.Ordinal));
         }
     }
 

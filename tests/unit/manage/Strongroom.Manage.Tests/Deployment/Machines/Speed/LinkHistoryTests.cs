@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Speed;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Speed;
@@ -16,5 +17,36 @@ public sealed class LinkHistoryTests
         }
 
         Assert.Equal(text, link.Describe("b"));
+    }
+
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(21, false)]
+    public void Link_is_lossy_from_five_percent(int handshakes, bool isSlow)
+    {
+        var link = new LinkHistory();
+        for (var round = 0; round < 3; round++)
+        {
+            link.Add([new(null), .. Enumerable.Repeat(new RoundTrip(TimeSpan.Zero), handshakes - 1)]);
+        }
+
+        Assert.Equal(isSlow, link.IsSlow);
+    }
+
+    // Each link first has four rounds of the first time.
+    [Theory]
+    [InlineData(149, 149, 1, false)]
+    [InlineData(150, 119, 13, true)]
+    [InlineData(150, 119, 14, false)]
+    [InlineData(150, 120, 20, true)]
+    public void Long_link_recovers_only_after_many_clearly_shorter_trips(int first, int later, int rounds, bool isSlow)
+    {
+        var link = new LinkHistory();
+        foreach (var milliseconds in Enumerable.Repeat(first, 4).Concat(Enumerable.Repeat(later, rounds)))
+        {
+            link.Add([new(TimeSpan.FromMilliseconds(milliseconds))]);
+        }
+
+        Assert.Equal(isSlow, link.IsSlow);
     }
 }

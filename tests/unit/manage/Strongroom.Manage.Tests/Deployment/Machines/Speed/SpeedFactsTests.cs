@@ -25,4 +25,21 @@ public sealed class SpeedFactsTests
         Assert.Equal("this machine's network is slow: b is far, and c is lossy", Assert.Single(facts.Diagnose()).Text);
         Assert.False((facts with { Links = [] }).Speed.IsSlow);
     }
+
+    [Fact]
+    public void Machine_with_slow_links_leaves_the_calls_to_the_fastest_other_even_if_its_own_disk_is_faster()
+    {
+        var facts = new SpeedFacts(TimeSpan.FromMilliseconds(1), false, [new("b", null, "far"), new("c", null, "far")]);
+        facts = facts with { Others = [ReportOf("b", 50), ReportOf("c", 5)] };
+
+        Assert.Equal("c b", string.Join(' ', facts.Faster.Select(other => other.Machine)));
+        Assert.EndsWith("leaves the calls to c", facts.Diagnose().Last().Text, StringComparison.Ordinal);
+        Assert.Empty((facts with { Links = [] }).Faster);
+
+        static SpeedFacts.Report ReportOf(string name, int sync)
+        {
+            var state = ScriptedCluster.Serving with { Speed = new(TimeSpan.FromMilliseconds(sync), IsSlow: false) };
+            return new(name, state, TimeSpan.Zero);
+        }
+    }
 }
