@@ -48,7 +48,8 @@ public sealed class InvitationTests : IDisposable
 
         var offer = await invitation.OfferAsync(question, IPAddress.Loopback, Cancel);
 
-        Assert.Equal((root, mode == "FIPS", mode == "FIPS"), (offer.RootOfTrust, offer.IsFipsMode, offer.RequiresFipsProvider));
+        Assert.Equal((root, mode == "FIPS"), (offer.RootOfTrust, offer.IsFipsMode));
+        Assert.Equal(mode == "FIPS", offer.RequiresFipsProvider);
         Assert.Equal("""{"id":"set"}""", offer.ShareSet);
         Assert.Equal("a", Assert.Single(offer.Machines).Name);
         Assert.Equal(hasKms ? "xx-west-1" : null, offer.Endpoint?.Region);
