@@ -51,9 +51,29 @@ public sealed class ClusterAccessTests(TestHsm hsm)
         Assert.Equal(certificate.Thumbprint, options.ClientCertificate!.TargetCertificate.Thumbprint);
         Assert.True(options.ClientCertificate.TargetCertificate.HasPrivateKey);
         Assert.Equal($"{TestHsm.Cluster} 127.0.0.1:2223 strongroom", $"{options.ClusterId} {Assert.Single(options.Hsms)} {options.Application}");
+        var reread = options.ReadClientCertificate!();
+        Assert.NotSame(options.ClientCertificate, reread);
+
         read = () => throw new RefusalException("It does not answer.");
-        Assert.Same(options.ClientCertificate, options.ReadClientCertificate!());
+        Assert.Same(reread, options.ReadClientCertificate!());
         read = () => null;
         Assert.Null(options.ReadClientCertificate!());
+    }
+
+    [Fact]
+    public async Task Client_follows_a_new_key_of_the_cluster()
+    {
+        using var folder = new TemporaryDirectory();
+        var current = new ClusterAccess(TestHsm.Cluster, [hsm.EndPoint.ToString()], hsm.Customer.Pem, hsm.KeySha256);
+        var stale = current with { KeySha256 = new string('0', 64) };
+        var answers = new ControlAnswers();
+        answers.Add(ControlRequests.ReachCluster, id => id == TestHsm.Cluster ? current : stale);
+        answers.Add(ControlRequests.ReadClientCertificate, _ => null);
+        var options = stale.ToOptions(new ControlPlaneClient(new Layout(folder.Path), answers));
+        await using var client = new HsmClient(options with { ReachWithin = hsm.Options.ReachWithin });
+
+        Assert.Null(await Record.ExceptionAsync(() => CallAsync()));
+
+        async Task CallAsync() => await client.GetClusterInfoAsync(Cancel);
     }
 }

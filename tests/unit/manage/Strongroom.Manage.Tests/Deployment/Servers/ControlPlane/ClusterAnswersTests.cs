@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
@@ -37,7 +38,9 @@ public sealed class ClusterAnswersTests : IAsyncDisposable
             new(HsmId.New().Value, TestHsm.Cluster, "127.0.0.1", root, "a"),
             new(HsmId.New().Value, TestHsm.Cluster, "127.0.0.2", root, second),
         ];
-        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = [new(TestHsm.Cluster, "FIPS", default)], Hsms = hsms });
+        var own = new DeployedCluster(TestHsm.Cluster, "FIPS", default);
+        DeployedCluster[] clusters = [new("cluster-zzzzzzzzzzz", "FIPS", default), own];
+        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = clusters, Hsms = hsms });
         Assert.Throws<RefusalException>(() => _control.Ask(ControlRequests.HasOtherMachines));
 
         Assert.Equal(new KmsPlace(null, null, isForTests, zone), _control.Ask(ControlRequests.PlaceKms));
@@ -115,12 +118,14 @@ public sealed class ClusterAnswersTests : IAsyncDisposable
         Assert.Equal(ScriptedServingHsm.Authority.Trim(), access.TrustAnchor.Trim());
         Assert.Null(await control.AskAsync(ControlRequests.ReadClientCertificate, cluster, cancel));
 
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var now = DateTimeOffset.UtcNow;
-        using var certificate = new CertificateRequest("CN=servers", key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        using var root = new TestAuthority("root");
+        using var issuer = new TestAuthority("issuer", issuer: root);
+        using var certificate = issuer.IssueServer(IPAddress.Loopback);
+        using ECDsa key = certificate.GetECDsaPrivateKey()!;
+        var chain = $"{certificate.ExportCertificatePem()}\n{issuer.Pem}";
         var (authority, both) = (site.Folder.PathOf("ca.crt"), site.Folder.PathOf("client.pem"));
         await File.WriteAllTextAsync(authority, access.TrustAnchor, cancel);
-        await File.WriteAllTextAsync(both, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", cancel);
+        await File.WriteAllTextAsync(both, $"{chain}{key.ExportPkcs8PrivateKeyPem()}\n", cancel);
         var entry = new ClientConfiguration.Cluster(cluster, "hsm1", authority, access.KeySha256, [new($"{site.EndPoint.Address}", site.EndPoint.Port)]);
         new ClientConfiguration([entry with { ClientCertPath = both, ClientKeyPath = both }], new(site.Folder.PathOf("log"), "info")).Write(site.Layout);
 
@@ -128,6 +133,9 @@ public sealed class ClusterAnswersTests : IAsyncDisposable
 
         using var read = X509Certificate2.CreateFromPem(pem, pem);
         Assert.Equal((certificate.Thumbprint, true), (read.Thumbprint, read.HasPrivateKey));
+        var options = (access with { Hsms = ["127.0.0.1:1", "127.0.0.2:2"] }).ToOptions(control);
+        Assert.Equal("CN=issuer", Assert.Single(options.ClientCertificate!.IntermediateCertificates).Subject);
+        Assert.Equal("127.0.0.1:1 127.0.0.2:2", string.Join(' ', options.Hsms.Select(hsm => $"{hsm}")));
     }
 
     private static ControlPlaneClient ControlOf(Layout layout, KmsGate? gate = null)

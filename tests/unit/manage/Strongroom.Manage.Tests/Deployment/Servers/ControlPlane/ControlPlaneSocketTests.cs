@@ -1,8 +1,11 @@
+using System.Net.Sockets;
+using System.Text;
 using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.ControlPlane;
 
@@ -105,6 +108,30 @@ public sealed class ControlPlaneSocketTests : IAsyncDisposable
         var empty = await Assert.ThrowsAsync<RefusalException>(() => _control.AskAsync(ControlRequests.ReadEndpointCa, null!, Cancel));
 
         Assert.Equal(("The control plane has no such request.", "ReadEndpointCa needs an input."), (unknown.Message, empty.Message));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("fail")]
+    [InlineData("\n\"half")]
+    public async Task Answer_that_is_cut_off_is_a_refusal(string sent)
+    {
+        using var server = new UnixSocketServer(_folder["cut"], backlog: 4);
+        using var stop = new CancellationTokenSource();
+        var serving = server.ServeAsync(SendAsync, 4, _ => { }, stop.Token);
+        var control = new ControlPlaneClient(new Layout(_folder.Path)) { OtherSocket = _folder["cut"] };
+
+        var failure = await Record.ExceptionAsync(() => control.AskAsync(ControlRequests.ReadEndpointCa, Cancel));
+        await stop.CancelAsync();
+        await serving;
+
+        Assert.Contains("does not answer", Assert.IsType<RefusalException>(failure).Message, StringComparison.Ordinal);
+
+        async Task SendAsync(Socket connection, CancellationToken cancel)
+        {
+            await connection.ReceiveAsync(new byte[100].AsMemory(), cancel);
+            await connection.SendAsync(new ReadOnlyMemory<byte>(Encoding.UTF8.GetBytes(sent)), cancel);
+        }
     }
 
     private static string Answer(string input) =>

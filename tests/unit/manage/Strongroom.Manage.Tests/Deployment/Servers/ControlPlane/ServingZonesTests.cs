@@ -71,6 +71,16 @@ public sealed class ServingZonesTests : IAsyncDisposable
         Assert.Equal((true, "a b"), (found.IsActive, string.Join(' ', found.Zones.Order(StringComparer.Ordinal))));
     }
 
+    [Fact]
+    public async Task Zones_are_those_of_the_named_cluster()
+    {
+        Add("a");
+        var other = _machine.Cluster with { Cluster = "cluster-zzzzzzzzzzz" };
+        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = [other, .. all.Clusters] });
+
+        Assert.Equal("a", Assert.Single((await FindAsync()).Zones));
+    }
+
     // The port of the site's own HSM answers for the remote one.
     private static ScriptedServingHsm WithRemoteIn(string zone)
     {
