@@ -131,4 +131,54 @@ public sealed class EndpointAuthorityTests
 
         Assert.Equal(state == "present" ? "earlier" : null, files.HasRsaCertificate ? File.ReadAllText(files.RsaCertificate) : null);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Issue_gives_the_RSA_certificate_of_KMIP_the_same_names(bool exists)
+    {
+        using var machine = new MachineFolder();
+        var (files, clock) = (new EndpointFiles(machine.Layout), new TestClock());
+        new EndpointSetup(machine.Layout, clock).Run(IPAddress.Loopback);
+        if (exists)
+        {
+            files.WriteRsaCertificate("earlier");
+        }
+        else
+        {
+            var settings = new ServiceSettings(ServiceSettings.Kmip, files.Records.Machine, 15696);
+            files.Records.Change(all => all.With(ServiceSettings.Kind, settings));
+        }
+
+        new EndpointAuthority(files).Issue(IPAddress.Parse("127.0.0.2"), ["a.example"], clock.Now);
+
+        using var issued = X509Certificate2.CreateFromPemFile(files.RsaCertificate);
+        using var key = issued.GetRSAPrivateKey()!;
+        Assert.Equal(2048, key.KeySize);
+        Assert.True(issued.MatchesHostname("127.0.0.2") && issued.MatchesHostname("a.example"));
+    }
+
+    [Fact]
+    public void Customers_CA_can_have_an_RSA_key()
+    {
+        using var machine = new MachineFolder();
+        var (layout, clock) = (machine.Layout, new TestClock());
+        var setup = new EndpointSetup(layout, clock);
+        Assert.False(setup.HasAuthority);
+        using var key = RSA.Create(2048);
+        var request = new CertificateRequest("CN=customer", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        using var customer = request.CreateSelfSigned(clock.Now, clock.Now.AddYears(20));
+        Directory.CreateDirectory(layout.Customer);
+        File.WriteAllText(Path.Combine(layout.Customer, "customerCA.crt"), customer.ExportCertificatePem());
+        File.WriteAllText(Path.Combine(layout.Customer, "customerCA.key"), key.ExportPkcs8PrivateKeyPem());
+        Assert.True(setup.HasAuthority);
+
+        setup.Run(IPAddress.Loopback);
+
+        using var issued = X509CertificateLoader.LoadCertificateFromFile(new EndpointFiles(layout).Certificate);
+        Assert.Equal("CN=customer", issued.Issuer);
+        Assert.Equal(customer.SignatureAlgorithm.Value, issued.SignatureAlgorithm.Value);
+    }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
@@ -194,6 +195,7 @@ public sealed class EndpointSetupTests : IDisposable
         Assert.Equal(stays ? _address : IPAddress.Loopback, _files.Read()!.Listens.Address);
         Assert.Equal(stays, certificate == _files.ReadCertificate());
         Assert.True(IsValidFor(adopted.Address));
+        Assert.Contains(adopted.Url, File.ReadAllText(_files.Environment), StringComparison.Ordinal);
         Assert.False(_setup.Certify("own.example").IsOfDrill);
     }
 
@@ -223,6 +225,8 @@ public sealed class EndpointSetupTests : IDisposable
         _setup.Adopt(_address, isTrial: false, out var isWhereItWas);
 
         Assert.Equal((false, true), (isWhereItWas, _files.Read()!.AwaitsCertificate));
+        Assert.Equal($"https://{_address}:{EndpointRecord.DefaultPort}", _files.Read()!.Url);
+        Assert.Equal(EndpointRecord.DefaultRegion, _files.Read()!.Region);
         Assert.True(IsValidFor($"{_address}"));
     }
 
@@ -273,6 +277,73 @@ public sealed class EndpointSetupTests : IDisposable
         var adopted = _setup.Adopt(IPAddress.Any, isTrial: false, out var isWhereItWas);
 
         Assert.Equal((true, $"{_address}"), (isWhereItWas, adopted.Address));
+    }
+
+    [Fact]
+    public void Adopt_keeps_the_settings_and_the_wait_for_a_certificate()
+    {
+        var before = _setup.Run(_address, 4443, "xx-west-1", names: "a.example");
+        _setup.AwaitCertificate();
+
+        _setup.Adopt(IPAddress.Loopback, isTrial: false, out _);
+
+        Assert.Equal(before with { Address = "127.0.0.1", AwaitsCertificate = true }, _files.Read());
+        Assert.True(IsValidFor("a.example"));
+    }
+
+    [Theory]
+    [InlineData(RecordHome.SharedKms, "yes", false)]
+    [InlineData(RecordHome.SharedKms, null, true)]
+    [InlineData(RecordHome.File, "yes", true)]
+    public void Follow_ends_the_wait_when_a_KMS_has_common_identities(RecordHome home, string? common, bool awaits)
+    {
+        _setup.Run(_address);
+        _setup.AwaitCertificate();
+        var records = Setting.Write(_files.Records.ReadNewest(), Setting.CommonIdentities, common);
+        _files.Records.Update(local => local with { Committed = records, Home = home });
+
+        _setup.Follow();
+
+        Assert.Equal(awaits, _files.Read()!.AwaitsCertificate);
+    }
+
+    [Fact]
+    public void Follow_keeps_an_installed_certificate_when_the_wait_ends()
+    {
+        _setup.Run(_address);
+        File.WriteAllText(_files.InstalledAuthority, "");
+        var installed = _files.ReadCertificate();
+        _setup.AwaitCertificate();
+        _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = 1 });
+
+        _setup.Follow();
+
+        Assert.Equal((false, installed), (_files.Read()!.AwaitsCertificate, _files.ReadCertificate()));
+    }
+
+    [Fact]
+    public void Run_changes_no_records_that_several_machines_share()
+    {
+        _setup.Run(_address, names: "a.example");
+        _files.Delete();
+        _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = 1 });
+
+        _setup.Run(_address, names: "b.example");
+
+        Assert.Equal("a.example", Setting.Read(_files.Records.Read(), Setting.EndpointNames));
+        Assert.True(IsValidFor("b.example"));
+    }
+
+    [Fact]
+    public void Run_adds_the_admin_beside_existing_users()
+    {
+        _layout.Create();
+        _files.Identities.Change(record => record.WithUser(record.Accounts[0], "app", _clock.Now));
+
+        _setup.Run(_address);
+
+        var names = _files.Identities.Read().Record.Users.Select(user => user.Name);
+        Assert.Equal("admin app", string.Join(' ', names.Order(StringComparer.Ordinal)));
     }
 
     private bool IsValidFor(string host)

@@ -110,4 +110,25 @@ public sealed class EndpointChangesTests : IAsyncDisposable
         Assert.Equal(isShared && replacesAuthority, _machine.Printed.Contains("strongroom endpoint certificate renew", StringComparison.Ordinal));
         Assert.Contains($"Clients verify it with {_machine.Files.Authority}.", _machine.Printed, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Certify_creates_no_CA_without_an_endpoint()
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => Changes.CertifyAsync([], true, Cancel));
+
+        Assert.Null(new EndpointAuthority(_machine.Files).Text);
+    }
+
+    [Fact]
+    public async Task Certify_puts_back_a_lost_CA_file_and_names_all_hosts()
+    {
+        var address = _machine.AddEndpoint(names: "a.example");
+        var before = _machine.Files.ReadAuthority();
+        File.Delete(_machine.Files.Authority);
+
+        await Changes.CertifyAsync([], false, Cancel);
+
+        Assert.Equal(before, _machine.Files.ReadAuthority());
+        Assert.Contains($"certificate for {address}, a.example\n", _machine.Printed, StringComparison.Ordinal);
+    }
 }

@@ -21,4 +21,20 @@ public sealed class EndpointStartTests
         Assert.Contains(printed, machine.Printed, StringComparison.Ordinal);
         Assert.Equal(seconds, time.GetTimestamp());
     }
+
+    [Fact]
+    public async Task Wait_is_skipped_without_an_endpoint_and_lasts_while_it_awaits_its_certificate()
+    {
+        await using var machine = new ScriptedMachine();
+        var time = new HurriedTime();
+        await EndpointStart.WaitAsync(machine.Layout, machine, time, TestContext.Current.CancellationToken);
+        Assert.Equal(("", 0L), (machine.Printed, time.GetTimestamp()));
+
+        machine.AddEndpoint();
+        machine.Files.Write(machine.Files.Read()! with { AwaitsCertificate = true });
+        machine.Servers = [new(ChildReport.KmsName, ChildState.Running, 2, 1, "")];
+        await EndpointStart.WaitAsync(machine.Layout, machine, time, TestContext.Current.CancellationToken);
+
+        Assert.Contains("is not served yet", machine.Printed, StringComparison.Ordinal);
+    }
 }
