@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -44,6 +46,7 @@ public sealed class XksSetupTests
         };
         Assert.Equal(("/ca.crt", "aws"), XksSetup.ClientsOf(old, null, null));
         Assert.Equal(("/other.crt", "aws"), XksSetup.ClientsOf(old, "/other.crt", null));
+        Assert.Equal(Path.GetFullPath("ca.crt"), XksSetup.ClientsOf(old, "ca.crt", null).Authority);
         Assert.Equal(("/ca.crt", "other"), XksSetup.ClientsOf(old, null, "other"));
         Assert.Equal(("/ca.crt", null), XksSetup.ClientsOf(old, null, ""));
         Assert.Equal((null, null), XksSetup.ClientsOf(old, "", null));
@@ -82,7 +85,16 @@ public sealed class XksSetupTests
         Assert.False(XksSetup.IsOn(site.Layout));
 
         Assert.Equal(expected, await setup.ServeAsync(options, () => "first"u8.ToArray(), cancel));
-        await setup.ServeAsync(options with { ClientAuthority = null, ClientName = null }, () => "second"u8.ToArray(), cancel);
+        using var running = new TcpListener(IPEndPoint.Parse(options.Listen));
+        running.Start();
+        var relative = options with
+        {
+            Certificate = Path.GetRelativePath(".", options.Certificate),
+            Key = Path.GetRelativePath(".", options.Key),
+            ClientAuthority = null,
+            ClientName = null,
+        };
+        await setup.ServeAsync(relative, () => "second"u8.ToArray(), cancel);
         site.Hsm.Refuse(Function.Login, Ckr.PinIncorrect, "wrong password");
         await Assert.ThrowsAnyAsync<HsmRefusedException>(() => setup.ServeAsync(options, () => "wrong"u8.ToArray(), cancel));
 

@@ -71,6 +71,8 @@ public sealed class KmipSetupTests : IAsyncLifetime
         Assert.Equal(($"{_address}:15696", KmipSetup.DefaultKey), ($"{first.Listens}", first.Key));
         Assert.Equal("alias/kmip new-key", $"{_calls["CreateAlias"]["AliasName"]} {_calls["CreateAlias"]["TargetKeyId"]}");
         Assert.True(_machine.Files.HasRsaCertificate);
+        using var rsa = X509Certificate2.CreateFromPemFile(_machine.Files.RsaCertificate);
+        Assert.True(rsa.MatchesHostname(_address) && rsa.MatchesHostname("kmip.example"));
 
         await Setup.ServeAsync(_kms, null, "alias/other", Cancel);
         await Setup.ServeAsync(_kms, null, null, Cancel);
@@ -152,6 +154,8 @@ public sealed class KmipSetupTests : IAsyncLifetime
         Assert.Contains("--user app", client.PolicyCommand, StringComparison.Ordinal);
         var policy = JsonNode.Parse(await File.ReadAllTextAsync(_machine["out/kmip-policy.json"], Cancel))!;
         Assert.Equal($"arn:aws:kmip:xx-central-1:{_account}:object/db/*", $"{policy["Statement"]![0]!["Resource"]}");
+        Assert.Equal("Allow", $"{policy["Statement"]![0]!["Effect"]}");
+        Assert.Equal("kmip:*", $"{policy["Statement"]![0]!["Action"]}");
     }
 
     [Theory]
@@ -271,6 +275,52 @@ public sealed class KmipSetupTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Serve_takes_the_standard_port_can_be_repeated_on_it_and_needs_a_KMS()
+    {
+        await File.WriteAllTextAsync(_machine.Files.RsaCertificate, "", Cancel);
+        _machine.Servers[2] = new(ChildReport.KmipName, ChildState.Running, 0, 1, "") { Address = $"{_address}:5696" };
+
+        var served = await Setup.ServeAsync(_kms, null, "alias/a", Cancel);
+        using var own = new TcpListener(served.Listens);
+        own.Start();
+
+        Assert.Equal(5696, served.Listens.Port);
+        Assert.Equal(served, await Setup.ServeAsync(_kms, null, null, Cancel));
+        File.Delete(_machine.Layout.KmsFile);
+        await Assert.ThrowsAsync<RefusalException>(() => Setup.ServeAsync(_kms, null, null, Cancel));
+    }
+
+    [Fact]
+    public async Task New_client_gets_the_configured_key_and_not_that_of_another_client()
+    {
+        Enable("alias/chosen");
+        await Enrolment("node", NewCertificate("1.crt")).CreateAsync("admin", null, "alias/a", Cancel);
+
+        await Enrolment("other", NewCertificate("2.crt")).CreateAsync("admin", null, null, Cancel);
+
+        var request = _calls["CreateKmipClient"];
+        Assert.Equal("alias/chosen true", $"{request["KeyId"]} {request["PreferKeyOfScope"]}");
+    }
+
+    [Fact]
+    public async Task Renewal_lasts_three_years_and_counts_as_a_repetition_only_for_a_day()
+    {
+        Enable();
+        await Enrolment("node", NewCertificate("1.crt")).CreateAsync("admin", null, null, Cancel);
+        var clock = new TestClock();
+        var renewal = new KmipEnrolment(_machine.Layout, _kms, "node", clock) { Folder = _machine["next"] };
+
+        var renewed = await renewal.RenewAsync(Cancel);
+        Assert.Equal(clock.Now.AddDays(1095), renewed.Expires);
+
+        clock.Advance(TimeSpan.FromDays(1));
+        Assert.Equal(renewed.Fingerprint, (await renewal.RenewAsync(Cancel)).Fingerprint);
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await RefusesAsync("is in use", () => renewal.RenewAsync(Cancel));
+    }
+
     private static async Task RefusesAsync(string text, Func<Task> run) =>
         Assert.Contains(text, (await Assert.ThrowsAsync<RefusalException>(run)).Message, StringComparison.Ordinal);
 
@@ -282,10 +332,10 @@ public sealed class KmipSetupTests : IAsyncLifetime
             Days = days,
         };
 
-    private void Enable()
+    private void Enable(string key = "alias/kmip")
     {
         var settings = new ServiceSettings(ServiceSettings.Kmip, _machine.Files.Records.Machine, 15696);
-        _machine.Files.Records.Change(all => all.With(ServiceSettings.Kind, settings with { Key = "alias/kmip" }));
+        _machine.Files.Records.Change(all => all.With(ServiceSettings.Kind, settings with { Key = key }));
     }
 
     private string NewCertificate(string name)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
@@ -243,6 +244,62 @@ public sealed class VaultSetupTests : IAsyncDisposable
 
         await setup.AddCheckedSecretAsync("kv", "a", "alias/new", Cancel);
         Assert.Equal((2, "kv/a"), (asked, Assert.Single(Setup.Read().Secrets).Path));
+    }
+
+    [Theory]
+    [InlineData(false, "generated True")]
+    [InlineData(true, "of a read False")]
+    public async Task TryGenerateKey_asks_in_the_served_region_and_yields_to_a_read(bool isRead, string stored)
+    {
+        await EnableAsync();
+        Setup.AddSecret("kv", "a", "alias/db");
+        List<string> signatures = [];
+        await using var server = await ScriptedServer.StartAsync(http =>
+        {
+            signatures.Add($"{http.Request.Headers.Authorization}");
+            if (isRead)
+            {
+                Put("a", "of a read", _machine.Files.Records.Machine);
+            }
+
+            return http.Response.WriteAsync("""{"CiphertextBlob":"generated"}""", http.RequestAborted);
+        });
+        var access = new KmsAccess(server.Url, "xx-other-1", "id", "secret", null, null);
+
+        Assert.Null(await Setup.TryGenerateKeyAsync("kv/a", () => access, Cancel));
+        Assert.Null(await Setup.TryGenerateKeyAsync("kv/a", () => access, Cancel));
+
+        Assert.Contains($"/{EndpointRecord.DefaultRegion}/", Assert.Single(signatures), StringComparison.Ordinal);
+        Assert.Equal(stored, Assert.Single(Describe(secret => $"{secret.Ciphertext} {secret.IsUnread}")));
+    }
+
+    [Theory]
+    [InlineData(null, "kv/a")]
+    [InlineData("kv/first", "kv/first")]
+    public async Task Replaced_data_key_is_retired_with_the_path_that_decrypts_it(string? firstPath, string kept)
+    {
+        await EnableAsync();
+        var unread = new VaultSecret("kv", "a", "key", "old", _clock.Now, "m1") { IsUnread = true };
+        _machine.Files.Records.Change(all => all.With(VaultSecret.Kind, unread with { FirstPath = firstPath }));
+
+        Setup.AddSecret("kv", "a", "new");
+
+        var retired = Assert.Single(Setup.Read().Secrets, secret => secret.Ciphertext == "old");
+        Assert.Equal($"retired {kept}", $"{retired.Mount} {retired.FirstPath}");
+    }
+
+    [Fact]
+    public async Task AddSecret_is_a_repetition_when_it_names_the_key_of_the_ciphertext_by_its_id()
+    {
+        await EnableAsync();
+
+        // The shortest ciphertext of a key whose id has only zeros.
+        byte[] ciphertext = [2, .. new byte[77]];
+        Put("a", Convert.ToBase64String(ciphertext), "other");
+
+        Setup.AddSecret("kv", "a", $"{Guid.Empty}");
+
+        Assert.Equal("key", Assert.Single(Setup.Read().Secrets).Key);
     }
 
     private async Task EnableAsync()
