@@ -49,4 +49,29 @@ public sealed class KmsSeedingTests : IAsyncDisposable
 
         Assert.Equal(file, Assert.Single(KmsSeeding.FindSeededKeys(_machine.Layout, null)).Subject);
     }
+
+    [Theory]
+    [InlineData("cluster-abcdefghijk", "a b")]
+    [InlineData("cluster-devonlyabcdefghi", "")]
+    public void Each_seeded_HSM_key_is_a_finding_except_in_development_mode(string cluster, string labels)
+    {
+        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = [new(cluster, "FIPS", default)] });
+
+        KmsSeeding.NoteHsmKeys(_machine.Layout, ["a", "b"]);
+
+        var findings = KmsSeeding.FindSeededKeys(_machine.Layout, null);
+        Assert.Equal(labels, string.Join(' ', findings.Select(finding => finding.Subject)));
+    }
+
+    [Fact]
+    public void Seeds_go_to_the_cluster_of_the_KMS()
+    {
+        _machine.AddKms();
+        var own = new DeployedCluster(TestHsm.Cluster, "FIPS", default);
+        var hsm = new HsmRecord(TestHsm.Hsm, TestHsm.Cluster, "::1", "file", "a");
+        DeployedCluster[] clusters = [new("cluster-zzzzzzzzzzz", "FIPS", default), own];
+        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = clusters, Hsms = [hsm] });
+
+        Assert.Equal(TestHsm.Cluster, KmsSeeding.RequireTestCluster(_machine.Layout).Cluster);
+    }
 }

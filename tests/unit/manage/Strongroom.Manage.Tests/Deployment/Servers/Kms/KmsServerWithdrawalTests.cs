@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Pkcs11;
@@ -31,5 +33,25 @@ public sealed class KmsServerWithdrawalTests
 
         Assert.StartsWith("approve WithdrawKmsServer kms-b", site.Calls, StringComparison.Ordinal);
         Assert.Equal(isAdvised, site.Printed.Contains("kms rotate", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("kms-own", true)]
+    [InlineData("kms-b", false)]
+    public async Task Named_server_is_withdrawn_and_only_the_own_one_is_told_how_to_enrol(string server, bool isOwn)
+    {
+        await using var site = new ScriptedServingHsm();
+        var files = new KmsFiles(site.Layout);
+        Directory.CreateDirectory(files.Folder);
+        files.Write(new(KmsRecord.CurrentFormat, site.Cluster.Cluster, "kms-own"));
+        site.Hsm.On((GetKmsRotationRequest _) => new GetKmsRotationReply(2, 2, 0));
+        site.Note((WithdrawKmsServerRequest asked) => $"withdraw {asked.Name}", new WithdrawKmsServerReply());
+        var withdrawal = new KmsServerWithdrawal(site.Layout, site.Admin, site.ApproveAsync, site.Folder);
+
+        await withdrawal.RunAsync(server, TestContext.Current.CancellationToken);
+
+        var command = OwnCommand.In(site.Layout, "kms create", "--cluster", site.Cluster.Cluster);
+        Assert.Equal($"approve WithdrawKmsServer {server}; withdraw {server}", site.Calls);
+        Assert.Equal(isOwn, site.Printed.Contains(command, StringComparison.Ordinal));
     }
 }

@@ -1,4 +1,6 @@
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Kms.Records;
@@ -114,6 +116,33 @@ public sealed class KmsReturnTests : IAsyncDisposable
         Assert.Null(KmsReturn.Announce(_machine.Layout, new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default)));
         Assert.True(KmsReturn.Announce(_machine.Layout, cluster)!.WentBack);
         Assert.Null(KmsReturn.Announce(_machine.Layout, cluster));
+    }
+
+    [Fact]
+    public async Task Await_brings_the_endpoint_up_to_date_with_the_returned_records()
+    {
+        _machine.AddEndpoint();
+        _machine.Files.Records.Change(all => Setting.Write(all, Setting.EndpointOrigins, "https://a.example"));
+        SetState(ChildState.Running);
+
+        await AwaitAsync(approves: false);
+
+        Assert.Equal("https://a.example", _machine.Files.Read()!.Origins);
+    }
+
+    [Fact]
+    public void Announce_reaches_a_restored_KMS_that_waits_for_its_cluster()
+    {
+        var waiting = new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default);
+        var restored = _machine.Layout.RestoredKms;
+        var folder = Directory.CreateDirectory(new KmsFiles(restored).Folder).FullName;
+        File.WriteAllText(Path.Combine(restored.Root, "cluster"), waiting.Cluster);
+
+        Assert.Null(KmsReturn.Announce(_machine.Layout, new DeployedCluster("cluster-yyyyyyyyyyy", "FIPS", default)));
+        Assert.NotNull(KmsReturn.Announce(_machine.Layout, waiting));
+
+        Assert.True(new OlderRecords(folder).WentBack);
+        Assert.False(new OlderRecords(new KmsFiles(_machine.Layout).Folder).WentBack);
     }
 
     private static Acceptance OlderAt(int sequence) => new(new(1, 9), default, new(1, (ulong)sequence), default);
