@@ -244,6 +244,36 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         Assert.Empty(await LogNotice.ListAsync(_repository.Record, None));
     }
 
+    [Fact]
+    public async Task Log_that_is_put_back_to_an_earlier_segment_gets_a_new_branch()
+    {
+        var archive = new LogArchive(_repository, "hsm-a", _clock);
+        foreach (var file in new[] { _folder["segment-00000002.log"], _folder["segment-00000001.log"] })
+        {
+            await File.WriteAllTextAsync(file, "events", None);
+            await archive.SendAsync([(file, 6)], new(Age, long.MaxValue), None);
+        }
+
+        Assert.Contains("hsm-a.2", await _repository.ListSourcesAsync(None));
+    }
+
+    [Fact]
+    public async Task File_that_the_repository_has_lost_is_sent_again_within_an_hour_of_steady_runs()
+    {
+        var (file, archive) = (_folder["segment-00000001.log.gz"], new LogArchive(_repository, "hsm-a", _clock));
+        await File.WriteAllTextAsync(file, "events", None);
+        await archive.SendAsync([(file, null)], new(TimeSpan.MaxValue, long.MaxValue), None);
+        File.Delete(Assert.Single(Stored("*~*")));
+
+        for (var run = 0; run < 72; run++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(50));
+            await archive.SendAsync([(file, null)], new(TimeSpan.MaxValue, long.MaxValue), None);
+        }
+
+        Assert.Single(Stored("*~*"));
+    }
+
     private string[] Stored(string pattern) =>
         [.. Directory.GetFiles(Path.Combine(_folder["store"], "logs"), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 
@@ -49,6 +51,25 @@ public sealed class LogForecastTests
     [InlineData(392, null)]
     public void Log_without_a_time_limit_is_measured_against_the_default(int oldestDays, int? expected) =>
         Assert.Equal(expected, LogForecast.FindDaysUntilLoss([(Now.AddDays(-oldestDays), 0L, false), (Now, 700L, false)], new(TimeSpan.MaxValue, 1600), Now));
+
+    [Fact]
+    public void Trail_without_a_repository_is_forecast_from_its_compressed_parts()
+    {
+        using var machine = new MachineFolder();
+        var folder = Directory.CreateDirectory(new TrailFolders(machine.Layout).Present).FullName;
+        foreach (var name in (string[])["2029-12-31.0001.jsonl.gz", "2030-01-01.0001.jsonl"])
+        {
+            using var sparse = File.Create(Path.Combine(folder, name));
+            sparse.SetLength(1L << 30);
+        }
+
+        var shipping = new LogShipping(machine.Layout, new TestClock(Now));
+        shipping.Forecast();
+
+        var finding = Assert.Single(shipping.Forecasts);
+        Assert.Equal((FindingKind.RecordsAtRisk.Code, "trail"), (finding.Code, finding.Subject));
+        Assert.EndsWith("in about 15 days", finding.Text, StringComparison.Ordinal);
+    }
 
     private static (DateTimeOffset End, long Bytes)[] Daily(int days) => [.. Enumerable.Range(0, days).Select(day => (Now.AddDays(day - days + 0.5), 100L))];
 }

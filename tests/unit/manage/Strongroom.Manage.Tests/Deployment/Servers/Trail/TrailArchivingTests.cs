@@ -136,6 +136,66 @@ public sealed class TrailArchivingTests : WrittenTrail
         Assert.Contains("is incomplete", after.Unreachable, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Logs_of_each_cluster_are_copied_at_the_second_look()
+    {
+        string[] clusters = ["one", "two"];
+        var next = Change("next", 0)();
+        foreach (var cluster in clusters)
+        {
+            var old = new LogRepository(Repository.Record, new byte[32], cluster);
+            await old.AddFolderAsync(["hsm-a"], isListed: false, CancellationToken.None);
+        }
+
+        var present = Array.ConvertAll(
+            clusters,
+            cluster => new LogRepository(next.Record, new byte[32], cluster) { Former = next.Former }
+        );
+        var former = new FormerLogs(new Layout(Folder["a"]), () => present);
+
+        foreach (var expected in (string[])["", "hsm-a"])
+        {
+            await former.CopyAsync(CancellationToken.None);
+            foreach (var repository in present)
+            {
+                Assert.Equal(expected, string.Join(' ', await repository.ListSourcesAsync(CancellationToken.None)));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task New_records_do_not_wait_for_a_former_repository_that_is_away()
+    {
+        var next = Change("next", 0)();
+        Directory.Delete(Folder["store"], recursive: true);
+
+        Assert.Equal(1, (await LogBranch.ChooseAsync(next, "hsm-a", [], CancellationToken.None)).Number);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Compressed_part_is_sent_only_when_it_has_the_lines_that_are_already_stored(bool isRewritten)
+    {
+        await WriteAsync();
+        var part = TrailPart.In(Own)[0];
+        var (name, start) = ($"{part.Name}.jsonl", new byte[20]);
+        await using (var lines = part.Open())
+        {
+            await lines.ReadExactlyAsync(start.AsMemory(), CancellationToken.None);
+        }
+
+        Harm(Stored, $"delete {name}.gz*");
+        await Repository.AddFolderAsync([Id, name], isListed: false, CancellationToken.None);
+        await Repository.PutAsync(Id, new(name, 0, 20, 0), isRewritten ? new byte[20] : start, CancellationToken.None);
+        var shipper = new LogShipper(Repository, Id);
+
+        await shipper.RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+
+        Assert.Equal(isRewritten, shipper.Differs(part.File));
+        Assert.Equal(isRewritten, Directory.GetFiles(Stored, $"{name}.gz~*") is []);
+    }
+
     // Gives the machine a another repository or key. The result opens it.
     private Func<LogRepository> Change(string place, byte fill)
     {

@@ -205,4 +205,33 @@ public sealed class TrailEndsTests : WrittenTrail
 
         static LogGap GapOf(TrailEnds ends) => Assert.Single(ends.FindGaps(default));
     }
+
+    [Fact]
+    public async Task End_of_a_log_that_can_not_be_cached_is_unreachable()
+    {
+        await WriteAsync();
+        Directory.CreateDirectory(Folder["b/other-logs"]);
+        await File.WriteAllTextAsync(Cache, "a file in place of the folder", CancellationToken.None);
+
+        var gap = Assert.Single(new TrailEnds(await ListAsync("b"), null, []).FindGaps(default));
+
+        Assert.Equal((Id, GapCause.Unreachable), (gap.Log, gap.Cause));
+        Assert.Equal((Head.Time.AddSeconds(-15), DateTimeOffset.MaxValue), (gap.Since, gap.Until));
+    }
+
+    [Fact]
+    public async Task Gap_of_a_lost_site_ends_when_the_restored_one_begins_its_log()
+    {
+        await WriteAsync();
+        using var restored = new LoggingMachine(Folder["c"], Repository, Signer, Clock);
+        var call = CallLog.EventOf("app", "AwsApiCall", "Call", [], Clock.Now);
+        restored.Log.Append(Encoding.UTF8.GetBytes(call.ToJsonString()));
+        Assert.True(await restored.RunRoundAsync());
+        var folders = new TrailFolders(restored.Layout);
+        var listing = await TrailListing.FetchAsync(folders, () => Repository, restored.Id, CancellationToken.None);
+
+        var gap = Assert.Single(new TrailEnds(listing, [], []).FindGaps(default));
+
+        Assert.Equal((Id, GapCause.UnknownEnd, Clock.Now), (gap.Log, gap.Cause, gap.Until));
+    }
 }

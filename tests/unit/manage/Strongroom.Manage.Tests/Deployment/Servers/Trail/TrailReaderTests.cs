@@ -1,6 +1,8 @@
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 using Strongroom.Wire;
@@ -171,6 +173,53 @@ public sealed class TrailReaderTests : WrittenTrail
             var logs = await DeploymentLogs.FetchAsync(layout, Repository, (new[] { known }, Array.Empty<WireFormerHsm>()), Clock, CancellationToken.None);
             return logs.Verify(logs.Logs[index], DateTimeOffset.MinValue, Clock.Now, TimeSpan.FromDays(90)).Break is null;
         }
+    }
+
+    [Fact]
+    public async Task Calls_that_two_branches_share_are_listed_once()
+    {
+        await WriteAsync();
+        await Repository.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
+        await new LogShipper(Repository, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+
+        var logs = await FetchAsync("b", Id);
+
+        var newest = logs.ReadNewest(TrailSearch.All, _ => true, 3, CancellationToken.None);
+        Assert.Equal(3, logs.Logs.Length);
+        Assert.Equal(Written.TakeLast(3), newest.Select(DeploymentLogs.TimeOf));
+        Assert.Equal(Written, logs.Read(TrailSearch.All).Select(DeploymentLogs.TimeOf));
+    }
+
+    [Fact]
+    public async Task Missing_calls_count_as_expired_by_the_retention_of_the_deployment()
+    {
+        await WriteAsync();
+        Harm(Stored, "delete *-01.0001.*");
+        Harm(Stored, "delete *-01.0002.jsonl*");
+        var kms = new KmsFiles(new Layout(Folder["b"]));
+        Directory.CreateDirectory(kms.Folder);
+
+        foreach (var (days, cause) in new[] { (3, GapCause.Expired), (4, GapCause.Deleted) })
+        {
+            kms.Write(new(1, TestHsm.Cluster, "kms-b") { TrailDays = days });
+            var gaps = (await FetchAsync("b", Id)).GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
+            Assert.Contains(gaps, gap => gap.Cause == cause);
+        }
+    }
+
+    [Fact]
+    public async Task Logs_of_a_former_repository_are_a_gap_until_they_are_copied()
+    {
+        var store = new LogRepository(Repository.Record, new byte[32], "cluster") { Former = [new(Folder["former"])] };
+        var cluster = (Array.Empty<WireTrailAnchor>(), Array.Empty<WireFormerHsm>());
+        var layout = new Layout(Folder["b"]);
+
+        var logs = await DeploymentLogs.FetchAsync(layout, store, cluster, Clock, CancellationToken.None);
+
+        var gaps = logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, TimeSpan.FromDays(90));
+        var gap = Assert.Single(gaps, found => found.Text.StartsWith("Calls may be", StringComparison.Ordinal));
+        Assert.Equal(GapCause.Unreachable, gap.Cause);
+        Assert.Contains("are not copied yet", gap.Text, StringComparison.Ordinal);
     }
 
     private Task<DeploymentLogs> FetchAsync(string machine, string anchored)

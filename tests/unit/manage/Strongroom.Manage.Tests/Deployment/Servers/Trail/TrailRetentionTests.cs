@@ -114,4 +114,19 @@ public sealed class TrailRetentionTests : IAsyncDisposable
 
         Assert.Equal("500 600", $"{times?.Trail.Days} {times?.Audit?.Days}");
     }
+
+    [Fact]
+    public async Task Local_settings_can_not_shorten_the_times_in_the_repository()
+    {
+        await using var hsms = new ScriptedHsms();
+        var hsm = hsms.Add().Deployed;
+        var kms = new KmsFiles(hsms.Layout);
+        Directory.CreateDirectory(kms.Folder);
+        kms.Write(new(1, hsm.Cluster, "kms-a") { TrailDays = 30 });
+
+        var times = new TrailRetention(hsms.Layout).FindInRepository(hsm.Cluster);
+
+        Assert.Equal(400, times?.Trail.Days);
+        Assert.Null(times?.Audit);
+    }
 }

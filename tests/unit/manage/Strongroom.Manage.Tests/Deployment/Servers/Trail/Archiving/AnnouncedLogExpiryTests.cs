@@ -1,6 +1,8 @@
+using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Manage.Tests.Deployment.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Archiving;
 
@@ -79,6 +81,30 @@ public sealed class AnnouncedLogExpiryTests : IAsyncLifetime, IProgress<Progress
         Assert.Equal(2, _lines.Count(line => line == $"The log hsm-a is deleted up to {Old}."));
         Assert.Single(_lines, line => line.StartsWith("A file of the log hsm-b stays: ", StringComparison.Ordinal));
         Assert.Equal(3, CountParts());
+    }
+
+    [Fact]
+    public async Task Repository_that_is_not_mounted_is_a_refusal()
+    {
+        var expiry = new AnnouncedLogExpiry(Repository with { IsMarked = true }, 50, this, new TestClock());
+
+        await Assert.ThrowsAsync<RefusalException>(() => expiry.RunAsync(isDryRun: false, Cancel));
+
+        Assert.Equal(6, CountParts());
+    }
+
+    [Fact]
+    public async Task Object_lock_is_named_but_is_not_counted_as_a_refusal()
+    {
+        var bucket = new TestBucket();
+        await using var server = await BucketServer.StartAsync(bucket.AnswerAsync);
+        await new LogNotice("one", "hsm-a", Old).WriteAsync(server.Settings, Cancel);
+        bucket.Fault = "locks";
+        var expiry = new AnnouncedLogExpiry(server.Settings, 50, this, new TestClock());
+
+        Assert.Equal(0, await expiry.RunAsync(isDryRun: false, Cancel));
+
+        Assert.Equal("A file of the log hsm-a stays until its object lock ends.", Assert.Single(_lines));
     }
 
     private Task<int> RunAsync(int ownDay, int repositoryDay, bool isDryRun)

@@ -46,4 +46,25 @@ public sealed class LogBranchTests
             Assert.Equal(disk, (disk.Files, (await LogBranch.ChooseAsync(repository, "trail-a", disk.Files.Split(' '), Cancel)).Number));
         }
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Damaged_copy_on_either_side_begins_a_new_branch(bool isLocal)
+    {
+        const string Name = "segment-00000001.log";
+        using var folder = new TemporaryDirectory();
+        var repository = new LogRepository(new RegionRecord(1, folder.Path), new byte[32], "cluster");
+        await repository.AddFolderAsync(["hsm-a"], isListed: false, Cancel);
+        await repository.AddFolderAsync(["hsm-a", Name], isListed: false, Cancel);
+        await repository.PutAsync("hsm-a", new(Name, 0, 1, 0), "n"u8.ToArray(), Cancel);
+        var file = folder[isLocal ? $"{Name}.gz" : Name];
+        await File.WriteAllTextAsync(file, "not compressed at all", Cancel);
+        if (!isLocal)
+        {
+            await File.WriteAllBytesAsync(folder[$"logs/cluster/hsm-a/{Name}/{Name}~0~1~0"], new byte[64], Cancel);
+        }
+
+        Assert.Equal(2, (await LogBranch.ChooseAsync(repository, "hsm-a", [file], Cancel)).Number);
+    }
 }

@@ -97,6 +97,21 @@ public sealed class LogShipperTests : IDisposable
         Assert.Equal(sent, string.Join(' ', _missing));
     }
 
+    [Fact]
+    public async Task Finished_file_is_sent_although_its_growing_form_can_not_be_deleted()
+    {
+        var (shipper, file) = (NewShipper(), Write(Open, "abc"));
+        await shipper.RunAsync([(file, 2)], _ => false, Cancel);
+
+        // Even root can't delete a folder as a file.
+        var marker = _folder[$"store/logs/cluster/{Source}/{Open}.folder"];
+        File.Delete(marker);
+        Directory.CreateDirectory(marker);
+        await shipper.RunAsync([(file, null)], _ => false, Cancel);
+
+        Assert.Equal($"{Open}~0~3~3 abc", await ReadAsync());
+    }
+
     private LogShipper NewShipper() => new(_store, Source) { NoteMissing = _missing.Add };
 
     private string Write(string name, string text)

@@ -188,6 +188,8 @@ public sealed class LogShippingTests : IAsyncDisposable
         var source = Assert.Single(await Store.ListSourcesAsync(Cancel));
         await new LogFetcher(Store, _machine["copies"]).FetchAsync(source, Cancel);
         Assert.Single(TrailSearch.All.Read(_machine[$"copies/{source}"]));
+        Assert.Null(await DeploymentLogs.TryFetchAsync(_machine.Layout, "trail-other", Cancel));
+        Assert.Single(TrailSearch.All.Read(Path.Combine(new TrailFolders(_machine.Layout).Copies, source)));
     }
 
     [Fact]

@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Delivering;
 using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Delivering;
 
@@ -73,5 +76,28 @@ public sealed class TrailDeliveryTests
         await running.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken);
 
         Assert.Equal("../trail", new DirectoryInfo(link).LinkTarget);
+    }
+
+    [Fact]
+    public async Task Shorter_local_retention_expires_nothing_before_the_approved_one()
+    {
+        await using var machine = new ScriptedHsms();
+        machine.Add();
+        var approved = machine.Stored.With(SharedValue.Kind, new SharedValue("kms/trail_days", "5", 1));
+        machine.Store(approved.Apply([new RecordWrite("cluster/quorum", [1])]));
+        var kms = new KmsFiles(machine.Layout);
+        Directory.CreateDirectory(kms.Folder);
+        kms.Write(new(1, machine.Cluster.Cluster, "kms-a") { TrailDays = 2 });
+        var clock = new TestClock(new DateTimeOffset(2020, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        var (passed, answers) = (new PassedTime(machine.Layout.TimeFile, clock, clock.Boot), new ControlAnswers());
+        new TrailDelivery(machine.Layout, NullLogger.Instance, clock).AddTo(answers);
+        var control = new ControlPlaneClient(machine.Layout, answers);
+
+        foreach (var isExpired in (bool[])[false, true])
+        {
+            clock.Advance(TimeSpan.FromDays(3));
+            passed.Look();
+            Assert.Equal(isExpired, control.Ask(ControlRequests.IsExpired, clock.Start));
+        }
     }
 }

@@ -18,7 +18,8 @@ public sealed class TrailReceiversTests
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         using var machine = new MachineFolder();
         var json = $$"""{"audit":{"forward":[{"name":"siem","to":"{{closed.LocalEndPoint}}","calls":true}] } }""";
-        var hsms = new[] { machine.AddHsm(json: json), machine.AddHsm(json: json) };
+        var other = json.Replace("siem", "archive", StringComparison.Ordinal);
+        var hsms = new[] { machine.AddHsm(json: json), machine.AddHsm(json: json), machine.AddHsm(json: other) };
         using var calls = new CallLog(new TrailFolders(machine.Layout).Prepare, TimeProvider.System);
         calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", "Call", [], DateTimeOffset.UtcNow));
         var receivers = new TrailReceivers(machine.Layout, NullLogger.Instance, TimeProvider.System);
@@ -26,8 +27,9 @@ public sealed class TrailReceiversTests
         {
             await receivers.UpdateAsync(() => "a");
             await receivers.UpdateAsync(() => throw new InvalidOperationException("The receiver was started again."));
-            await Waiting.UntilAsync(() => receivers.Findings.Any());
-            var finding = Assert.Single(receivers.Findings);
+            await Waiting.UntilAsync(() => receivers.Findings.Count() > 1);
+            Assert.Equal(["archive", "siem"], receivers.Findings.Select(found => found.Subject));
+            var finding = receivers.Findings.Last();
             Assert.Equal((FindingKind.TrailJobFailing.Code, "siem"), (finding.Code, finding.Subject));
 
             Array.ForEach(hsms, hsm => File.WriteAllText(machine.Layout.HsmSettings(hsm.Id), "{}"));

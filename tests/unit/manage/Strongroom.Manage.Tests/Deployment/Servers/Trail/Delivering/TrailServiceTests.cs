@@ -3,6 +3,7 @@ using Strongroom.Audit;
 using Strongroom.Aws.Logging;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Delivering;
 using Strongroom.Deployment.Servers.Trail.Reading;
@@ -80,5 +81,27 @@ public sealed class TrailServiceTests
         Assert.Equal(("machine", "kms-a", closes, true), (mark.Machine, mark.Server, service.IsClosed, hasEnded));
         Assert.Equal(["Call", closes ? "CloseTrail" : "Typed"], TrailSearch.All.Read(folders.Own).Select(line => LoggedCall.Parse(line).Operation));
         Assert.Empty(service.Findings);
+    }
+
+    [Fact]
+    public async Task Deletion_of_the_newest_part_is_a_finding()
+    {
+        using var machine = new MachineFolder();
+        machine.Save(machine.Cluster);
+        var (clock, folders) = (new TestClock(), new TrailFolders(machine.Layout));
+        using var calls = new CallLog(folders.Prepare, clock);
+        calls.Append(CallLog.EventOf("app", "AwsApiCall", "Call", [], clock.Now));
+        File.Delete(Assert.Single(TrailPart.In(folders.Own)).File);
+        var control = new ControlPlaneClient(machine.Layout, new ControlAnswers());
+        var service = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
+        using var stop = new CancellationTokenSource();
+
+        var signing = service.Loops.Single(loop => loop.Name == "signing the trail").Run(stop.Token);
+        await Waiting.UntilAsync(() => service.Findings.Any(finding => finding.Code == FindingKind.TrailCut.Code));
+        await stop.CancelAsync();
+        await signing;
+
+        // The control plane has refused the end of the trail.
+        Assert.Contains(service.Findings, finding => finding.Subject == "ending the trail");
     }
 }

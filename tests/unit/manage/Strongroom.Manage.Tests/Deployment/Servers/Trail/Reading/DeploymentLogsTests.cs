@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Aws.Logging;
 using Strongroom.Deployment;
@@ -101,6 +102,56 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
     [InlineData("""{"eventTime":"soon"}""")]
     [InlineData("""{"eventTime":"2030""")]
     public void Line_without_a_time_counts_as_the_oldest(string line) => Assert.Equal(DateTimeOffset.MinValue, DeploymentLogs.TimeOf(line));
+
+    [Fact]
+    public async Task Command_that_has_just_reached_the_trail_is_listed_once()
+    {
+        var logged = CallLog.EventOf("root", "Command", "Typed", [], _clock.Now);
+        await new CommandEvents(_machine.Layout).Begin(logged).DisposeAsync();
+        WritePart("jsonl", logged.ToJsonString());
+
+        Assert.Single((await FetchAsync()).ReadNewest(TrailSearch.All, _ => true, 10, Cancel));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Refusals_that_were_only_counted_are_one_gap_over_their_whole_period(bool readsNewest)
+    {
+        WritePart("jsonl", Counted(1, 2), Counted(3, 4));
+        var logs = await FetchAsync();
+
+        var lines = readsNewest
+            ? logs.ReadNewest(TrailSearch.All, _ => true, 10, Cancel)
+            : logs.Read(logs.NotingCounted(TrailSearch.All)).ToList();
+
+        var gaps = logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention);
+        var gap = Assert.Single(gaps, found => found.Text.StartsWith("Some refused calls", StringComparison.Ordinal));
+        Assert.Equal((2, GapCause.Lost), (lines.Count, gap.Cause));
+        Assert.Equal((_clock.Now.AddHours(1), _clock.Now.AddHours(4)), (gap.Since, gap.Until));
+
+        string Counted(int since, int until)
+        {
+            var logged = CallLog.EventOf("app", "AwsApiCall", "Call", [], _clock.Now.AddHours(until));
+            logged["additionalEventData"] = new JsonObject { ["refusalsSince"] = $"2030-01-01T0{since}:00:00Z" };
+            return logged.ToJsonString();
+        }
+    }
+
+    [Fact]
+    public void Damaged_marks_do_not_stop_the_reader()
+    {
+        WritePart("jsonl", "damaged");
+        WritePart("marks", "damaged");
+
+        Assert.Null(DeploymentLogs.FindSigned(new TrailFolders(_machine.Layout).Own));
+    }
+
+    private void WritePart(string ending, params string[] lines)
+    {
+        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).Present).FullName;
+        File.WriteAllLines(Path.Combine(folder, $"2030-01-01.0001.{ending}"), lines);
+    }
 
     private Task<DeploymentLogs> FetchAsync() =>
         DeploymentLogs.FetchAsync(_machine.Layout, null, (Array.Empty<WireTrailAnchor>(), Array.Empty<WireFormerHsm>()), _clock, Cancel);

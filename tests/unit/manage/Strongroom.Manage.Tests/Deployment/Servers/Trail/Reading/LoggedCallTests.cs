@@ -268,4 +268,29 @@ public sealed class LoggedCallTests
     [InlineData("key/a", "key/a")]
     [InlineData("", "")]
     public void Typed_key_is_an_id_from_twelve_digits(string typed, string name) => Assert.Equal(name, KeySelection.Parse(typed).Name);
+
+    [Theory]
+    [InlineData("GetKeyPolicy", false)]
+    [InlineData("ListKeys", false)]
+    [InlineData("KmipDiscoverVersions", false)]
+    [InlineData("KmipGetAttributes", false)]
+    [InlineData("KmipLocate", false)]
+    [InlineData("KmipQuery", false)]
+    [InlineData("KmipGet", true)]
+    [InlineData("GenerateDataKey", true)]
+    public void Uses_leave_out_the_calls_that_only_read_facts(string operation, bool isUse)
+    {
+        var search = new ActivitySearch("111", "0") { Show = "uses" };
+
+        Assert.Equal(isUse, search.Takes(Line.Replace("ReEncrypt", operation, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Search_finds_a_name_that_JSON_escapes()
+    {
+        var line = Line.Replace("team/alice", "team/a\\u002Bb", StringComparison.Ordinal);
+        var search = new ActivitySearch("111", "0") { User = "a+b" };
+
+        Assert.True(search.Takes(line));
+    }
 }

@@ -25,4 +25,22 @@ public sealed class ReadAheadTests
             Assert.Equal(read == 0 ? 1 : 1 + ReadAhead.MaxPieces, downloads);
         }
     }
+
+    [Fact]
+    public async Task Failed_download_matters_only_when_its_piece_is_read()
+    {
+        LogPiece[] row = [.. Enumerable.Range(0, 3).Select(length => new LogPiece("index", 0, length, length))];
+        var ahead = new ReadAhead(row, Download);
+
+        await ahead.GetAsync(row[0]);
+
+        Assert.Equal(new byte[1], await ahead.GetAsync(row[1]));
+        Assert.Equal(new byte[5], await ahead.GetAsync(new("other", 0, 5, 5)));
+        await Assert.ThrowsAsync<IOException>(() => ahead.GetAsync(row[2]));
+
+        static Task<byte[]?> Download(LogPiece piece) =>
+            piece.Length == 2
+                ? Task.FromException<byte[]?>(new IOException())
+                : Task.FromResult<byte[]?>(new byte[piece.Length]);
+    }
 }

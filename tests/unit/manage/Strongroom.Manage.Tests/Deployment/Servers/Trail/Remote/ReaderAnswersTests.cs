@@ -75,4 +75,17 @@ public sealed class ReaderAnswersTests
 
         Assert.Equal("cluster", ReaderQuestions.FindCluster(new("ReadAuditCopy", input, new byte[32], [], new byte[64])));
     }
+
+    [Theory]
+    [InlineData("\"cluster\"", true)]
+    [InlineData("\"cl\u00fcster\"", false)]
+    [InlineData("\n\"cluster\"", false)]
+    [InlineData("\"cluster", false)]
+    public void Question_must_be_printable_JSON(string input, bool isTaken)
+    {
+        var question = new SignedQuestion("ListAuditCopies", input, new byte[32], [], new byte[64]);
+        var json = JsonSerializer.SerializeToUtf8Bytes(question, ControlRequests.AnswerReader.Input);
+
+        Assert.Equal(isTaken, ReaderQuestions.Parse(json) is not null);
+    }
 }

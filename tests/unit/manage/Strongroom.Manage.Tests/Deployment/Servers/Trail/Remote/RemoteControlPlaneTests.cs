@@ -1,4 +1,9 @@
+using System.Net;
+using System.Net.Security;
+using System.Text;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Audit;
+using Strongroom.Aws.Tls;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Servers.ControlPlane;
@@ -22,6 +27,7 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
         await reader.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
         Queue<(int Status, string Type, string Body)> answers = new();
         var asked = "";
+        var receipt = "";
         await using var server = await ScriptedServer.StartAsync(async http =>
         {
             using var body = new MemoryStream();
@@ -29,6 +35,7 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
             var question = ReaderQuestions.Parse(body.ToArray());
             asked = $"{http.Request.Path.Value} {question?.Name} {question?.Input}";
             var answer = answers.Dequeue();
+            receipt = ReaderReceipt.TextOf(ReaderQuestions.DigestOf(question!, Encoding.UTF8.GetBytes(answer.Body)));
             http.Response.StatusCode = answer.Status;
             http.Response.ContentType = answer.Type;
             await http.Response.WriteAsync(answer.Body, http.RequestAborted);
@@ -45,7 +52,7 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
         Script(3, (200, "application/json", Listing));
         Assert.Equal("the answer", (await AskAsync()).Failure);
         Assert.Equal("/strongroom/logs ListAuditCopies \"cluster\"", asked);
-        Assert.Single(remote.Receipts);
+        Assert.Equal(receipt, Assert.Single(remote.Receipts));
 
         foreach (var failure in failures)
         {
@@ -56,5 +63,25 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
         void Script(int denials, (int, string, string) last) => answers = new(Enumerable.Repeat((403, "text/plain", "sealed"), denials).Append(last));
 
         Task<AuditCopies> AskAsync() => remote.AskAsync(ControlRequests.ListAuditCopies, "cluster", Cancel);
+    }
+
+    [Fact]
+    public async Task Endpoint_is_trusted_only_with_a_certificate_from_the_given_CA()
+    {
+        await using var reader = new HsmClient(hsm.Options);
+        await reader.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+        using var authority = new TestAuthority("endpoint");
+        using var certificate = authority.IssueServer(IPAddress.Loopback);
+        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        await using var server = await ScriptedServer.StartAsync(
+            http => http.Response.WriteAsync(Listing, http.RequestAborted),
+            new TlsServer(() => context)
+        );
+        var url = new Uri($"https://127.0.0.1:{server.Url.Port}");
+        using var trusting = new RemoteControlPlane(url, authority.Pem, reader);
+        using var other = new RemoteControlPlane(url, hsm.Customer.Pem, reader);
+
+        Assert.Equal("the answer", (await trusting.AskAsync(ControlRequests.ListAuditCopies, "a", Cancel)).Failure);
+        await Assert.ThrowsAsync<RefusalException>(() => other.AskAsync(ControlRequests.ListAuditCopies, "a", Cancel));
     }
 }
