@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Pipes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
@@ -244,6 +245,75 @@ public sealed class SupervisedProcessTests : IDisposable
         Assert.Equal(standIn.Id, process.Report.Pid);
         await StopAsync(run);
         Assert.Equal(0, await standIn.ExitCodeAsync());
+    }
+
+    [Theory]
+    [InlineData(false, "0")]
+    [InlineData(true, "500")]
+    public async Task Kernel_ends_replaceable_programs_first_when_memory_runs_out(bool isReplaceable, string score)
+    {
+        var own = await File.ReadAllTextAsync("/proc/self/oom_score_adj", TestContext.Current.CancellationToken);
+        Assert.SkipUnless(own == "0\n", "the tests run with another oom_score_adj");
+        var program = Shell("read -r score </proc/self/oom_score_adj; echo $score");
+
+        var cause = await RunOnceAsync(program with { IsReplaceable = isReplaceable });
+
+        Assert.EndsWith($"last line: {score}", cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Program_inherits_no_descriptor_of_the_supervisor()
+    {
+        using var pipe = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
+
+        var cause = await RunOnceAsync(Shell($"[ -e /proc/$$/fd/{pipe.GetClientHandleAsString()} ]; echo $?"));
+
+        pipe.DisposeLocalCopyOfClientHandle();
+        Assert.EndsWith("last line: 1", cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Program_that_ends_with_its_parent_leaves_the_session_of_the_terminal()
+    {
+        var program = Shell("read -r pid name state ppid pgrp session rest </proc/$$/stat; echo $((session == pid))");
+
+        var cause = await RunOnceAsync(program with { EndsWithParent = true });
+
+        Assert.EndsWith("last line: 1", cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Program_that_was_taken_over_is_started_again_when_it_ends()
+    {
+        using var earlier = new NamedShell("sh", [_folder.Path]);
+        using var handle = ProcessHandle.Open(earlier.Id)!;
+        var process = new SupervisedProcess(Shell("exec sleep 1000"), TimeProvider.System, NullLogger.Instance);
+        var run = process.RunAsync(_stop.Token);
+
+        handle.End();
+        var report = await WaitAsync(process, one => one.Starts == 1);
+        await StopAsync(run);
+
+        Assert.Equal((ChildState.Running, "ended"), (report.State, report.Cause));
+    }
+
+    [Fact]
+    public async Task Delay_before_a_restart_grows_only_after_short_runs()
+    {
+        var (clock, attempts) = (new TestClock(), 0);
+        var program = Shell("exit 1") with { FindObstacle = Attempt };
+
+        var run = new SupervisedProcess(program, clock, NullLogger.Instance).RunAsync(_stop.Token);
+        var pause = await clock.NextWaitAsync();
+        await StopAsync(run);
+
+        Assert.Equal((4, BackOff.First), (attempts, pause));
+
+        string? Attempt()
+        {
+            clock.Advance(++attempts <= 3 ? BackOff.Healthy : TimeSpan.Zero);
+            return "no disk";
+        }
     }
 
     // Returns how the program has ended.

@@ -67,6 +67,14 @@ public sealed class SystemdTests : IDisposable
         Assert.True(Service.Listens);
     }
 
+    [Fact]
+    public void Inherited_variable_does_not_make_another_output_the_journal()
+    {
+        _variables["JOURNAL_STREAM"] = "8:0";
+
+        Assert.False(Service.PrintsToJournal);
+    }
+
     private void Provide(string variable, string folder, string file)
     {
         _variables[variable] = Directory.CreateDirectory(_folder[folder]).FullName;

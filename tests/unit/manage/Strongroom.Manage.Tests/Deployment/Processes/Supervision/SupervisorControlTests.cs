@@ -5,6 +5,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Processes.Supervision;
 
@@ -313,6 +314,37 @@ public sealed class SupervisorControlTests : IDisposable
         clock.Advance(TimeSpan.FromSeconds(6));
 
         Assert.True(await asking);
+    }
+
+    [Fact]
+    public async Task Restart_lets_a_stopped_program_end_cleanly()
+    {
+        using var program = new NamedShell("program", []);
+        await ChildProcess.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -STOP {program.Id}"]), Cancel);
+        await Waiting.UntilAsync(() => new TurnHolder(program.Id, TurnHolder.StartOf(program.Id), 0).StandsStill);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        supervisor.Children = () => [new("one", ChildState.Running, program.Id, program.IsRunning ? 1 : 2, "")];
+
+        await Control.RestartAsync("one", Cancel);
+
+        Assert.Equal(0, await program.ExitCodeAsync());
+    }
+
+    [Fact]
+    public async Task Restart_kills_a_silent_program_after_ten_seconds()
+    {
+        using var program = new NamedShell("program", [], onTerm: "");
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        supervisor.Children = () => [new("one", ChildState.Running, program.Id, program.IsRunning ? 1 : 2, "")];
+        var clock = new TestClock();
+
+        var restarting = new SupervisorControl(_machine.Layout, clock).RestartAsync("one", isSilent: true, Cancel);
+        await clock.NextWaitAsync();
+        clock.Advance(TimeSpan.FromSeconds(11));
+
+        Assert.Equal(NamedShell.Killed, await program.ExitCodeAsync());
+        await AdvanceUntilAsync(clock, restarting);
+        await restarting;
     }
 
     private static Task AdvanceUntilAsync(TestClock clock, Task work, double stepSeconds = 10, Func<bool>? after = null) =>

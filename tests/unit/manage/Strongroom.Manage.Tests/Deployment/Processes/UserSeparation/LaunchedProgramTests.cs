@@ -101,6 +101,18 @@ public sealed class LaunchedProgramTests : IDisposable
     public async Task Unit_without_a_launcher_has_no_outdated_process() =>
         Assert.Empty(await LaunchedProgram.FindOutdatedAsync(LauncherUnit.OfServers(_machine.Layout), Cancel));
 
+    [Fact]
+    public async Task Run_passes_on_the_variables_of_the_libraries()
+    {
+        Environment.SetEnvironmentVariable("OPENSSL_OF_A_TEST", "value");
+
+        var running = LaunchedProgram.RunAsync(_machine.Layout, _unit, "etcd", () => [], Stream.Null, Cancel);
+        var (_, variables) = await AnswerAsync("");
+        await running;
+
+        Assert.Contains("\"OPENSSL_OF_A_TEST\":\"value\"", variables);
+    }
+
     private async Task<(string? Name, string? Variables)> AnswerAsync(string answer)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancel);

@@ -100,4 +100,40 @@ public sealed class LauncherTests : EmptyDeployment
         using var reader = new StreamReader(caller.GetStream());
         Assert.Equal(output, await reader.ReadToEndAsync(Cancel));
     }
+
+    [Fact]
+    public async Task Etcd_waits_only_for_an_earlier_one_with_the_same_data()
+    {
+        Guest.SkipWithoutAcls();
+        using var stop = new CancellationTokenSource();
+        using var stopFirst = new CancellationTokenSource();
+        var unit = LauncherUnit.OfEtcd(Layout);
+        Directory.CreateDirectory(unit.Folder);
+        SharedFolder.Share(unit.Folder, UnixUser.Own, Guest.Id, canWrite: true);
+        var running = new Launcher(Layout, unit, NullLogger.Instance) { EtcdProgram = "/bin/sh" }.RunAsync(stop.Token);
+        try
+        {
+            var first = LaunchAsync("data", $": >'{At("started")}'; exec sleep 1000", stopFirst.Token);
+            await Waiting.UntilAsync(() => Has("started"));
+            var next = LaunchAsync("data", "exit 0", Cancel);
+
+            Assert.True(await LaunchAsync("other", "test \"$HOME\" = /nonexistent", Cancel));
+            Assert.False(next.IsCompleted);
+            await stopFirst.CancelAsync();
+
+            Assert.Equal((false, true), (await first, await next));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Waiting.Limit, Cancel);
+        }
+
+        Task<bool> LaunchAsync(string data, string script, CancellationToken end)
+        {
+            var arguments = LaunchedProgram.WithArguments(["-c", script, "--data-dir", At(data)]);
+            var launched = LaunchedProgram.RunAsync(Layout, unit, "etcd", () => [arguments], Stream.Null, end);
+            return launched.WaitAsync(Waiting.Limit, Cancel);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
@@ -124,6 +125,44 @@ public sealed class OutdatedProcessesTests : IDisposable
             etcd.Changes.Add("restart");
             etcd.Answers.Remove(own);
             return Task.CompletedTask;
+        }
+    }
+
+    [Fact]
+    public async Task Outdated_member_keeps_running_while_etcd_needs_it()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var etcd = new ScriptedMembers("voter leader silent");
+        MemberView.Simulated = etcd;
+        _machine.AddMember();
+        _machine.List.Keep(etcd.All);
+        var (program, usualPath) = (_machine.PathOf("etcd"), SystemPrograms.SearchPath);
+        string[] words = ["-c", "cp /bin/sleep \"$0\" && exec -a sleep \"$0\" 1000", program];
+        using var member = Process.Start(new ProcessStartInfo("/bin/bash", words))!;
+        try
+        {
+            var pid = member.Id;
+            await Waiting.UntilAsync(() => ProcFiles.ReadCommandLine(pid).Split('\0')[0] == "sleep");
+            await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+            supervisor.Children = () => [new(MemberProgram.Name, ChildState.Running, pid, 1, "")];
+            var processes = new OutdatedProcesses(_machine.Layout, TimeProvider.System);
+            SystemPrograms.SearchPath = Path.GetDirectoryName(program)!;
+
+            Assert.False(await processes.IsOutdatedMemberNeededAsync(cancel));
+            File.Delete(program);
+            Assert.True(await processes.IsOutdatedMemberNeededAsync(cancel));
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => processes.RestartAsync(cancel));
+            Assert.Equal("etcd is not installed.", refusal.Message);
+            File.CreateSymbolicLink(program, "/bin/sleep");
+            await processes.RestartAsync(cancel).WaitAsync(Waiting.Limit, cancel);
+
+            Assert.False(member.HasExited);
+            Assert.Empty(etcd.Changes);
+        }
+        finally
+        {
+            SystemPrograms.SearchPath = usualPath;
+            member.Kill();
         }
     }
 }
