@@ -88,4 +88,20 @@ public sealed class SupervisorCommandsTests
     [InlineData("", "Terminal")]
     public async Task Passphrase_without_a_file_comes_from_the_pipe_or_the_terminal(string? typed, string source) =>
         Assert.Equal(source, (await Printed.OfAsync(() => Console.Out.Write($"{new TerminalHsmCommands().Source}"), typed)).Text);
+
+    [Fact]
+    public async Task Up_starts_the_hsms_when_it_cannot_create_the_endpoint()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var machine = new AnsweringMachine();
+        var hsm = machine.Add(state: HsmState.Initialized);
+        var endpoint = Directory.CreateDirectory(new EndpointFiles(machine.Layout).Folder).FullName;
+        await File.WriteAllTextAsync(Path.Combine(endpoint, "records.sealed"), "damaged", cancel);
+        await File.WriteAllTextAsync(Path.Combine(machine.Layout.Customer, "customerCA.key"), "", cancel);
+
+        var printed = await Printed.RunAsync(machine.Layout.Root, "up");
+
+        Assert.StartsWith("There is no endpoint for AWS's clients: ", printed.Errors, StringComparison.Ordinal);
+        Assert.Contains(hsm.Name, printed.Results, StringComparison.Ordinal);
+    }
 }

@@ -86,6 +86,17 @@ public sealed class UnsealCommandTests : IAsyncDisposable
         Assert.Contains(unseals ? $"{hsm.Name} is still sealed" : "Nothing was unsealed.", printed.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Nothing_is_asked_when_no_hsm_is_sealed()
+    {
+        _machine.Add("passphrase", HsmState.Initialized);
+
+        var printed = await UnsealAsync("--require-unsealed");
+
+        Assert.Equal((0, ""), (printed.Code, _machine.Commands));
+        Assert.StartsWith("No HSM is sealed.\n", printed.Results, StringComparison.Ordinal);
+    }
+
     private AnsweringHsm AddSealed(string root, string? set = null)
     {
         var hsm = _machine.Add(root, HsmState.Sealed);

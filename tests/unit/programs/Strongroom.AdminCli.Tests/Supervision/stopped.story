@@ -133,3 +133,22 @@ $ strongroom quickstart
 $ strongroom quickstart --store etcd
 2> $PWD/in-etcd/ceremony already contains the owner identity CA
 [exit 1]
+
+# The logs of etcd and of the console are shown too.
+$ export STRONGROOM_DIR=$PWD/logged
+$ mkdir -p logged/clusters/$ONE/etcd logged/clusters/$TWO/machine logged/console && cat > logged/strongroom.json
+< {"format": 1, "hsms": [], "clusters": [{"cluster": "$ONE", "mode": "FIPS", "created": "2020-01-02T03:04:05Z",
+<  "etcd": [{"name": "etcd-a", "address": "127.0.0.2"}, {"name": "etcd-b", "address": "127.0.0.3"}]},
+<  {"cluster": "$TWO", "mode": "FIPS", "created": "2020-01-02T03:04:05Z",
+<  "member": {"name": "a", "address": "127.0.0.4", "store": "store"}}]}
+$ cd logged/clusters && echo first > $ONE/etcd/etcd-a.log && echo second > $ONE/etcd/etcd-b.log
+$ echo third > logged/clusters/$TWO/machine/etcd.log && echo fourth > logged/console.log
+$ strongroom logs
+etcd-a first
+etcd-b second
+etcd third
+! fourth
+$ touch logged/console/console.json
+$ strongroom logs --hsm console
+console fourth
+! third

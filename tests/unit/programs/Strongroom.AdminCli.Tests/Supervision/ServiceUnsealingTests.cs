@@ -1,0 +1,89 @@
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Tests.Supervision;
+
+/// <summary>A script replaces the shell that gives a passphrase's file to the HSM's program.</summary>
+[Collection(typeof(AloneInProcess))]
+public sealed class ServiceUnsealingTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Service_tries_a_passphrase_that_arrives_late_and_reports_each_hsm_for_which_it_is_wrong()
+    {
+        await using var machine = new AnsweringMachine();
+        using var programs = new ScriptedPrograms();
+        using var stop = new CancellationTokenSource();
+        using var systemd = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        systemd.Bind(new UnixDomainSocketEndPoint(machine.PathOf("notify")));
+        var waiting = machine.Add("passphrase", HsmState.Sealed);
+        var (changed, current, withFile) = (machine.Add("passphrase"), machine.Add("passphrase"), machine.Add("file"));
+        foreach (var hsm in new[] { changed, current, withFile })
+        {
+            await File.WriteAllTextAsync(Path.Combine(hsm.Folder, "root.json"), """{"tag": "new"}""", Cancel);
+        }
+
+        var script = $"case \"$*\" in *{current.Name}*) exit 1 ;; esac; printf 'wrong\\nwords\\n' >&2; exit 3";
+        await programs.AddAsync("bash", script);
+        var passphrase = machine.PathOf("passphrase");
+        var variables = new Dictionary<string, string>
+        {
+            ["NOTIFY_SOCKET"] = machine.PathOf("notify"),
+            ["CREDENTIALS_DIRECTORY"] = Path.GetDirectoryName(passphrase)!,
+        };
+        var environment = new Systemd(name => variables.GetValueOrDefault(name));
+        var service = new ServiceStart(machine.Layout, environment, NullLogger.Instance);
+
+        var running = service.RunAsync(stop.Token);
+        try
+        {
+            Assert.StartsWith($"READY=1\nSTATUS={waiting.Name} is sealed, ", await ReceiveAsync());
+            Assert.Empty(programs.Calls);
+            await File.WriteAllTextAsync(passphrase, "words\n", Cancel);
+
+            Assert.StartsWith($"READY=1\nSTATUS={waiting.Name} is sealed and refused ", await ReceiveAsync());
+            await Waiting.UntilAsync(() => service.FindFault(waiting.Name) == "wrong words");
+            await Waiting.UntilAsync(() => service.FindFault(changed.Name) == "wrong words");
+            await Waiting.UntilAsync(() => programs.Calls.Contains(current.Name, StringComparison.Ordinal));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Waiting.Limit, Cancel);
+        }
+
+        Assert.Contains($"{passphrase} unseal --detailed-exit-code --state {waiting.Folder} ", programs.Calls);
+        Assert.Single(programs.Calls.Split('\n'), call => call.Contains(current.Name, StringComparison.Ordinal));
+        Assert.DoesNotContain(withFile.Name, programs.Calls);
+        Assert.Null(service.FindFault(current.Name));
+
+        async Task<string> ReceiveAsync()
+        {
+            var message = new byte[1024];
+            var receiving = systemd.ReceiveAsync(message.AsMemory(), Cancel).AsTask();
+            return Encoding.UTF8.GetString(message, 0, await receiving.WaitAsync(Waiting.Limit, Cancel));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public async Task Command_with_a_passphrase_file_returns_the_result_of_the_program(int exitCode)
+    {
+        using var programs = new ScriptedPrograms();
+        await programs.AddAsync("bash", $"exit {exitCode}");
+        var commands = new TerminalHsmCommands("/the/file");
+
+        Assert.Equal(exitCode, await commands.ProvisionAsync(["create", "one"], takesPassphrase: true, Cancel));
+        Assert.Equal(exitCode == 0, await commands.RunAsync(["create", "two"], takesPassphrase: true, Cancel));
+
+        Assert.Matches(@"/the/file create one\n.* /the/file create two\z", programs.Calls);
+    }
+}
