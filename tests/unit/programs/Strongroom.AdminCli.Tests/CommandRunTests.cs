@@ -23,6 +23,8 @@ public sealed class CommandRunTests
             (new KmsClientException("cause", "step"), "cause\n2> step"),
             (new Strongroom.Aws.Identities.IdentityException("cause"), "cause"),
             (new HsmRefusedException("Sign", 0x200, "cause"), "The HSM refused: Sign: cause (CKR 0x00000200)"),
+            (new HsmUnreachableException("cause", mayHaveTakenEffect: false), "cause"),
+            (new HsmNotTrustedException("cause"), "cause"),
             (new IOException("cause"), "cause"),
             (new SocketException(1, "cause"), "cause"),
             (new DllNotFoundException("cause"), "cause"),
@@ -81,6 +83,14 @@ public sealed class CommandRunTests
         Assert.Contains("completion", lines);
         Assert.DoesNotContain("supervise", lines);
         Assert.Contains("strongroom quickstart", lines);
+    }
+
+    [Fact]
+    public async Task Wrong_value_is_named_without_the_whole_help()
+    {
+        var printed = await Printed.RunAsync(Path.GetTempPath(), "logs --lines many");
+
+        Assert.Matches(@"\A2> strongroom: .*'many'.*\n2> See: strongroom logs --help\n\[exit 1\]\z", printed.Text);
     }
 
     private static Task<Printed> FailAsync(Exception failure)

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Strongroom.AdminCli.Terminal;
+using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 
 namespace Strongroom.AdminCli.Tests.Terminal;
 
@@ -89,5 +91,21 @@ public sealed class CommandLineOptionsTests
 
         output!.Keep();
         Assert.Equal(folder["file"], Assert.Single(Directory.GetFiles(folder.Path)));
+    }
+
+    [Fact]
+    public void Program_is_named_by_its_path_when_the_shell_would_not_find_it()
+    {
+        using var folder = new IdleFolder("PATH=missing");
+
+        Assert.Equal(InstalledPrograms.Strongroom, CalledCommand.Program);
+    }
+
+    [Fact]
+    public void Deployment_has_the_user_that_the_service_names_for_etcd()
+    {
+        using var folder = new IdleFolder("STRONGROOM_ETCD_USER=sr-etcd");
+
+        Assert.Equal("sr-etcd", IdleFolder.Parse("status").Layout().EtcdUserName);
     }
 }

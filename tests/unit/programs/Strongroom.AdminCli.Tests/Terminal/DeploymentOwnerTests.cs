@@ -1,9 +1,13 @@
 using System.Diagnostics;
+using System.IO.Pipes;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Tests.Terminal;
@@ -44,5 +48,81 @@ public sealed class DeploymentOwnerTests
         var step = DeploymentOwner.NextStepAfter(new UnauthorizedAccessException());
 
         Assert.StartsWith($"The command runs as the user {Environment.UserName}, who owns", step, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Root_is_asked_to_start_the_service_only_for_a_hand_over(bool handsOver, bool works)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var folder = new IdleFolder(handsOver ? "STRONGROOM_HAND_OVER=unit" : "");
+        await using var machine = new AnsweringMachine();
+        machine.Add();
+        using var requests = new AnonymousPipeServerStream(PipeDirection.In);
+        using var answers = new AnonymousPipeServerStream(PipeDirection.Out);
+        Environment.SetEnvironmentVariable(RootCaller.Variable, $"{GiveAway(requests)} {GiveAway(answers)}");
+        await answers.WriteAsync(new[] { Convert.ToByte(works) }, cancel);
+        try
+        {
+            await DeploymentOwner.RunAsync(IdleFolder.Parse("status"), ["status"]);
+            var failure = await Record.ExceptionAsync(() => new SupervisorControl(machine.Layout).StartAsync(cancel));
+
+            Assert.Equal(works ? null : typeof(RefusalException), failure?.GetType());
+            Assert.Equal(handsOver, RootCaller.StartsService);
+            if (handsOver)
+            {
+                var request = new byte[1];
+                await requests.ReadExactlyAsync(request, cancel).AsTask().WaitAsync(Waiting.Limit, cancel);
+                Assert.Equal(RootRequest.StartService, (RootRequest)request[0]);
+            }
+        }
+        finally
+        {
+            RootCaller.Open(null);
+            RootCaller.StartsService = false;
+        }
+
+        // The product closes this end of the pipe.
+        static string GiveAway(AnonymousPipeServerStream pipe)
+        {
+            var descriptor = pipe.GetClientHandleAsString();
+            pipe.ClientSafePipeHandle.SetHandleAsInvalid();
+            return descriptor;
+        }
+    }
+
+    [Fact]
+    public async Task Process_of_the_owner_can_write_to_the_file_that_root_has_opened()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var folder = new TemporaryDirectory();
+        var start = new ProcessStartInfo("/bin/bash", ["-c", "echo backup >&$STRONGROOM_OUTPUT_DESCRIPTOR"]);
+
+        using (var output = OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["file"]))!)
+        {
+            output.HandTo(start);
+            Assert.Equal(0, await ChildProcess.RunAsync(start, cancel));
+            output.Keep();
+        }
+
+        Assert.Equal("backup\n", await File.ReadAllTextAsync(folder["file"], cancel));
+    }
+
+    [Fact]
+    public async Task Output_goes_only_to_the_file_that_root_has_opened()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var folder = new IdleFolder();
+        await File.WriteAllTextAsync("source", "backup", cancel);
+        using var draft = File.OpenHandle("draft", FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
+        Environment.SetEnvironmentVariable("STRONGROOM_OUTPUT_DESCRIPTOR", $"{draft.DangerousGetHandle()}");
+        draft.SetHandleAsInvalid(); // The product closes it.
+
+        await OutputFile.WriteAsync("source", "file", cancel);
+
+        Assert.Equal("backup", await File.ReadAllTextAsync("draft", cancel));
+        Assert.False(File.Exists("file"));
     }
 }

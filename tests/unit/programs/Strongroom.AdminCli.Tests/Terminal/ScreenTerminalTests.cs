@@ -83,6 +83,26 @@ public sealed class ScreenTerminalTests
         Assert.Equal("True secret False", printed.Text);
     }
 
+    [Theory]
+    [InlineData("secret\r", false, "secret\n2> Password:")]
+    [InlineData("\u007Fsey\u007Fcret\r", false, "secret\n2> Password:")]
+    [InlineData("secret\rsecret\r", true, "secret\n2> Password:\n2> Password, again:")]
+    [InlineData("secret\rsecrets\r", true, "2> Password:\n2> Password, again:\n2> strongroom: The two entries differ.")]
+    [InlineData("\r", false, "2> Password:\n2> strongroom: There is no password: what was typed is empty.")]
+    public async Task Typed_password_is_not_shown_and_a_new_one_is_typed_twice(string keys, bool isNew, string text)
+    {
+        var printed = await Printed.OfAsync(Ask, typed: "");
+
+        Assert.StartsWith(text, printed.Text, StringComparison.Ordinal);
+
+        // Console reads keys from the descriptor of standard input, and not from Console.In.
+        void Ask()
+        {
+            StoryProcess.OpenInput(keys).Dispose();
+            Screen.Line(System.Text.Encoding.UTF8.GetString(SecretInput.Read(null, "Password", confirm: isNew)));
+        }
+    }
+
     private static Task<Printed> OnTerminalAsync(int width, Action print) =>
         Printed.OfAsync(() =>
         {
