@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Supervision;
+using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 
@@ -43,5 +44,29 @@ public sealed class FirstSignatureTests
         var settings = ClientConfiguration.PathIn(folder.Layout);
         Assert.Equal(calls, programs.Calls.Replace(tool, "TOOL", StringComparison.Ordinal));
         Assert.EndsWith($"can't read. app:pin app:pin crypto-user {settings} {settings}", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Quickstart_signs_as_its_crypto_user_and_shows_the_commands_only_on_request(bool isVerbose)
+    {
+        using var folder = new IdleFolder();
+        using var programs = new ScriptedPrograms();
+        await programs.AddAsync("pkcs11-tool", "case \"$*\" in *--sign*) echo \"$STRONGROOM_PIN\"; exit 1 ;; esac");
+        var password = Path.Combine(folder.Layout.Customer, "crypto_user.password");
+        await File.WriteAllTextAsync(password, "stored\n", Cancel);
+
+        var printed = await PrintedPart.OfAsync(folder.Layout.Root, SignAsync);
+
+        Assert.EndsWith("\ncrypto_user:stored\n", printed.Errors, StringComparison.Ordinal);
+        Assert.Equal(isVerbose, printed.Results.Contains("$ pkcs11-tool", StringComparison.Ordinal));
+
+        async Task SignAsync(CancellationToken cancel)
+        {
+            await using var setup = new QuickstartSetup(folder.Layout, "FIPS", 1, wantsEtcd: null, isVerbose);
+            await setup.FirstSteps[0].Run(cancel);
+            await setup.LastSteps.Single(step => step.Id == "sign").Run(cancel);
+        }
     }
 }

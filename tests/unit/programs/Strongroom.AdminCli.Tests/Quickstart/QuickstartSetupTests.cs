@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Quickstart;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.WebConsole;
 using Strongroom.Wire;
@@ -115,6 +116,19 @@ public sealed class QuickstartSetupTests : IDisposable
 
         Assert.Equal($"cluster-abcdefghijk is active; the admin's password is in {_folder["customer/admin.password"]}", setup.DescribeActivation());
         Assert.Equal($"created the crypto user app; its password is in {_folder["customer/app.password"]}", setup.DescribeUser("app", Role.CryptoUser));
+    }
+
+    [Fact]
+    public async Task Further_hsm_is_not_awaited()
+    {
+        await using var setup = Create(hsms: 2);
+        var cluster = new DeployedCluster("cluster-abcdefghijk", "FIPS", default);
+        var first = new HsmRecord("hsm-aaaaaaaaaaa", cluster.Cluster, "127.0.0.2", "file", "a");
+        var second = new HsmRecord("hsm-bbbbbbbbbbb", cluster.Cluster, "127.0.0.3", "file", "b");
+        DeploymentFile.Change(_layout, record => record with { Clusters = [cluster], Hsms = [first, second] });
+        setup.Cluster = cluster;
+
+        Assert.Equal(HsmRunState.Starting, await setup.StartAsync(null!, second, Cancel));
     }
 
     private QuickstartSetup Create(bool? wantsEtcd = null, int hsms = 1) => new(_layout, "FIPS", hsms, wantsEtcd, isVerbose: false);
