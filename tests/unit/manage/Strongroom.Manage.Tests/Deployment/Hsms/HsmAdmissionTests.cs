@@ -164,6 +164,19 @@ public sealed class HsmAdmissionTests : IDisposable
         Assert.Null(SentFile.Read(file, sha256, SentJson.Default.SentAdmission).Endpoint);
     }
 
+    [Fact]
+    public void Application_is_refused_for_another_cluster_and_when_a_part_is_empty_or_unreadable()
+    {
+        var admission = new HsmAdmission(new Layout(_directory.Path), Cluster);
+
+        Assert.EndsWith("its cluster is wrong.", RefusalOf(Valid with { Cluster = "cluster-zzzzzzzzzzz" }));
+        Assert.EndsWith("its KMS server is wrong.", RefusalOf(Valid with { KmsServer = "" }));
+        Assert.EndsWith("its KMS server is wrong.", RefusalOf(Valid with { KmsKey = [] }));
+        Assert.EndsWith("id or cluster is wrong.", RefusalOf(Valid with { Application = [1] }));
+
+        string RefusalOf(SentApplication sent) => Assert.Throws<RefusalException>(() => admission.Check(sent)).Message;
+    }
+
     public void Dispose() => _directory.Dispose();
 
     private static string CreateRequest()

@@ -1,6 +1,12 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Pool;
+using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Manage.Tests.Deployment.Machines.Joining;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 
@@ -135,6 +141,47 @@ public sealed class PoolHostsTests : IDisposable
         await Assert.ThrowsAsync<RefusalException>(() => hosts.AddAsync(Host(_folder["missing"]), TestContext.Current.CancellationToken));
 
         Assert.Empty(hosts.Read().Hosts);
+    }
+
+    [Fact]
+    public async Task Join_sends_the_admission_and_its_hash_to_the_machine()
+    {
+        await using var site = new ScriptedServingHsm();
+        new CeremonyRoots(_folder["roots"]).Create("Example", [], site.Time.GetUtcNow());
+        site.Hsm.On((AdmitRemoteHsmRequest _) => new AdmitRemoteHsmReply(new byte[] { 7 }));
+        var application = Applicant.ApplicationTo(site.Cluster.Cluster);
+        SentFile.Write(_folder["application"], application, SentJson.Default.SentApplication);
+        var script = $$"""
+            cd '{{_folder.Path}}'
+            strongroom() {
+                for last; do :; done
+                if [ "$2" = enroll ]; then cp application "$last"; return; fi
+                cp "$6" admission && printf '%s|' "$1" "$2" "$3" "$4" "$5" "$7" "$8" >call
+            }
+            eval "$1"
+            """;
+        var host = Host("sh", "-c", script, "sh") with { Directory = "/a folder" };
+        var (hosts, cancel) = (new PoolHosts(site.Layout, site.Time), TestContext.Current.CancellationToken);
+
+        await hosts.JoinAsync(host, site.Cluster, Applicant.Hsm, ["a:1"], _folder["roots"], cancel);
+
+        Assert.StartsWith("host|join|--dir|/a folder|--admission|--sha256|", LastCall());
+        var sent = SentFile.Read(_folder["admission"], LastCall().Split('|')[^2], SentJson.Default.SentAdmission);
+        Assert.Equal($"{Applicant.Hsm} 07", $"{sent.Hsm} {Convert.ToHexString(sent.Admission)}");
+    }
+
+    [Fact]
+    public async Task Add_keeps_the_other_machines_and_ignores_a_cluster_that_is_not_in_etcd()
+    {
+        using var machine = new MachineFolder();
+        machine.AddHsm(root: "passphrase");
+        var hosts = new PoolHosts(machine.Layout, TimeProvider.System);
+
+        await hosts.AddAsync(Host("true"), TestContext.Current.CancellationToken);
+        await hosts.AddAsync(Host("true") with { Address = "127.0.0.2" }, TestContext.Current.CancellationToken);
+
+        Assert.Equal("127.0.0.1 127.0.0.2", string.Join(' ', hosts.Read().Hosts.Select(host => host.Address)));
+        Assert.Empty(hosts.Attended);
     }
 
     // On this machine, strongroom is a shell function. It records its arguments, and `host` commands write the file that --out names.

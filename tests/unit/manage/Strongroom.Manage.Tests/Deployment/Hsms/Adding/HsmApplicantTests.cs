@@ -6,6 +6,7 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Wire;
 
@@ -92,6 +93,37 @@ public sealed class HsmApplicantTests : IAsyncDisposable
         hsm.Report = hsm.Report with { Module = new() { LacksKmsKeys = true } };
         hsm.Enter(HsmState.Failed);
         await Assert.ThrowsAsync<RefusalException>(() => JoinAsync(admission));
+    }
+
+    [Theory]
+    [InlineData("127.0.0.7", "127.0.0.1")]
+    [InlineData("0.0.0.0", "0.0.0.0")]
+    public async Task Admission_with_an_endpoint_creates_and_starts_the_servers(string model, string address)
+    {
+        await using var machine = new SupervisedHsms();
+        var hsm = machine.Add(HsmState.Initialized);
+        hsm.On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", "", "anchor"));
+        var admission = new SentAdmission(MachineFolder.ClusterName, "NON_FIPS", default, hsm.Name, "", "", [7])
+        {
+            Endpoint = new(1, model, 4711, "xx-west-2", false),
+        };
+        var sha256 = SentFile.Write(Sent, admission, SentJson.Default.SentAdmission);
+
+        await new HsmApplicant(machine.Layout, machine.Time).JoinAsync(Sent, sha256, Cancel);
+
+        Assert.Equal(address, new EndpointFiles(machine.Layout).Read()?.Address);
+        Assert.NotEqual(0, machine.Reloads);
+    }
+
+    [Fact]
+    public async Task Clients_of_the_machine_learn_the_address_of_the_joined_hsm()
+    {
+        var file = ClientConfiguration.PathIn(_site.Layout);
+        File.WriteAllText(file, $$"""{"clusters":[{"cluster_id":"{{MachineFolder.ClusterName}}","hsms":[]}]}""");
+
+        await Applicant.FinishAsync(_site.Cluster, _site.Hsm.Deployed, Cancel);
+
+        Assert.Contains($"\"{_site.EndPoint.Address}\"", File.ReadAllText(file));
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();

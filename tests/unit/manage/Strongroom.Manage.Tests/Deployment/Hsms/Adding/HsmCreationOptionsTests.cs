@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 
@@ -122,6 +123,29 @@ public sealed class HsmCreationOptionsTests : IDisposable
 
         Assert.Contains("address of another HSM", refusal.Message);
         Assert.Empty(_commands.Calls);
+    }
+
+    [Fact]
+    public async Task Listed_hsm_has_the_mark_of_its_command_and_is_no_longer_a_draft()
+    {
+        var created = await CreateAsync(new("file", "a", "") { Mark = UnfinishedCommand.HsmCreate });
+
+        Assert.True(new HsmStateFolders(_machine.Layout).IsMarked(created.Id, UnfinishedCommand.HsmCreate));
+        Assert.False(HsmStateFolders.IsDraft(_machine.Layout.Hsm(created.Id)));
+        Assert.True(Directory.Exists(_machine.Layout.Cluster(_machine.Cluster.Id)));
+    }
+
+    [Fact]
+    public async Task Development_folder_gets_only_hsms_of_its_own_clusters_with_a_key_in_a_file()
+    {
+        DevelopmentRecord.Default.Write(_machine.Layout);
+        await Assert.ThrowsAsync<RefusalException>(() => CreateAsync(new("file", "a", "")));
+        _machine.Save(new("cluster-devonlyabcdefghi", "NON_FIPS", default));
+        await Assert.ThrowsAsync<RefusalException>(() => CreateAsync(new("passphrase", "a", "")));
+
+        await CreateAsync(new("file", "a", ""));
+
+        Assert.EndsWith("--root-of-trust file --development --zone a", Assert.Single(_commands.Calls).Line);
     }
 
     private Task<HsmRecord> CreateAsync(NewHsm wanted) =>

@@ -150,6 +150,60 @@ public sealed class RootOfTrustChangeTests
         Assert.Equal("file file", RootsOf(hsms));
     }
 
+    [Theory]
+    [InlineData(false, "sealed")]
+    [InlineData(true, "down")]
+    public async Task Run_changes_no_hsm_when_a_later_one_is_sealed_or_down(bool isStopped, string state)
+    {
+        await using var hsms = new ScriptedHsms();
+        AddHsm(hsms);
+        var later = hsms.Add("shares");
+        later.Enter(HsmState.Sealed);
+        if (isStopped)
+        {
+            later.Stop();
+        }
+
+        var failure = await Record.ExceptionAsync(() => ChangeAsync(hsms, new(true, ["root.json"]), null));
+
+        Assert.StartsWith($"Nothing was changed, because {later.Name} is {state}", failure?.Message);
+        Assert.Equal("file shares", RootsOf(hsms));
+    }
+
+    [Theory]
+    [InlineData("cluster-devonlyabcdefghi", "is in development mode")]
+    [InlineData(MachineFolder.ClusterName, "cluster-zzzzzzzzzzz has no HSM on this machine.")]
+    public async Task Run_refuses_development_mode_and_looks_only_in_the_named_cluster(string first, string cause)
+    {
+        using var machine = new MachineFolder();
+        machine.Save(new(first, "NON_FIPS", default));
+        machine.AddHsm();
+        machine.Save(new("cluster-zzzzzzzzzzz", "FIPS", default));
+        var change = new RootOfTrustChange(machine.Layout, new RecordedHsmCommands(), machine, TimeProvider.System);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            change.RunAsync("cluster-zzzzzzzzzzz", null, [], TestContext.Current.CancellationToken)
+        );
+
+        Assert.Contains(cause, refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(HsmState.Sealed)]
+    [InlineData(HsmState.Failed)]
+    [InlineData(HsmState.Unaccepted)]
+    public async Task Change_is_not_finished_while_the_hsm_does_not_serve(HsmState state)
+    {
+        await using var hsms = new ScriptedHsms();
+        var hsm = hsms.Add();
+        hsm.Enter(state);
+        var change = new RootOfTrustChange(hsms.Layout, new RecordedHsmCommands(), hsms.Folder, TimeProvider.System);
+
+        await Assert.ThrowsAsync<RefusalException>(() =>
+            change.AwaitFinishedAsync(hsm.Deployed, TestContext.Current.CancellationToken)
+        );
+    }
+
     private static ScriptedHsmSocket AddHsm(ScriptedHsms hsms)
     {
         var hsm = hsms.Add();

@@ -4,6 +4,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -142,6 +143,9 @@ public sealed class HsmRemovalTests : IAsyncDisposable
             return new(4);
         });
         WireAdminWord[] admins = [new("alice", "password"u8.ToArray(), default)];
+        var asking = new HsmRemoval(site.Layout, site.Folder, TimeProvider.System);
+        var warning = await asking.WarnOfLossAsync(site.Cluster, ScriptedHsms.Remote, hasReceipt, Cancel);
+        Assert.Equal(hasReceipt, warning is null);
 
         await new HsmRemoval(site.Layout, site.Folder, new Backups.SupervisedHsms.PausingClock()).RunAsync(
             null,
@@ -188,6 +192,59 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         Assert.Equal($"release {ScriptedHsms.Remote} alice, withdraw {ScriptedHsms.Remote} {receipt} alice", string.Join(", ", _calls));
         Assert.Contains("was removed from", _hsms.Printed);
         Assert.False(Directory.Exists(left));
+    }
+
+    [Fact]
+    public async Task Removed_hsm_leaves_the_clients_and_only_a_copy_of_its_root_key_for_the_backups()
+    {
+        var (_, leaving) = (AddStaying(), AddLeaving());
+        var (layout, cluster) = (_hsms.Layout, MachineFolder.ClusterName);
+        var clients = ClientConfiguration.PathIn(layout);
+        File.WriteAllText(clients, $$"""{"clusters":[{"cluster_id":"{{cluster}}","hsms":[]}]}""");
+        File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(layout.Regions).FullName, "one.backup"),
+            $"strongroom-backup 1 {cluster} {leaving.Name} FIPS file 2030-01-01T00:00:00Z\n"
+        );
+        var key = layout.RootKey(leaving.Deployed.Id);
+        var sharing = FileShare.ReadWrite | FileShare.Delete;
+        using var blocks = new StreamReader(new FileStream(key, FileMode.Open, FileAccess.Read, sharing));
+
+        await RemoveAsync(leaving.Name);
+
+        Assert.Equal("key", File.ReadAllText(layout.RootKeyCopy(leaving.Name)));
+        Assert.Equal("\0\0\0", await blocks.ReadToEndAsync(Cancel));
+        Assert.Single(File.ReadAllLines(clients), line => line.Contains("127.0.0.1", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Stopped_hsm_should_be_started_first_unless_it_never_joined()
+    {
+        var hsm = _hsms.Add();
+        hsm.Stop();
+        var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System);
+
+        var warning = await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
+        File.Delete(Path.Combine(_hsms.Layout.Hsm(hsm.Deployed.Id), "cluster.sealed"));
+
+        Assert.EndsWith($"start it first with `{OwnCommand.In(_hsms.Layout, "up")}`.", warning);
+        Assert.Null(await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel));
+        Assert.Null(await removal.WarnOfLossAsync(_hsms.Cluster, ScriptedHsms.Remote, hasReceipt: false, Cancel));
+    }
+
+    [Fact]
+    public async Task Hsm_that_never_joined_is_only_deleted()
+    {
+        await using var site = new ScriptedServingHsm();
+        var address = $"{site.EndPoint.Address}";
+        var blank = site.Folder.AddHsm(address: address);
+        site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply([new(site.Hsm.Name, address, 2223, "a")]));
+        site.Hsm.Refuse(Function.ReleaseHsm, Ckr.ArgumentsBad, "unknown");
+
+        await new HsmRemoval(site.Layout, site.Folder, TimeProvider.System).RunAsync(null, blank.Hsm, null, [], Cancel);
+
+        Assert.EndsWith($"{blank.Hsm} had not joined {blank.Cluster} yet, and is deleted", site.Printed);
+        Assert.Equal(site.Hsm.Name, Assert.Single(DeploymentFile.Read(site.Layout).Hsms).Hsm);
+        Assert.False(Directory.Exists(site.Layout.Hsm(blank.Id)));
     }
 
     private Task RemoveAsync(string hsm, string? receiptFile = null) =>

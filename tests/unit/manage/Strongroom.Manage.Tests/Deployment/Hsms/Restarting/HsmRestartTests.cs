@@ -56,4 +56,29 @@ public sealed class HsmRestartTests : IDisposable
         Assert.Equal(to.ToString(), Assert.Single(DeploymentFile.Read(_machine.Layout).Hsms).Address);
         Assert.Contains(_machine.Reports, report => report.Text.Contains($"will serve at {to}", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task Restart_and_SetAddress_look_only_in_the_named_cluster()
+    {
+        const string Other = "cluster-zzzzzzzzzzz";
+        var hsm = _machine.AddHsm().Hsm;
+        _machine.Save(new(Other, "FIPS", default));
+
+        var restart = await Record.ExceptionAsync(() => Restart.RunAsync(Other, hsm, Cancel));
+        var move = await Record.ExceptionAsync(() => Restart.SetAddressAsync(Other, hsm, IPAddress.Loopback, Cancel));
+
+        Assert.Equal($"{Other} has no HSM {hsm} on this machine.", restart?.Message);
+        Assert.Equal(restart?.Message, move?.Message);
+    }
+
+    [Fact]
+    public async Task SetAddress_refuses_loopback_when_the_machine_is_on_a_network()
+    {
+        _machine.Save(_machine.Cluster with { Member = new("a", "192.0.2.1", "store") });
+        _machine.AddHsm();
+
+        var error = await Record.ExceptionAsync(() => Restart.SetAddressAsync(null, null, IPAddress.Loopback, Cancel));
+
+        Assert.Contains("can't reach an HSM on a loopback address", error?.Message);
+    }
 }
