@@ -4,11 +4,13 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup;
 using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Manage.Tests.Deployment.Machines.Joining;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -134,6 +136,54 @@ public sealed class ClusterSetupTests : IAsyncDisposable
         Assert.Contains("--zone b (earlier: a)", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Repeated_creation_refuses_a_FIPS_module_that_the_first_HSM_lacks()
+    {
+        var hsm = new NewHsm(RootsOfTrust.InFile, "a", "") { Options = ["--fips-module", "/fips.so"] };
+        var setup = Create(new UnclaimedCluster(_site.Cluster, hsm));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => setup.Procedure.Steps[0].Run(Cancel));
+
+        Assert.Contains("without this FIPS provider", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task First_HSM_is_certified_with_the_passphrase_of_the_identity_CAs()
+    {
+        var (roots, passphrase) = (_site.Folder.PathOf("roots"), QuickPassphrase.Create());
+        new CeremonyRoots(roots).Create("Example", passphrase, _site.Time.GetUtcNow());
+        var request = Applicant.ApplicationTo(_site.Cluster.Cluster).IdentityRequest;
+        _site.Hsm.On((GetIdentityRequestsRequest _) => new GetIdentityRequestsReply(request));
+        _site.Note((InstallIdentityRequest _) => "install", new InstallIdentityReply());
+        var choices = new UnclaimedCluster(_site.Cluster, new(RootsOfTrust.InFile, "a", roots), "", passphrase);
+
+        await (await PrepareAsync(choices, "certify")).Run(Cancel);
+
+        Assert.Equal("install", _site.Calls);
+    }
+
+    [Fact]
+    public async Task Cluster_whose_activation_code_was_lost_is_replaced_with_a_new_HSM()
+    {
+        var folder = new CustomerFolder(_site.Layout);
+        folder.MarkUnfinished(_site.Cluster);
+
+        // The deletion would end the process that listens on the control socket, which runs the tests.
+        _site.Hsm.On<GetCertificatesRequest, GetCertificatesReply>(_ =>
+        {
+            _site.Hsm.Stop();
+            return new("", "", "", "", "", "");
+        });
+        await using var choices = new Choices(_site.Layout, _site) { State = HsmRunState.Uninitialized };
+
+        await (await PrepareAsync(choices, "start-hsm")).Run(Cancel);
+
+        var created = Assert.Single(DeploymentFile.Read(_site.Layout).Hsms);
+        Assert.NotEqual(_site.Hsm.Name, created.Hsm);
+        Assert.Equal($"start {_site.Hsm.Name}; start {created.Hsm}", _site.Calls);
+        Assert.False(folder.IsUnfinished(_site.Cluster));
+    }
+
     private ClusterSetup Create(SetupChoices choices) =>
         new(_site.Layout, choices, new(_site.Layout, new RecordedHsmCommands(), _site.Folder, _site.Time), _site.Folder, _site.Time);
 
@@ -147,6 +197,8 @@ public sealed class ClusterSetupTests : IAsyncDisposable
 
     private sealed class Choices(Layout layout, ScriptedServingHsm site, bool wantsKms = true) : CustomerChoices(layout)
     {
+        public HsmRunState State { get; init; } = HsmRunState.Active;
+
         public override string Command => "init";
 
         public override bool WantsKms => wantsKms;
@@ -163,7 +215,7 @@ public sealed class ClusterSetupTests : IAsyncDisposable
         public override Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel)
         {
             site.Note($"start {hsm.Hsm}");
-            return Task.FromResult(HsmRunState.Active);
+            return Task.FromResult(State);
         }
 
         public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>

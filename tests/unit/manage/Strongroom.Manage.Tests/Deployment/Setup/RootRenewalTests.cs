@@ -73,6 +73,21 @@ public sealed class RootRenewalTests : IDisposable
         Assert.Throws<RefusalException>(() => RootRenewal.Extend(issuedWithKey, Start.AddDays(9)));
     }
 
+    [Fact]
+    public void Root_with_an_RSA_key_is_extended_and_still_proves_its_certificates()
+    {
+        using var key = RSA.Create(2048);
+        var request = new CertificateRequest("CN=root", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        using var root = request.CreateSelfSigned(Start, Start.AddDays(2));
+        var other = new CertificateRequest("CN=issued", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        using var issued = other.Create(root, Start, Start.AddDays(2), CertificateSerial.Draw());
+
+        var renewed = RootRenewal.Extend(root, Start.AddDays(9));
+
+        Assert.True(IsValid(issued.ExportCertificatePem(), renewed, Start.AddDays(1)));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static bool IsValid(string certificate, string root, DateTimeOffset at)

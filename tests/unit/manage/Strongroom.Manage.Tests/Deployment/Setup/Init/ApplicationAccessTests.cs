@@ -1,4 +1,6 @@
 using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -34,5 +36,27 @@ public sealed class ApplicationAccessTests
         Assert.Contains($"export AWS_SECRET_ACCESS_KEY={key.Secret}", lines);
         Assert.True(files.LacksAccessKey("admin"));
         Assert.Equal([ProgressKind.Done, ProgressKind.Done, ProgressKind.Warning], machine.Reports.Select(report => report.Kind));
+    }
+
+    [Fact]
+    public void Application_does_not_get_the_key_of_its_user_when_that_has_a_further_policy()
+    {
+        const string Document = """
+            {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}
+            """;
+        using var machine = new MachineFolder();
+        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var files = new Applications(machine.Layout);
+        var access = new ApplicationAccess(machine.Layout, machine, TimeProvider.System);
+        files.NewPassword("web");
+        access.CreateMissing("web");
+        new EndpointFiles(machine.Layout).Identities.Change(record =>
+            record.WithPolicy(ApplicationPolicy.FindUser(record, "web")!, new UserPolicy("wider", Document))
+        );
+        files.NewPassword("web");
+
+        access.CreateMissing("web");
+
+        Assert.True(files.LacksAccessKey("web"));
     }
 }

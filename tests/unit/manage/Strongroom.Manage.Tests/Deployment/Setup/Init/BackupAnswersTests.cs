@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Init;
+using Strongroom.Manage.Tests.Deployment.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Setup.Init;
 
@@ -43,6 +44,17 @@ public sealed class BackupAnswersTests
         Assert.Equal(Answered, Read(InS3, present with { Store = "s3://other/new" }));
         Assert.Equal(kept, Read(InS3, present));
         Assert.Equal(kept with { S3Endpoint = null, S3Authorities = null }, Read(InS3 with { S3Endpoint = "amazon" }, present));
+    }
+
+    [Fact]
+    public void Answered_CA_replaces_the_present_one()
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder["ca.crt"], ScriptedServingHsm.Authority);
+
+        var record = Read(InS3 with { S3Ca = folder["ca.crt"] }, Answered with { S3Authorities = "earlier" });
+
+        Assert.Equal(ScriptedServingHsm.Authority.Trim(), record?.S3Authorities?.Trim());
     }
 
     private static RegionRecord? Read(InitAnswers answers, RegionRecord? present) => BackupAnswers.Read(answers, "xx-west-1", present, "/folder");

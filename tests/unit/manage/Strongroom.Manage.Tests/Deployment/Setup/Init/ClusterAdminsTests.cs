@@ -121,6 +121,23 @@ public sealed class ClusterAdminsTests : IAsyncDisposable
         Assert.Equal($"ben signs approvals with {_admins.KeyFileOf("ben")}", _site.Printed);
     }
 
+    [Fact]
+    public async Task Admin_without_a_key_gets_one_under_their_password()
+    {
+        File.Delete(_admins.KeyFileOf("ben"));
+        _site.AddUser("ben", Role.Admin);
+        _site.Hsm.On((AttachRequest asked) => new AttachReply(asked.Ticket is { Length: > 0 }));
+        _site.Hsm.On((LoginRequest _) => new LoginReply(new byte[1], 3600));
+        _site.Hsm.On((BeginQuorumRegistrationRequest _) => new BeginQuorumRegistrationReply(new byte[1]));
+        _site.Note((RegisterQuorumKeyRequest _) => "register", new RegisterQuorumKeyReply());
+
+        await _admins.RegisterKeysAsync(_site.Admin, Cancel);
+
+        Assert.Equal("register", _site.Calls);
+        Assert.Equal("Password of the admin ben False", Assert.Single(_prompts));
+        Assert.Contains("BEGIN ENCRYPTED PRIVATE KEY", await File.ReadAllTextAsync(_admins.KeyFileOf("ben"), Cancel));
+    }
+
     private bool IsSigned(byte[] digest, ReadOnlyMemory<byte> signature) => _key.VerifyHash(digest, signature.ToArray(), DSASignatureFormat.Rfc3279DerSequence);
 
     private byte[][] Ask(string? file, string prompt, bool isNew)

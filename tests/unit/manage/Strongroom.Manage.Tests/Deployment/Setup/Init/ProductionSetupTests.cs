@@ -6,8 +6,11 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Init;
+using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Manage.Tests.Deployment.Machines.Joining;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Setup.Init;
@@ -301,6 +304,62 @@ public sealed class ProductionSetupTests : IDisposable
         var key = await File.ReadAllTextAsync(_machine.PathOf("backups.key"), Cancel);
         Assert.Equal(Convert.FromHexString(key.Trim()), regions.ReadKey(regions.HomeRegion));
         Assert.Equal($"daily backups will go to {store}", Assert.Single(_machine.Reports).Text);
+    }
+
+    [Fact]
+    public async Task All_CAs_are_encrypted_and_a_later_run_reads_their_passphrase()
+    {
+        var answers = Usual with
+        {
+            Organisation = "Example",
+            Ceremony = _machine.PathOf("roots"),
+            Ca = _machine.PathOf("ca"),
+            CeremonyPassphraseFile = "of-roots",
+        };
+        var (commands, asked) = (new RecordedHsmCommands(), new List<string>());
+        await using var first = new ProductionSetup(_machine.Layout, commands, _machine, new TestClock(), answers, Ask);
+        await using var later = new ProductionSetup(_machine.Layout, commands, _machine, new TestClock(), answers, Ask);
+        var request = Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP256);
+
+        await first.FirstSteps[1].Run(Cancel);
+        await later.SignAsync(new(request, "", "", "", "", ""), Cancel);
+
+        Assert.Equal("of-roots True, of-roots False", string.Join(", ", asked));
+        Assert.Contains("BEGIN ENCRYPTED", await File.ReadAllTextAsync(_machine.PathOf("ca/customerCA.key"), Cancel));
+
+        byte[][] Ask(string? file, string prompt, bool isNew)
+        {
+            asked.Add($"{file} {isNew}");
+            return [QuickPassphrase.Create()];
+        }
+    }
+
+    [Fact]
+    public async Task Updated_FIPS_module_of_the_first_hsm_is_not_compared_with_the_saved_answers()
+    {
+        _machine.AddHsm(json: """{"fips":{"module":"/updated.so","config":"/cnf"}}""");
+        await using var setup = Create(Usual with { FipsModule = "/fips.so", FipsConfig = "/cnf" });
+
+        Assert.Empty(setup.ChooseHsm(_machine.Cluster, 0).Options);
+    }
+
+    [Fact]
+    public async Task Set_up_of_two_hsms_fails_while_one_lacks_the_keys_of_the_KMS()
+    {
+        await using var hsms = new SupervisedHsms();
+        hsms.Add();
+        var second = hsms.Add();
+        second.Report = second.Report with { Module = new() { LacksKmsKeys = true } };
+        var (layout, commands) = (hsms.Layout, new RecordedHsmCommands());
+        await using var choices = new ProductionSetup(layout, commands, _machine, hsms.Time, Usual, null!);
+        var setup = new ClusterSetup(layout, choices, new(layout, commands, _machine, hsms.Time), _machine, hsms.Time);
+        await setup.Procedure.Steps.Single(step => step.Name == "prepare the store").Run(Cancel);
+        var last = setup.Procedure.Steps.Single(step => step.Id == "await-kms-keys");
+        Assert.False(await last.IsDone!(Cancel));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => last.Run(Cancel));
+
+        Assert.StartsWith($"{second.Name} can't replace the other HSMs", refusal.Message);
     }
 
     private static ProductionSetup CreateAt(ScriptedServingHsm site, InitAnswers answers)
