@@ -67,3 +67,14 @@ $ echo '{"clusters": {}}' > wrong.json
 $ strongroom apply wrong.json --yes
 2> clusters
 [exit 1]
+
+# A folder without a cluster gets one, which its customer must claim.
+$ machine b
+$ cat > new.json
+< {"cluster": {"hsms": [{"zone": "c", "address": "$MACHINE_ADDRESS"}]}}
+$ strongroom apply new.json --yes
+Activation code of {NEW}, shown this once: {CODE}
+cluster csr show --dir $PWD/b --cluster $NEW --out cluster.csr
+$ strongroom cluster list
+$NEW UNINITIALIZED NON_FIPS
+$NEW ACTIVE $MACHINE_ADDRESS c

@@ -49,3 +49,8 @@ has the new passphrase
 2> Repeat this command with --ca-folder FOLDER.
 2> The old passphrase still opens earlier copies
 $ openssl pkey -in roots/owner-root.key -passin file:second -noout
+
+$ strongroom ceremony create --out locked --passphrase-file first
+$ grep -c 'BEGIN ENCRYPTED' locked/owner-root.key locked/manufacturer-root.key
+owner-root.key:1
+manufacturer-root.key:1

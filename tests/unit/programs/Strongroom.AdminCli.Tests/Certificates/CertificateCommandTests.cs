@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Hsms;
 using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Wire;
 
@@ -24,6 +25,10 @@ public sealed class CertificateCommandTests
         var (first, second) = (Add(), Add());
 
         var all = await Printed.RunAsync(machine.Layout.Root, $"hsm certificate renew --ceremony {roots}");
+
+        // With two clusters, the named HSM chooses one.
+        var other = machine.Cluster with { Cluster = "cluster-zzzzzzzzzzz" };
+        DeploymentFile.Change(machine.Layout, record => record with { Clusters = [other, .. record.Clusters] });
         var named = await Printed.RunAsync(machine.Layout.Root, $"hsm certificate renew --ceremony {roots} --hsm {second}");
 
         Assert.Equal($"ok {first} has new hardware certificates\nok {second} has new hardware certificates", all.Text);

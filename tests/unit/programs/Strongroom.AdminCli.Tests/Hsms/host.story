@@ -57,7 +57,10 @@ $ strongroom hsm host admit request --sha256 $APPLIED
 2> $NEW is not admitted
 2> Repeat the command with --as admin.
 [exit 1]
-$ strongroom hsm host admit request --sha256 $APPLIED $ADMINS
+$ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
+$ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
+$ export LOCKED="--ceremony locked --ceremony-passphrase-file phrase"
+$ strongroom hsm host admit request --sha256 $APPLIED $LOCKED $ADMINS
 ok $NEW, which will serve on $NEW_ADDRESS, is admitted to $OWN: $NEW.admission
 hsm host join --dir $PWD/b $NEW.admission --sha256 {ADMITTED}
 $ strongroom hsm host join $NEW.admission --sha256 $ADMITTED
@@ -137,8 +140,10 @@ $ strongroom hsm host admit servers.request --sha256 $APPLIED --no-wait
 2> (code {CODE})
 [exit 1]
 $ mkdir sent
-$ strongroom hsm host admit servers.request --sha256 $APPLIED --ceremony safe --out sent/answer $ADMINS
+$ strongroom hsm host admit servers.request --sha256 $APPLIED $LOCKED --out sent/answer $ADMINS
 is admitted to $OWN: sent/answer
 hsm host join --dir $PWD/c answer --sha256 {ADMITTED}
 $ sha256sum sent/answer
 $ADMITTED
+$ strongroom hsm certificate renew $LOCKED
+has new hardware certificates

@@ -11,6 +11,7 @@ ok created the crypto-user shop; $PWD/a/customer/shop.env has its PIN
 ! Your answers are in
 ok admin signs approvals with $PWD/safe/admin.key
 ok 2 of 3 admins approve what changes users or the cluster
+records up to epoch
 ! the KMS makes its keys
 ! created the IAM user
 ! On each new machine
@@ -30,9 +31,11 @@ Store these now
 $ machine other
 $ export SECOND_ADDRESS=$MACHINE_ADDRESS
 $ machine a
-$ strongroom hsm create --zone d --address $SECOND_ADDRESS --ceremony safe
+$ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
+$ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
+$ strongroom hsm create --zone d --address $SECOND_ADDRESS --ceremony locked --ceremony-passphrase-file phrase
 2> The new HSM waits to be admitted
-2> --as admin --ceremony $PWD/safe
+2> --as admin --ceremony $PWD/locked --ceremony-passphrase-file $PWD/phrase
 [exit 1]
 $ strongroom hsm create --zone b $ADMINS
 2> --zone b (earlier: d)
@@ -123,6 +126,10 @@ $ strongroom apply wanted.json
 - add an HSM in zone c
 - destroy the keys of $SECOND in zone d
 2> Nothing was done: there is no terminal to ask on.
+[exit 1]
+$ strongroom apply wanted.json --yes
+2> An admin must approve changes of the cluster's HSMs
+2> Repeat the command with --as admin.
 [exit 1]
 $ strongroom apply wanted.json --yes $ADMINS
 $ strongroom hsm list

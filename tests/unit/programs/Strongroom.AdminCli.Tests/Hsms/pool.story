@@ -27,6 +27,17 @@ ok 127.0.0.9 gets no more HSMs
 $ cat here/hosts.json
 ! 127.0.0.9
 
+# Each machine is listed with its own HSMs.
+$ export REST='"zone": "b", "reach": ["true"], "directory": "/d", "etcd_ca": "", "etcd_certificate": "", "etcd_key": ""'
+$ cat > here/hosts.json
+< {"format": 1, "hosts": [{"address": "127.0.0.7", $REST}, {"address": "127.0.0.8", $REST}],
+<  "hsms": [{"hsm": "hsm-ccccccccccc", "cluster": "cluster-ccccccccccc", "host": "127.0.0.8"}]}
+$ strongroom hsm host list --json
+"address": "127.0.0.7", "zone": "b", "directory": "/d", "hsms": []
+"address": "127.0.0.8"
+"hsm-ccccccccccc"
+$ rm here/hosts.json
+
 # The API can't type the passphrase of the second cluster's HSMs.
 $ export ONE=cluster-aaaaaaaaaaa TWO=cluster-bbbbbbbbbbb A=hsm-aaaaaaaaaaa B=hsm-bbbbbbbbbbb
 $ mkdir -p here/hsms/$A here/hsms/$B && cat > here/strongroom.json

@@ -42,6 +42,8 @@ public sealed class ChecklistTests
         ("they go to /backups. Keep /vault/backups.key separate", Plain, Plain with { Backups = "none" }),
         ("--s3-credentials /key --s3-ca /ca --region-key", InS3 with { S3Ca = "/ca" }, InS3),
         ("/customer/web.env to this application only", Plain, Plain with { Applications = ["shop"] }),
+        ("/customer/shop.env to this application only", Plain with { Applications = ["web", "shop"] }, Plain),
+        ("-a 192.0.2.1 192.0.2.2 --hsm-ca-cert", Plain with { Hsms = ["192.0.2.1", "192.0.2.2"] }, Reachable),
         ("/customer/web.env\n", Plain, Plain with { Applications = [] }),
         ("/env\n  $ aws kms", Plain, Plain with { Applications = [] }),
         ("/customer/web.bundle:", Reachable with { Machine = "a" }, Reachable),

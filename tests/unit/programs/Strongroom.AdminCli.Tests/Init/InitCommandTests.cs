@@ -98,4 +98,34 @@ public sealed class InitCommandTests
 
         Assert.Equal("init join restore", string.Join(' ', ending.Order(StringComparer.Ordinal)));
     }
+
+    [Theory]
+    [InlineData("init", "yes\n", true)]
+    [InlineData("init --yes", "no\n", false)]
+    public async Task Set_up_begins_after_a_typed_yes_or_the_option(string line, string typed, bool asks)
+    {
+        using var folder = new IdleFolder();
+        new InitAnswers
+        {
+            Ceremony = "roots",
+            Ca = "ca",
+            Mode = "NON_FIPS",
+            FipsConfig = "/cnf", // Without a module, the first step of the set-up refuses it.
+            RootOfTrust = "file",
+            Hsms = ["local"],
+            Admins = ["admin", "alice", "bob"],
+            AdminKeys = "admins",
+            Applications = [],
+            Kms = "none",
+            Backups = "none",
+        }.Write(InitAnswers.FileOf(folder.Layout));
+        using var terminal = new TypingConsole("Example\n\n\n");
+        StoryProcess.SetTerminal(typed);
+        var (output, cancel) = (new CommandOutput(), TestContext.Current.CancellationToken);
+
+        await output.CollectAsync(() => CommandRun.RunAsync(RealCommands.Root, line.Split(' '), cancel));
+
+        Assert.Contains("need each other", output.Errors, StringComparison.Ordinal);
+        Assert.Equal(asks, output.Errors.Contains("Set up the cluster?", StringComparison.Ordinal));
+    }
 }

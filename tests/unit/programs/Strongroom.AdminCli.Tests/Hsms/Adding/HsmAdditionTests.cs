@@ -128,6 +128,7 @@ public sealed class HsmAdditionTests : IAsyncDisposable
 
         await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted with { RootOfTrust = root }, []));
 
+        Assert.Equal(1, _machine.ForgottenSecrets);
         Assert.Equal(warns, _machine.Printed.Contains($"other HSMs have the root of trust {ofCluster}.", StringComparison.Ordinal));
         Assert.StartsWith("create --state ", _machine.Commands);
     }
@@ -226,6 +227,23 @@ public sealed class HsmAdditionTests : IAsyncDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => EnrollAsync(null, withServers: withServers));
 
         Assert.Contains(cause, refusal.Message);
+    }
+
+    [Fact]
+    public async Task Add_creates_nothing_with_the_identity_CAs_of_another_cluster()
+    {
+        var own = new CeremonyRoots(_machine.PathOf("own"));
+        own.Create("Example", [], DateTimeOffset.UtcNow);
+        new CeremonyRoots(Wanted.Ceremony).Create("Example", [], DateTimeOffset.UtcNow);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=hsm", key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
+        var issued = own.Certify(request, [], DateTimeOffset.UtcNow);
+        File.WriteAllText(Path.Combine(_machine.Add().Folder, "owner-hardware.crt"), issued.Owner);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+
+        Assert.Contains("has the identity CAs of another cluster", refusal.Message);
+        Assert.Empty(_machine.Commands);
     }
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();

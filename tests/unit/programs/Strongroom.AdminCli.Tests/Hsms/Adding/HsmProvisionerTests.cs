@@ -100,6 +100,7 @@ public sealed class HsmProvisionerTests : IAsyncDisposable
         var hsm = _machine.Add("passphrase", state, hasJoined);
 
         Assert.Equal(isFound ? hsm.Name : null, (await Provisioner().FindUnjoinedAsync(_machine.Cluster, Cancel))?.Hsm);
+        Assert.Null(await Provisioner().FindUnjoinedAsync(new("cluster-zzzzzzzzzzz", "FIPS", default), Cancel));
     }
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();
