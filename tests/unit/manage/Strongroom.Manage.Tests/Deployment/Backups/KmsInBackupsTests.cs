@@ -1,4 +1,6 @@
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
@@ -238,6 +240,37 @@ public sealed class KmsInBackupsTests : IDisposable
         Assert.False(new KmsFiles(Layout).Read()!.IsShared);
         Assert.Empty(Directory.GetFiles(new LentFiles(Layout).Folder));
         Assert.False(Directory.Exists(Kms.Arrival));
+    }
+
+    [Theory]
+    [InlineData(1, false, false, true)]
+    [InlineData(1, true, false, false)]
+    [InlineData(1, true, true, true)]
+    [InlineData(0, true, false, true)]
+    public async Task Stale_copy_is_left_out_if_the_KMS_has_it(int revision, bool isStale, bool waits, bool isKept)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var change = QueuedChange.Of(RecordSet.Empty, [new("folder/name", [1])]);
+        var copy = LocalRecords.Empty with { Revision = revision, IsWithdrawn = isStale };
+        CreateKms(Layout.Root, Cluster.Cluster);
+        new EndpointFiles(Layout).Records.Update(_ => waits ? copy with { Queue = [change] } : copy);
+
+        var parts = await Kms.WriteAsync(Cluster, withKms: true, "backup", Task.FromResult, cancel);
+
+        Assert.Equal(isKept, parts!.Value.Files.Any(file => file.Name == "endpoint/records.sealed"));
+        Assert.Contains(parts!.Value.Files, file => file.Name == "endpoint/root.key");
+    }
+
+    [Fact]
+    public void Waiting_KMS_is_kept_while_only_the_API_lists_its_cluster()
+    {
+        using var api = ApiFile.Open(Layout);
+        api.Change(record => record.With(BackupSite.Owner));
+        Assert.True(Kms.TryReserve(BackupSite.Owner.ToDeployed()));
+        Write(Kms.Arrival, "kms", "other records");
+
+        Assert.False(Kms.TryReserve(Cluster));
+        Assert.Equal("other records", Read(Kms.Arrival, "kms"));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 
@@ -8,6 +9,23 @@ public sealed class ReadableCopiesTests : IDisposable
     private readonly string _root = Directory.CreateTempSubdirectory().FullName;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Fact]
+    public void Downloaded_backup_is_neither_copied_nor_deleted_but_its_root_key_is()
+    {
+        var folder = new DownloadFolder(_root);
+        var backup = folder.FileOf("fetched");
+        var repository = new RegionRecord(RegionRecord.CurrentFormat, "/repository");
+        File.WriteAllText(backup, "backup");
+        folder.WriteRootKey([1]);
+        var copies = new ReadableCopies(folder, RestoreOptions.ForTrial(null) with { Source = (repository, null) });
+
+        var (path, _) = copies.Make(backup, _ => false);
+        copies.Delete();
+
+        Assert.Equal(backup, path);
+        Assert.Equal(backup, Assert.Single(Directory.GetFiles(_root)));
+    }
 
     [Theory]
     [InlineData(false, false)]

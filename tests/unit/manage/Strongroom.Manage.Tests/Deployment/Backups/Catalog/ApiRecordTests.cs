@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Disk;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Catalog;
@@ -32,6 +33,30 @@ public sealed class ApiRecordTests
         var source = Entry('a') with { Content = OtherCluster, State = BackupState.PendingDeletion };
 
         Assert.Null(ApiRecord.Empty.With(source).BackupToRestore(Owner with { SourceBackup = source.Backup }));
+    }
+
+    [Fact]
+    public void Cluster_is_not_restored_from_a_newer_backup_of_another_cluster()
+    {
+        var record = ApiRecord.Empty.With(Entry('a')).With(Entry('b') with { Content = OtherCluster });
+
+        Assert.Equal(IdOf('a'), record.BackupToRestore(Owner)?.Backup);
+        Assert.Equal(IdOf('a'), record.LastBackupOf(Owner)?.Backup);
+    }
+
+    [Fact]
+    public void Cluster_is_described_by_the_deployment_once_that_lists_it()
+    {
+        using var site = new BackupSite(hasRepository: false);
+        var other = Owner.ToDeployed() with { Cluster = OtherCluster };
+        var listed = Owner.ToDeployed() with { Member = new("one", "127.0.0.1", Cluster) };
+        DeploymentFile.Change(site.Layout, record => record with { Clusters = [other] });
+
+        var planned = Owner.DeployedIn(site.Layout);
+        DeploymentFile.Change(site.Layout, record => record with { Clusters = [other, listed] });
+
+        Assert.Equal((Cluster, "FIPS", Owner.Created), (planned.Cluster, planned.Mode, planned.Created));
+        Assert.Equal("one", Owner.DeployedIn(site.Layout).Member?.Name);
     }
 
     [Fact]

@@ -107,6 +107,31 @@ public sealed class BackupChoicesTests
         Assert.Equal(new SharingMark(), marked.Clusters[0].Sharing);
     }
 
+    [Fact]
+    public void Each_backup_has_its_own_record_and_a_deletion_removes_only_that()
+    {
+        var both = RecordOf(Kept).With(Kept with { Backup = IdOf('b') });
+        var (record, shared) = SharedChoices.Share(both, Cluster, RecordSet.Empty);
+        var deleted = record.WithBackup(IdOf('a'), backup => backup with { IsDeleted = true });
+
+        Assert.Equal("ab", KeptElsewhere(shared));
+        Assert.Equal("b", KeptElsewhere(SharedChoices.Share(deleted, Cluster, shared).Shared));
+
+        static string KeptElsewhere(RecordSet records)
+        {
+            var followed = SharedChoices.Follow(RecordOf(Entry('a')).With(Entry('b')), Cluster, records);
+            return Letters(followed.Backups.Where(backup => backup.NeverExpires).Select(backup => backup.Backup));
+        }
+    }
+
+    [Fact]
+    public void Quorum_leaves_a_backup_without_a_record_as_it_is()
+    {
+        var quorum = RecordSet.Empty.Apply([new("cluster/quorum", [1])]);
+
+        Assert.Equal(Entry('a'), SharedChoices.KeepApproved(RecordOf(Entry('a')), Cluster, quorum).Backups[0]);
+    }
+
     [Theory]
     [InlineData(false, 3)]
     [InlineData(true, 4)]

@@ -76,6 +76,28 @@ public sealed class BackupOrderTests
         Assert.Equal(IdOf('a'), record.WithoutBackup(IdOf('b')).BackupToRestore(cluster)?.Backup);
     }
 
+    [Fact]
+    public void Newest_KMS_wins_when_several_backups_overlap()
+    {
+        var outer = Entry('a') with { Position = new(1, 9, 1) };
+        var first = Entry('b') with { Position = new(1, 5, 2), Hsm = OtherMaker };
+        var second = Entry('c') with { Position = new(1, 4, 3), Hsm = OtherMaker };
+
+        var sorted = BackupOrder.NewestFirst<BackupEntry>([outer, first, second], backup => backup);
+
+        Assert.Equal("cba", Letters(sorted.Select(backup => backup.Backup)));
+    }
+
+    [Fact]
+    public void Backup_with_unusable_keys_does_not_replace_one_of_an_earlier_release()
+    {
+        var earlier = Entry('a') with { Position = null };
+        var impaired = Entry('b') with { Position = new(1, 1) { UnusableKeys = 1 } };
+
+        Assert.True(impaired.HasMoreUnusableKeysThan(earlier));
+        Assert.False(Entry('b').HasMoreUnusableKeysThan(earlier));
+    }
+
     [Theory]
     [InlineData(1, 5, 5, false)]
     [InlineData(1, 6, 4, true)]

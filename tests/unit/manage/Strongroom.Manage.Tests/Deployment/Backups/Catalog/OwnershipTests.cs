@@ -59,6 +59,18 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    public void Restored_endpoint_gets_the_clusters_of_all_replaced_accounts_and_no_other()
+    {
+        var other = Owner with { Cluster = OtherCluster, Account = "000000000003" };
+        _site.Api.Change(record => record.With(Owner).With(other));
+        new ApiRecordFile(_site.Layout).WriteReplacedAccounts(["000000000004", Account]);
+
+        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+
+        Assert.Equal([Owner with { Account = NewAccount }, other], _site.Api.Current.Clusters);
+    }
+
+    [Fact]
     public void Taken_cluster_gets_the_subnets_of_its_new_owner_and_a_repetition_changes_nothing()
     {
         var other = Owner with { Cluster = OtherCluster, IsAdopted = true, Account = NewAccount, Subnets = [new("a", "chosen")] };

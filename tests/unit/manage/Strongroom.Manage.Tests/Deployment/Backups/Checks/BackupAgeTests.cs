@@ -112,6 +112,50 @@ public sealed class BackupAgeTests : CheckedSite
     }
 
     [Fact]
+    public void Backup_needs_no_KMS_when_that_is_of_another_cluster()
+    {
+        SupervisedHsms.AddKms(Site.Layout, OtherCluster);
+        Site.List(Entry('a'));
+
+        Assert.Equal(Now, Check().Last);
+    }
+
+    [Fact]
+    public void Machine_without_a_backup_relies_on_the_newest_of_the_others()
+    {
+        Site.List(Entry('b') with { IsForeign = true }, Entry('a', 1) with { IsForeign = true });
+
+        var status = Check();
+
+        Assert.Null(status.Last);
+        Assert.Equal(Now, status.LastOfAnyMachine);
+        Assert.Equal(Entry('b').Position, status.Position);
+    }
+
+    [Fact]
+    public void Manual_backup_counts_only_when_it_is_the_newest_and_has_the_KMS()
+    {
+        File.Delete(Site.Regions.RecordFile(Region));
+        WriteKmsSettings();
+        Site.List(Entry('a', 1) with { HasKms = true });
+        Directory.CreateDirectory(Site.Layout.Backups);
+        Save(Entry('b', 2) with { HasKms = true });
+        Save(Entry('c', 0.5));
+
+        var incomplete = Check();
+        Save(Entry('d', 0.25) with { HasKms = true });
+
+        Assert.Equal(Now.AddDays(-1), incomplete.Last);
+        Assert.Equal(Entry('a').Position, incomplete.Position);
+        Assert.Equal(BackupProblemKind.WithoutKms, Assert.Single(incomplete.Problems).Kind);
+        Assert.Equal(Now.AddDays(-0.25), Check().Last);
+        Assert.Empty(Check().Problems);
+
+        void Save(BackupEntry backup) =>
+            File.WriteAllBytes(Path.Combine(Site.Layout.Backups, backup.Backup + ".backup"), ContentOf(backup));
+    }
+
+    [Fact]
     public void Newest_manual_backup_of_the_cluster_gives_the_position_without_a_repository()
     {
         File.Delete(Site.Regions.RecordFile(Region));

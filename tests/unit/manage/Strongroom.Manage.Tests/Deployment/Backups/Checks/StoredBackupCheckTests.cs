@@ -49,6 +49,22 @@ public sealed class StoredBackupCheckTests : CheckedSite
     }
 
     [Fact]
+    public async Task Backup_is_checked_in_the_repository_of_another_region_when_its_own_has_none()
+    {
+        File.Delete(Site.Regions.RecordFile(Region));
+        File.Delete(Site.Regions.KeyFile(Region));
+        Site.Regions.Replace("xx-east-2", Site.Settings, Convert.ToHexStringLower(RegionKey), hasLogs: true);
+        Site.List(Site.Put(Entry('a')));
+
+        var finding = Assert.Single(await StoredBackupCheck.RunAsync(Site.Layout, Cancel));
+        Site.Api.Change(record => record with { StoreFaults = [new("xx-east-2", "full", [])] });
+
+        Assert.Equal(FindingKind.Passed, finding.Kind);
+        Assert.Equal(Site.Settings.Store, Check().Store);
+        Assert.Equal($"backups of {Cluster} do not reach the repository {Site.Settings.Store}: full", ProblemsOf());
+    }
+
+    [Fact]
     public async Task Each_cluster_is_checked_and_read_back()
     {
         var other = Owner with { Cluster = OtherCluster };

@@ -114,6 +114,8 @@ public sealed class LocalBackupFilesTests : IDisposable
         Assert.False(Local.IsRestored(Cluster));
         new HsmClusterFiles(_site.Layout, hsms[0].Id).NoteReplacesLostSite();
         Assert.Equal((true, false), (Local.IsRestored(Cluster), Local.IsRestored(OtherCluster)));
+        MergeFiles.OfCluster(_site.Layout, Cluster).BeginRestore(isTrial: false);
+        Assert.False(Local.IsRestored(Cluster), "The settings of the backup are not in use yet.");
     }
 
     [Fact]
@@ -154,6 +156,26 @@ public sealed class LocalBackupFilesTests : IDisposable
 
         Assert.True(await Local.LacksChangesAsync(Entry('a'), Cancel));
         Assert.False(await Local.LacksChangesAsync(Entry('b') with { HasKms = true, Position = new(1, 'b', 1) }, Cancel));
+    }
+
+    [Fact]
+    public void Root_key_of_each_found_backup_is_kept()
+    {
+        var first = new HsmRecord(Maker, Cluster, "127.0.0.2", "file", "a");
+        HsmRecord[] hsms = [first, first with { Hsm = OtherMaker, Address = "127.0.0.3" }];
+        DeploymentFile.Change(_site.Layout, record => record with { Clusters = [Owner.ToDeployed()], Hsms = hsms });
+        foreach (var hsm in hsms)
+        {
+            Directory.CreateDirectory(_site.Layout.Hsm(hsm.Id));
+            File.WriteAllText(_site.Layout.RootKey(hsm.Id), hsm.Hsm);
+        }
+
+        _site.Keep(Entry('a'));
+        _site.Keep(Entry('b') with { Hsm = OtherMaker });
+        _site.Keep(Entry('c'));
+
+        Assert.Equal(2, Local.FindBackups(new HashSet<string> { IdOf('c') }).Count);
+        Assert.Equal(2, Directory.GetFiles(_site.Layout.BackupKeys).Length);
     }
 
     [Fact]
